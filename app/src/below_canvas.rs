@@ -15,15 +15,15 @@ use crate::whiteboard::{self, OverviewTab};
 
 /// The state of the widgets under the canvas.
 #[derive(Default)]
-pub struct BelowCanvasPane {
+pub struct WidgetsBelowCanvas {
     lab_view_panel: LabViewPanel,
     overview_tab: OverviewTab,
     rules_view: RulesTab,
-    charts: TimeSeriesPanel,
+    time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
 }
 
-impl BelowCanvasPane {
+impl WidgetsBelowCanvas {
     /// The timeline as last painted, for tests.
     pub fn timeline(&self) -> &Timeline {
         &self.timeline
@@ -40,10 +40,10 @@ impl BelowCanvasPane {
     }
 
     /// Passes a time range requested by a shared link to both timelines, and records the user's chosen range for new links.
-    pub(crate) fn sync_timeline_range_with_link(&mut self, other: &mut BelowCanvasPane, state: &mut State) {
+    pub(crate) fn sync_time_range_with_url(&mut self, other: &mut WidgetsBelowCanvas, state: &mut State) {
         let viewing = &mut state.linkable_view;
         if let (true, Some(range)) =
-            (std::mem::take(&mut viewing.has_unapplied_link_range), viewing.timeline_range)
+            (std::mem::take(&mut viewing.is_linked_range_pending), viewing.timeline_range)
         {
             self.timeline.request_visible_range(range);
             other.timeline.request_visible_range(range);
@@ -88,7 +88,7 @@ pub fn timeline_height_for(playback: &Playback) -> f32 {
 /// the timeline is visible below it.
 pub fn lab_view_ui(
     ui: &mut Ui,
-    lower: &mut BelowCanvasPane,
+    lower: &mut WidgetsBelowCanvas,
     state: &State,
     is_timeline_visible: bool,
     actions: &mut Vec<UiAction>,
@@ -120,14 +120,14 @@ pub fn lab_view_ui(
             time: main_timeline_inputs(state),
             seconds_in_sight: is_timeline_visible,
         };
-        actions.extend(lower.charts.show(ui, &mut lower.timeline, shown));
+        actions.extend(lower.time_series_panel.show(ui, &mut lower.timeline, shown));
     }
 }
 
 /// Shows the lab's picture for either run of a comparison.
 pub(crate) fn overview_ui(
     ui: &mut Ui,
-    lower: &mut BelowCanvasPane,
+    lower: &mut WidgetsBelowCanvas,
     state: &State,
     playback: &Playback,
     actions: &mut Vec<UiAction>,
@@ -136,14 +136,14 @@ pub(crate) fn overview_ui(
 }
 
 /// Shows the timeline of the main run.
-pub fn timeline_ui(ui: &mut Ui, lower: &mut BelowCanvasPane, state: &State, actions: &mut Vec<UiAction>) {
+pub fn timeline_ui(ui: &mut Ui, lower: &mut WidgetsBelowCanvas, state: &State, actions: &mut Vec<UiAction>) {
     playback_timeline_ui(ui, lower, state, &state.playback, actions);
 }
 
 /// Shows the timeline of `playback`, which is the main run or the one it is compared with.
 pub fn playback_timeline_ui(
     ui: &mut Ui,
-    lower: &mut BelowCanvasPane,
+    lower: &mut WidgetsBelowCanvas,
     state: &State,
     playback: &Playback,
     actions: &mut Vec<UiAction>,

@@ -14,7 +14,7 @@ pub enum CausalVisibility {
     /// Dimmed, because it is concurrent with the focal event.
     Dimmed,
     /// The observer knows that it started, but not how it ended.
-    OutcomeUnknown,
+    StartedButOutcomeUnseen,
     /// Hidden, because the observer cannot know about it.
     Hidden,
 }
@@ -64,7 +64,7 @@ impl CausalFilter<'_> {
                 match (Self::is_in_causal_past(cone, arrow.sent_by), arrived) {
                     (false, _) => CausalVisibility::Hidden,
                     (true, true) => CausalVisibility::Normal,
-                    (true, false) => CausalVisibility::OutcomeUnknown,
+                    (true, false) => CausalVisibility::StartedButOutcomeUnseen,
                 }
             }
         }
@@ -85,7 +85,7 @@ impl CausalFilter<'_> {
                 match (Self::is_in_causal_past(cone, operation.invoked_by), answered) {
                     (false, _) => CausalVisibility::Hidden,
                     (true, true) => CausalVisibility::Normal,
-                    (true, false) => CausalVisibility::OutcomeUnknown,
+                    (true, false) => CausalVisibility::StartedButOutcomeUnseen,
                 }
             }
         }

@@ -107,7 +107,7 @@ impl<'a> ChartPainter<'a> {
     }
 
     /// The text colour for a tone.
-    pub fn text_colour(&self, tone: Emphasis) -> Color32 {
+    pub fn text_colour_for_emphasis(&self, tone: Emphasis) -> Color32 {
         match tone {
             Emphasis::Plain | Emphasis::Divergent => self.palette.text,
             Emphasis::Faint => self.palette.faint,

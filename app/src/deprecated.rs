@@ -11,7 +11,7 @@ macro_rules! aliases {
         use Tab => SidePanelTab;
         use Aside => RecoveryBackupAction;
         use Beside => ComparisonAction;
-        use Change => RunVariation;
+        use Change => ComparedRunDifference;
         use Edit => RunEdit;
         use Export => ExportRequest;
         use FigureForm => CustomFigureForm;
@@ -27,7 +27,7 @@ macro_rules! aliases {
     (action::layout) => { sim::renamed! {
         impl WindowLayoutMode { Desk => AllPanels; Embed => Embedded; Present => Presentation; }
         impl AppPage {
-            FieldGuide => CausedFailures;
+            FieldGuide => ViolationsCausedByLearner;
             Words => Glossary;
             Models => ConsistencyModels;
             Gallery => FailureGallery;
@@ -36,7 +36,7 @@ macro_rules! aliases {
             HandIn => SubmitAssignment;
         }
         impl SidePanelTab {
-            Logs => LabViews;
+            Logs => LabSpecificViews;
             Time => Timeline;
             Client => ClientRequests;
             Break => ViolationSearch;
@@ -45,7 +45,7 @@ macro_rules! aliases {
         }
     } };
     (action::panel_actions) => { sim::renamed! {
-        impl LectureAction { Next => PlayToNextStop; Back => GoToPreviousStop; }
+        impl LectureAction { Next => PlayToNextCaption; Back => GoToPreviousPausePoint; }
         impl LessonAction {
             Answer => SubmitAnswer;
             Next => NextStep;
@@ -64,7 +64,7 @@ macro_rules! aliases {
             Stop => StopSearch;
         }
         impl AlternativeRunsAction { Back => ReturnToOriginalRun; Stop => StopForecast; }
-        impl RecoveryBackupAction { Save => SaveToFile; }
+        impl RecoveryBackupAction { Save => SaveToFile; Open => OpenBackedUpRun; }
         impl FiguresAction { Cancel => CancelComputation; }
     } };
     (action::selection) => { sim::renamed! {
@@ -95,13 +95,13 @@ macro_rules! aliases {
         impl BackgroundFailureSearch { fn look(&mut self) -> FailureSearchStatus => poll_status; }
     } };
     (below_canvas) => { sim::renamed! {
-        struct Lower => BelowCanvasPane;
+        struct Lower => WidgetsBelowCanvas;
         fn strip_height(state: &State) -> f32 => preferred_lab_view_height;
         fn time_height(state: &State) -> f32 => preferred_timeline_height;
         fn time_height_of(playback: &Playback) -> f32 => timeline_height_for;
-        fn strip_ui(ui: &mut Ui, lower: &mut BelowCanvasPane, state: &State, is_timeline_visible: bool, actions: &mut Vec<UiAction>) => lab_view_ui;
-        fn timeline_of(ui: &mut Ui, lower: &mut BelowCanvasPane, state: &State, playback: &Playback, actions: &mut Vec<UiAction>) => playback_timeline_ui;
-        impl BelowCanvasPane {
+        fn strip_ui(ui: &mut Ui, lower: &mut WidgetsBelowCanvas, state: &State, is_timeline_visible: bool, actions: &mut Vec<UiAction>) => lab_view_ui;
+        fn timeline_of(ui: &mut Ui, lower: &mut WidgetsBelowCanvas, state: &State, playback: &Playback, actions: &mut Vec<UiAction>) => playback_timeline_ui;
+        impl WidgetsBelowCanvas {
             fn look_afresh(&mut self) => reset_timeline;
             fn seen(&self) -> Option<(Time, Time)> => visible_time_range;
         }
@@ -128,7 +128,7 @@ macro_rules! aliases {
         struct Region => FramedActorRegion;
         struct Arrangement => ActorLayout;
         const RADIUS_NAME: f32 => MIN_DISC_RADIUS_FOR_NAME;
-        const RADIUS_CROWN: f32 => MIN_RADIUS_FOR_RAISED_CROWN;
+        const RADIUS_CROWN: f32 => MIN_RADIUS_FOR_CROWN_ABOVE;
         fn reach(radius: f32) -> f32 => radius_with_status_rings;
         fn crown_size(radius: f32) -> f32 => leader_crown_width;
         impl ActorLayout {
@@ -136,7 +136,7 @@ macro_rules! aliases {
             fn columns(actors: &[ActorId], columns: &[Vec<ActorId>], size: Vec2, reserved_top: f32) -> Self => in_columns;
             fn column(&self, actor: ActorId) -> u16 => column_index_of;
             fn spot(&self, actor: ActorId) -> Option<&ActorPosition> => position_of;
-            fn lists(&self) -> Vec<ActorPosition> => shopping_list_obstacles;
+            fn lists(&self) -> Vec<ActorPosition> => item_lists_as_link_obstacles;
         }
     } };
     (canvas::camera) => { sim::renamed! {
@@ -154,7 +154,7 @@ macro_rules! aliases {
         use Drag => DragGesture;
         fn under(pointer: Pos2, layout: &ActorLayout, to_screen: TSTransform) -> Option<ActorId> => actor_at;
         fn inside(selection_box: Rect, layout: &ActorLayout, to_screen: TSTransform) -> Vec<ActorId> => nodes_in_box;
-        fn cut_commands(line: &[Pos2], view: &ClusterView, geometry: &NetworkGeometry, layout: &ActorLayout, to_screen: TSTransform) -> Vec<Command> => partition_commands_for_line;
+        fn cut_commands(line: &[Pos2], view: &ClusterView, geometry: &NetworkGeometry, layout: &ActorLayout, to_screen: TSTransform) -> Vec<Command> => partition_commands_for_drawn_line;
         fn neighbour(layout: &ActorLayout, from: ActorId, direction: Vec2) -> Option<ActorId> => nearest_actor_in_direction;
         impl DragGesture { fn follow(&mut self, pointer: Pos2, layout: &ActorLayout, to_screen: TSTransform) => extend_to; }
     } };
@@ -219,12 +219,12 @@ macro_rules! aliases {
         struct Loss => LostMessageMarker;
         struct Placed => NetworkGeometry;
         use Scene => NetworkGeometryInputs;
-        struct Talked => LinkFirstUseTimes;
+        struct Talked => FirstMessageTimeByLink;
         use Told => GeometryDebugDump;
         impl PartitionBoundary { fn stops(&self, from: ActorId, to: ActorId) -> bool => blocks_messages; }
         impl LinkFault { Poor => Degraded; Held => HoldsMessages; }
         impl DeliveryState { Moving => InFlight; }
-        impl LinkFirstUseTimes { fn keep_up(&mut self, story: &TimelineData) => scan_new_messages; }
+        impl FirstMessageTimeByLink { fn keep_up(&mut self, story: &TimelineData) => scan_new_messages; }
     } };
     (canvas::nodes) => { sim::renamed! {
         const PULSE: Span => STATE_CHANGE_PULSE_DURATION;
@@ -281,7 +281,7 @@ macro_rules! aliases {
     (canvas::primitives) => { sim::renamed! {
         fn role(rank: RoleCategory) -> theme::NodeRole => theme_role_for_category;
         fn rank_colour(palette: &Palette, rank: RoleCategory) -> Color32 => role_colour;
-        fn on_rank(palette: &Palette, rank: RoleCategory) -> Color32 => text_colour_on_role;
+        fn on_rank(palette: &Palette, rank: RoleCategory) -> Color32 => text_colour_on_role_background;
         fn arc(centre: Pos2, radius: f32, fraction: f32) -> Vec<Pos2> => arc_points;
         fn dashed_ring(shapes: &mut Vec<Shape>, centre: Pos2, radius: f32, stroke: Stroke) => push_dashed_ring;
         fn dashed(shapes: &mut Vec<Shape>, line: &[Pos2], stroke: Stroke) => push_dashed_line;
@@ -308,11 +308,11 @@ macro_rules! aliases {
         fn paint(painter: &mut CanvasPainter<'_>, regions: &[FramedActorRegion]) => paint_region_backgrounds;
     } };
     (canvas::text_layout) => { sim::renamed! {
-        const STACK: (Vec2, f32, u32) => QUEUE_BAR_GEOMETRY;
+        const STACK: (Vec2, f32, u32) => QUEUE_BAR_SIZE_SPACING_LIMIT;
         use Ink => TextEmphasis;
         struct Text => PlacedText;
         struct Pill => MessageLabelPill;
-        struct Stack => QueueIndicator;
+        struct Stack => QueueLengthIndicator;
         struct Texts => PlacedCanvasTexts;
         use Page => TextLayoutInputs;
         impl TextEmphasis { Text => Normal; Soft => Secondary; }
@@ -320,7 +320,12 @@ macro_rules! aliases {
     (causal_filter) => { sim::renamed! {
         use Light => CausalVisibility;
         use Lens => CausalFilter;
-        impl CausalVisibility { Full => Normal; Dim => Dimmed; Begun => OutcomeUnknown; Out => Hidden; }
+        impl CausalVisibility {
+            Full => Normal;
+            Dim => Dimmed;
+            Begun => StartedButOutcomeUnseen;
+            Out => Hidden;
+        }
         impl CausalFilter<'_> {
             fn event(&self, event: EventId) -> CausalVisibility => event_visibility;
             fn arrow(&self, arrow: &MessageArrow) -> CausalVisibility => message_visibility;
@@ -343,7 +348,7 @@ macro_rules! aliases {
             fn fill(&mut self, rect: Rect, corner_radius: u8, colour: Color32) => fill_rect;
             fn outline(&mut self, rect: Rect, corner_radius: u8, stroke: Stroke) => stroke_rect;
             fn dashed(&mut self, rect: Rect, stroke: Stroke) => stroke_dashed_rect;
-            fn ink(&self, tone: Emphasis) -> Color32 => text_colour;
+            fn ink(&self, tone: Emphasis) -> Color32 => text_colour_for_emphasis;
             fn amount(&mut self, rect: Rect, tone: Emphasis) => draw_bar_segment;
             fn hatch(&mut self, rect: Rect, colour: Color32) => hatch_rect;
             fn dashes(&mut self, line: [Pos2; 2], stroke: Stroke) => draw_dashed_line;
@@ -502,7 +507,7 @@ macro_rules! aliases {
             fn ask(&mut self, query: &str) => start_search;
             fn is_idle(&self) -> bool => is_query_blank;
             fn field_ui(&mut self, ui: &mut Ui, state: &State, hint: &str) => show_field;
-            fn list_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool => show_results;
+            fn list_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool => show_results_and_check_activated;
             fn focus(&mut self, typed_events: &[Event]) => focus_and_type;
         }
     } };
@@ -560,8 +565,8 @@ macro_rules! aliases {
         fn turned(state: &State, pothole_setting: &str) -> Option<RunEdit> => pothole_toggle_edit;
     } };
     (panels::shopping_lists) => { sim::renamed! {
-        fn picture_rect(area: Rect) -> Rect => cluster_and_lists_rect;
-        fn canvas_rect(area: Rect) -> Rect => cluster_rect;
+        fn picture_rect(area: Rect) -> Rect => cluster_and_shopping_lists_rect;
+        fn canvas_rect(area: Rect) -> Rect => area_left_for_cluster;
         fn show(ui: &mut Ui, lists: &[ShoppingList], area: Rect, locate_actor: impl Fn(ActorId) -> Option<(Pos2, f32)>) => show_shopping_lists;
     } };
     (panels::submission) => { sim::renamed! {
@@ -576,7 +581,7 @@ macro_rules! aliases {
         fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_desktop_bar;
         fn phone_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_phone_bar;
         fn low_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_landscape_phone_bar;
-        fn menu_ui(button: &Response, actions: &mut Vec<UiAction>) => attach_main_menu;
+        fn menu_ui(button: &Response, actions: &mut Vec<UiAction>) => attach_main_menu_popup;
         fn logo_ui(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>) => show_logo;
         fn controls_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) => show_playback_controls;
         fn icon_of(ui: &mut Ui, key: Key) -> Response => command_icon_button;
@@ -601,11 +606,11 @@ macro_rules! aliases {
         struct Begin => StartupState;
         const STOPPED: &str => CRASH_RECOVERY_MESSAGE;
         impl StatePersister {
-            fn dare(&mut self) => increment_crash_counter;
+            fn dare(&mut self) => pre_increment_startup_crash_counter;
             fn rest(&mut self) => undo_crash_counter_increment;
-            fn painted(&mut self) -> bool => count_startup_frame;
+            fn painted(&mut self) -> bool => record_frame_and_needs_more;
             fn goes_on(&mut self) -> bool => try_recover_from_panic;
-            fn set_aside(&mut self, saved: &SavedState) -> String => back_up_state;
+            fn set_aside(&mut self, saved: &SavedState) -> String => back_up_state_after_panic;
             fn forget_aside(&mut self) => delete_backup;
             fn keep_changes(&mut self, state: &mut State) => save_if_changed;
             fn keep(&mut self, state: &mut State) => save;
@@ -620,7 +625,7 @@ macro_rules! aliases {
         use Kind => SeriesInterpolation;
         const LEFT: f32 => Y_AXIS_LABEL_WIDTH;
         struct Placed => ChartLayout;
-        impl SeriesInterpolation { Shares => CumulativeSteps; Line => Linear; }
+        impl SeriesInterpolation { Shares => EmpiricalCdf; Line => Linear; }
         impl Chart<'_> {
             fn place(&self, rect: Rect) -> ChartLayout => lay_out;
             fn bars(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> => bar_rects;
@@ -693,7 +698,7 @@ macro_rules! aliases {
         use FRAMES => SCREENSHOT_SETTLE_FRAMES;
         impl WidthClass { Desk => Medium; fn of(width: f32) -> WidthClass => from_width; }
         impl App {
-            #[cfg(not(target_arch = "wasm32"))] fn open_written(&mut self, content: UserLessonContent, path: std::path::PathBuf) => open_and_watch;
+            #[cfg(not(target_arch = "wasm32"))] fn open_written(&mut self, content: UserLessonContent, path: std::path::PathBuf) => open_lesson_and_watch_file;
             fn on(state: State) -> App => from_state;
             fn link(&self) -> String => run_link;
             fn frame(&mut self, ui: &mut Ui) => run_frame;
@@ -703,7 +708,7 @@ macro_rules! aliases {
         impl App { fn picture(state: State, shot: ScreenshotOptions) -> ColorImage => render_screenshot; }
     } };
     (state) => { sim::renamed! {
-        use Request => UiShellRequest;
+        use Request => AppShellRequest;
         use aside => backup;
         use beside => comparison;
         use find => palette_search;
@@ -720,11 +725,11 @@ macro_rules! aliases {
         use strips => view_tabs;
         use tale => run_summary;
         use current_link => crash_recovery_link;
-        impl UiShellRequest {
+        impl AppShellRequest {
             OpenRunUntil => OpenRunUntilDialog;
             OpenExport => OpenExportDialog;
             PictureOfBoth => SaveComparisonScreenshot;
-            DeleteAside => DeleteBackup;
+            DeleteAside => DeleteSavedStateBackup;
         }
         impl State {
             fn is_first(&self) -> bool => is_welcome_screen;
@@ -766,21 +771,21 @@ macro_rules! aliases {
     (state::code) => { sim::renamed! {
         impl State {
             fn code(&self) -> Option<&str> => program_text;
-            fn own_code(&self) -> Option<&'static str> => built_in_program;
+            fn own_code(&self) -> Option<&'static str> => built_in_program_source;
             fn stopped_by_mistake(&self) -> Option<ProgramError> => program_error;
         }
     } };
     (state::comparison) => { sim::renamed! {
-        struct Difference => RunDifference;
+        struct Difference => FirstDifferenceBetweenRuns;
         struct Beside => SideBySideComparison;
-        fn derived(run: &Run, variation: &RunVariation) -> Result<(Run, usize), String> => derive_variant_run;
-        fn name(variation: &RunVariation, variant_lab: &'static dyn Lab) -> String => variant_title;
+        fn derived(run: &Run, variation: &ComparedRunDifference) -> Result<(Run, usize), String> => derive_variant_run;
+        fn name(variation: &ComparedRunDifference, variant_lab: &'static dyn Lab) -> String => variant_title;
         impl SideBySideComparison {
-            fn change(&self) -> &RunVariation => variation;
+            fn change(&self) -> &ComparedRunDifference => variation;
             fn other(&self) -> &Playback => variant_playback;
-            fn left_out(&self) -> usize => omitted_command_count;
-            fn inside(&self) -> Option<&RunDifference> => first_trace_difference;
-            fn seen(&self) -> Option<&RunDifference> => first_client_difference;
+            fn left_out(&self) -> usize => unsupported_command_count;
+            fn inside(&self) -> Option<&FirstDifferenceBetweenRuns> => first_trace_difference;
+            fn seen(&self) -> Option<&FirstDifferenceBetweenRuns> => first_client_difference;
         }
     } };
     (state::condition) => { sim::renamed! {
@@ -794,8 +799,8 @@ macro_rules! aliases {
         impl State {
             fn model_map(&self) -> Option<&ModelStatusMap> => model_status_map;
             fn models_share(&self) -> f32 => model_check_progress;
-            fn models_scope(&self) -> ModelHistoryKind => model_map_history_kind;
-            fn model_chosen(&self) -> Option<&ModelStatusEntry> => selected_model_entry;
+            fn models_scope(&self) -> ModelHistoryKind => history_kind_of_model_map;
+            fn model_chosen(&self) -> Option<&ConsistencyModelWithStatus> => selected_model_entry;
             fn model_proof(&self) -> Vec<OperationId> => selected_model_counterexample;
         }
     } };
@@ -819,7 +824,7 @@ macro_rules! aliases {
         fn message_choices(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> => message_fault_menu;
     } };
     (state::figures) => { sim::renamed! {
-        const RUNS: [u64; 4] => RUN_COUNT_OPTIONS;
+        const RUNS: [u64; 4] => SELECTABLE_RUN_COUNTS;
         const SUMMARIES: [Statistic; 2] => PLOTTED_STATISTICS;
         struct Computed => FigureResult;
         struct Figures => FiguresPageState;
@@ -841,10 +846,10 @@ macro_rules! aliases {
         impl State { fn stand(&mut self) => pause_playback; fn at_end(&self) -> bool => is_playback_at_end; }
     } };
     (state::gallery) => { sim::renamed! {
-        struct Failure => GalleryFailure;
+        struct Failure => GalleryEntry;
         use Outcome => FailureSymptom;
-        fn all() -> impl Iterator<Item = GalleryFailure> => all_failures;
-        impl GalleryFailure {
+        fn all() -> impl Iterator<Item = GalleryEntry> => all_gallery_failures;
+        impl GalleryEntry {
             fn run(&self) -> Result<Run, String> => parse_run;
             fn link(&self) -> Option<String> => autoplay_link;
         }
@@ -852,7 +857,7 @@ macro_rules! aliases {
     (state::headline) => { sim::renamed! {
         struct Headline => VerdictHeadline;
         use About => HeadlineSubject;
-        fn broken_invariants(playback: &Playback) -> Vec<(&'static Invariant, EventId, Time)> => violated_invariants;
+        fn broken_invariants(playback: &Playback) -> Vec<(&'static Invariant, EventId, Time)> => violated_invariants_excluding_guarantees;
         impl HeadlineSubject { History => HistoryCheck; Service => Unavailability; Promises => NoViolation; }
         impl VerdictHeadline {
             fn least(&self) -> &str => status_badge_text;
@@ -917,18 +922,18 @@ macro_rules! aliases {
         }
     } };
     (state::lecture) => { sim::renamed! {
-        struct Stop => LectureStop;
+        struct Stop => LecturePausePoint;
         struct Asked => LectureLinkParams;
         fn link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String => lecture_link;
         struct Lecture => ActiveLecture;
         impl LectureLinkParams {
             fn is_any(&self) -> bool => is_any_param_set;
             fn show(&mut self, parts: &str) => set_view_names;
-            fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_stop;
+            fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_captioned_moment;
         }
         impl State {
-            fn staged_parts(&self) -> [bool; 2] => view_and_timeline_visibility;
-            fn has_stops(&self) -> bool => has_lecture_stops;
+            fn staged_parts(&self) -> [bool; 2] => shows_lab_view_and_timeline;
+            fn has_stops(&self) -> bool => has_lecture_pause_points;
             fn captions(&self) -> impl Iterator<Item = &str> => lecture_captions;
             fn caption(&self) -> &str => current_lecture_caption;
             fn next_stop(&self) -> Option<Time> => next_lecture_stop;
@@ -951,12 +956,12 @@ macro_rules! aliases {
             fn is_held(&self) -> bool => is_prediction_pending;
             fn chosen(&self) -> Option<usize> => selected_answer_index;
             fn reply(&self, playback: &Playback) -> Option<AnswerFeedback> => answer_feedback;
-            fn hints(&self) -> Vec<&HintKind> => due_hints;
+            fn hints(&self) -> Vec<&HintKind> => hints_due_after_idle_time;
             fn next_hint(&self) -> Option<f64> => seconds_until_next_hint;
-            fn pass(&mut self, seconds: f64) => add_idle_time;
+            fn pass(&mut self, seconds: f64) => add_learner_idle_seconds;
             fn woke(&mut self) => reset_idle_time;
             fn advance(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => play_until;
-            fn advance_to_what_matters(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => advance_until_significant_message;
+            fn advance_to_what_matters(&mut self, playback: &mut Playback, until: Time, saved: &mut SavedState) -> Option<StepPhaseChange> => play_until_significant_message;
             fn observe(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> => check_goal;
             fn apply(&mut self, action: &action::LessonAction, playback: &mut Playback, saved: &mut SavedState) -> Result<bool, String> => apply_action;
         }
@@ -967,15 +972,15 @@ macro_rules! aliases {
             fn shows(&self, part: &str) -> bool => is_ui_element_revealed;
             fn is_plain(&self) -> bool => is_beginner_mode;
             fn name_of(&self, actor: ActorId) -> String => actor_display_name;
-            fn reveal_for_the_lesson(&mut self) => reveal_lesson_panels;
+            fn reveal_for_the_lesson(&mut self) => reveal_panels_for_lesson_step;
         }
     } };
     (state::link_params) => { sim::renamed! {
         struct Linked => ParsedLinkParams;
-        fn change(text: &str) -> Option<RunVariation> => parse_run_variation;
+        fn change(text: &str) -> Option<ComparedRunDifference> => parse_run_variation;
         use encoded => percent_encode;
         impl ParsedLinkParams {
-            fn has_words(&self) -> bool => applies_to_open_run;
+            fn has_words(&self) -> bool => has_params_for_open_run;
             fn read(link: &str) -> ParsedLinkParams => parse;
         }
         impl State {
@@ -983,7 +988,7 @@ macro_rules! aliases {
             fn work_out(&mut self) => finish_background_work;
             fn set_stage(&mut self, mode: WindowLayoutMode) => set_window_mode;
             fn address(&self) -> Option<String> => url_fragment;
-            fn take_address(&mut self) -> Option<String> => record_url_fragment;
+            fn take_address(&mut self) -> Option<String> => save_and_return_url_fragment;
         }
     } };
     (state::narration) => { sim::renamed! { impl State { fn story_line(&self) -> String => narration_line; } } };
@@ -1013,7 +1018,7 @@ macro_rules! aliases {
         const FACTORS: &[f32] => SPEED_FACTORS;
         struct Pace => PlaybackSpeed;
         fn wanted_rate(view: &ClusterView, next_event_at: Option<Time>) -> f64 => target_playback_rate;
-        fn matters(view: &ClusterView) -> bool => has_significant_message;
+        fn matters(view: &ClusterView) -> bool => has_deliverable_non_routine_message;
         impl PlaybackDirection { Still => Paused; }
         impl PlaybackSpeed {
             fn moves(&self) -> bool => is_playing;
@@ -1021,7 +1026,7 @@ macro_rules! aliases {
             fn short_words(&self) -> String => short_speed_label;
             fn step_factor(&mut self, is_faster: bool) => step_speed_factor;
             fn advance(&mut self, frame_seconds: f64, desired_rate: f64) -> u64 => virtual_ns_for_frame;
-            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => lesson_wait_rate;
+            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => accelerated_rate_while_waiting;
             fn settle(&mut self) => reset_rate_smoothing;
         }
     } };
@@ -1046,9 +1051,9 @@ macro_rules! aliases {
         struct Tale => RunSummary;
         struct Chapter => SummaryStep;
         struct Otherwise => WhatIfAlternative;
-        use Went => WhatIfOutcome;
+        use Went => EditedRunOutcome;
         struct Telling => RunSummaryState;
-        impl WhatIfOutcome { OnItsWay => Pending; Wrong => SameFailure; Well => FailureAvoided; }
+        impl EditedRunOutcome { OnItsWay => Pending; Wrong => SameFailure; Well => FailureAvoided; }
         impl RunSummaryState {
             fn sentence(&self) -> &str => headline;
             fn because(&self) -> impl Iterator<Item = &str> => cause_sentences;
@@ -1057,7 +1062,7 @@ macro_rules! aliases {
             fn is_told(&self) -> bool => has_content;
             fn is_of(&self, run: &Run) -> bool => is_summary_of;
             fn others(&self) -> Vec<WhatIfAlternative> => what_if_alternatives;
-            fn went(&self, playback: &Playback) -> WhatIfOutcome => what_if_outcome;
+            fn went(&self, playback: &Playback) -> EditedRunOutcome => outcome_of_edited_run;
         }
         impl State {
             fn tale(&self) -> Option<&RunSummaryState> => visible_summary;
@@ -1070,11 +1075,11 @@ macro_rules! aliases {
         const KEY_STOPS: &str => CRASH_COUNT_STORAGE_KEY;
         struct Layout => PanelLayout;
         struct Shelf => LabTabSelection;
-        const PLOTS: usize => MAX_CHARTS;
+        const PLOTS: usize => MAX_CHARTS_SHOWN;
         struct FieldNote => UserCausedViolation;
         struct Written => SavedProgram;
         struct Saved => SavedState;
-        const FIELD_NOTES: usize => MAX_CAUSED_FAILURE_RECORDS;
+        const FIELD_NOTES: usize => MAX_FIELD_GUIDE_ENTRIES;
         impl Preferences {
             fn is_still(&self, system_prefers_reduced: bool) -> bool => is_motion_reduced;
             fn set_still(&mut self, is_reduced: bool, system_prefers_reduced: bool) => set_reduced_motion;
@@ -1170,7 +1175,7 @@ macro_rules! aliases {
     (text_format) => { sim::renamed! {
         fn capital(text: &str) -> String => capitalize_first;
         fn counted(count: u64, noun: &str) -> String => format_count_with_noun;
-        fn rounded(text: &str) -> String => truncate_decimals;
+        fn rounded(text: &str) -> String => truncate_numbers_to_three_decimals;
         fn shortened(text: &str, max_chars: usize) -> String => truncate_with_ellipsis;
     } };
     (theme) => { sim::renamed! {
@@ -1209,6 +1214,7 @@ macro_rules! aliases {
         use values_to_fit => mono_font_sized;
         use words => text_font;
         use words_to_fit => text_font_sized;
+        fn canvas_frame(ui: &Ui) -> Frame => canvas_background_frame;
     } };
     (theme::palette) => { sim::renamed! {
         impl Verdict { Broken => Violated; Open => Undecided; NotPromised => NotGuaranteed; }
@@ -1242,7 +1248,7 @@ macro_rules! aliases {
         const CARD_RADIUS: u8 => CARD_CORNER_RADIUS;
         const HAIRLINE: f32 => HAIRLINE_WIDTH;
         const LINE: f32 => LINE_WIDTH;
-        const RING: f32 => RING_STROKE_WIDTH;
+        const RING: f32 => HIGHLIGHT_RING_STROKE_WIDTH;
         const RING_LARGE: f32 => LARGE_RING_STROKE_WIDTH;
         const ICON_SMALL: f32 => SMALL_ICON_SIZE;
         const ICON: f32 => ICON_SIZE;
@@ -1274,7 +1280,11 @@ macro_rules! aliases {
         use Detail => ArrowDetailLevel;
         struct Drawn => ArrowFilter;
         fn causes(story: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> => causal_chain;
-        impl ArrowDetailLevel { All => AllMessages; Some => SignificantOnly; Asked => HighlightedOnly; }
+        impl ArrowDetailLevel {
+            All => AllMessages;
+            Some => SignificantOrHighlightedMessages;
+            Asked => HighlightedOnly;
+        }
         impl ArrowFilter { fn has(&self, viewport: &TimelineViewport<'_>, arrow: &MessageArrow) -> bool => includes; }
         impl TimelineViewport<'_> {
             fn lines(&self, story: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape => arrows_mesh;
@@ -1337,7 +1347,7 @@ macro_rules! aliases {
             fn lane(&mut self, lane: &TimelineLane, end: Time) => paint_lane;
             fn veils(&mut self, story: &TimelineData) => paint_causal_filter_dimming;
             fn flags<'m>(&mut self, marks: &'m [ExecutedCommand], y: f32, bottom: f32) -> Vec<(Rect, &'m ExecutedCommand)> => paint_command_flags;
-            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_marker_space;
+            fn keep_markers(&mut self, top: f32, playhead: Option<Time>, violated_at: Option<Time>) -> Option<Pos2> => reserve_playhead_and_violation_space;
             fn playhead(&mut self, at: Time, top: f32, bottom: f32) => paint_playhead;
             fn notches(&mut self, labelled_times: &[(Time, String)], top: f32, bottom: f32) => paint_time_marker_lines;
             fn notch_words(&mut self, labelled_times: &[(Time, String)], bottom: f32) => paint_time_marker_captions;

@@ -3,7 +3,7 @@
 //!
 //! `cargo web build` puts these texts into one file (`web/tool/src/deferred_text.rs` describes it), and `page.js` downloads that file
 //! and passes it to [`receive_text_download`]. Until then the texts are empty, so anything that is computed from them may be cached only once
-//! [`are_texts_available`] is true. The labs' source code is downloaded separately, and only on demand ([`sources`]).
+//! [`are_downloaded_texts_ready`] is true. The labs' source code is downloaded separately, and only on demand ([`sources`]).
 
 pub mod sources;
 
@@ -48,7 +48,7 @@ pub fn download_status() -> LoadState<()> {
 }
 
 /// Whether the texts are available.
-pub fn are_texts_available() -> bool {
+pub fn are_downloaded_texts_ready() -> bool {
     download_status() == LoadState::Ready(())
 }
 
@@ -62,7 +62,7 @@ pub fn retry_text_download() {
 /// Parses and stores the downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
 /// failed download.
 pub fn receive_text_download(contents: String) {
-    if are_texts_available() {
+    if are_downloaded_texts_ready() {
         return;
     }
     let Some(texts) = split_download_into_named_texts(contents) else {
@@ -100,15 +100,18 @@ fn built_in_or_downloaded_text(built_in: &'static str, folder: &str, name: &str)
 /// A lab's rule card, parsed once. A lab without a valid card gets an empty one.
 pub fn rule_card(lab: &dyn Lab) -> LoadState<&'static RuleCard> {
     match download_status() {
-        LoadState::Ready(()) => {
-            LoadState::Ready(PARSED_RULE_CARDS_BY_LAB.with_borrow_mut(|cache| parse_card_cached(lab, cache)))
-        }
+        LoadState::Ready(()) => LoadState::Ready(
+            PARSED_RULE_CARDS_BY_LAB.with_borrow_mut(|cache| parse_rule_card_cached(lab, cache)),
+        ),
         LoadState::Loading => LoadState::Loading,
         LoadState::Failed => LoadState::Failed,
     }
 }
 
-fn parse_card_cached(lab: &dyn Lab, cache: &mut Vec<(&'static str, &'static RuleCard)>) -> &'static RuleCard {
+fn parse_rule_card_cached(
+    lab: &dyn Lab,
+    cache: &mut Vec<(&'static str, &'static RuleCard)>,
+) -> &'static RuleCard {
     let id = lab.about().id;
     if let Some((_, card)) = cache.iter().find(|(known, _)| *known == id) {
         return card;
@@ -126,14 +129,14 @@ pub(crate) fn glossary_definition(term: &str, built_in: &'static str) -> &'stati
 
 /// A text file in the `app` folder that the web app downloads. [`text_file!`] makes one.
 pub(crate) struct DownloadableText {
-    pub path: &'static str,
+    pub path_in_app_folder: &'static str,
     pub built_in_text: &'static str,
 }
 
 impl DownloadableText {
     /// The file's text, which is empty until the download has finished.
     pub fn text(&self) -> &'static str {
-        built_in_or_downloaded_text(self.built_in_text, "app/", self.path)
+        built_in_or_downloaded_text(self.built_in_text, "app/", self.path_in_app_folder)
     }
 }
 
@@ -174,9 +177,9 @@ pub(crate) mod tests {
         assert!(rule_card(lab).into_ready().is_some());
         assert_eq!(glossary_definition("quorum", ""), "Enough nodes.");
         assert_eq!(glossary_definition("quorum", "A lab's own definition."), "A lab's own definition.");
-        assert_eq!(DownloadableText { path: "a.txt", built_in_text: "" }.text(), "one\ntwo\n");
+        assert_eq!(DownloadableText { path_in_app_folder: "a.txt", built_in_text: "" }.text(), "one\ntwo\n");
         receive_text_download(String::new());
         retry_text_download();
-        assert!(are_texts_available(), "texts that have arrived stay available");
+        assert!(are_downloaded_texts_ready(), "texts that have arrived stay available");
     }
 }

@@ -25,7 +25,7 @@ mod inner {
     }
 
     /// The highest number that is appended to a file name to make it unique.
-    const MAX_NUMBERED_COPIES: u32 = 1_000;
+    const MAX_FILE_NAME_SUFFIX_NUMBER: u32 = 1_000;
 
     /// The directory for relative file names: the downloads directory if there is one, or else the current directory.
     pub fn download_folder() -> PathBuf {
@@ -50,7 +50,7 @@ mod inner {
             if Path::new(name).is_absolute() { PathBuf::from(name) } else { download_folder().join(name) };
         let cannot =
             |path: &Path, error: &std::io::Error| format!("Could not write {}: {error}", path.display());
-        for number in 1..=MAX_NUMBERED_COPIES {
+        for number in 1..=MAX_FILE_NAME_SUFFIX_NUMBER {
             let path = with_copy_number(&requested_path, number);
             match OpenOptions::new().write(true).create_new(true).open(&path) {
                 Ok(mut file) => {
@@ -63,7 +63,7 @@ mod inner {
             }
         }
         Err(format!(
-            "{} and {MAX_NUMBERED_COPIES} numbered copies already exist. Choose another name",
+            "{} and {MAX_FILE_NAME_SUFFIX_NUMBER} numbered copies already exist. Choose another name",
             requested_path.display()
         ))
     }

@@ -39,7 +39,7 @@ pub fn must_await_lesson_download(link: &str) -> bool {
         .and_then(|text| SavedState::from_json(&text).ok())
         .unwrap_or_default();
     saved.lesson.is_some_and(|(name, _)| deferred::is_lesson_text_missing(&name, saved.folder.as_ref()))
-        || deferred::is_linked_lesson_missing(link)
+        || deferred::is_linked_lesson_awaiting_download(link)
 }
 
 pub use inner::{fetch_hosted_file, submit_assignment};

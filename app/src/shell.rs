@@ -20,7 +20,7 @@ use sim::ActorId;
 
 use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
 use crate::below_canvas::{
-    BelowCanvasPane, lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui,
+    WidgetsBelowCanvas, lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui,
 };
 use crate::canvas::{self, Canvas, menu::LabMenuEntries};
 use crate::command;
@@ -41,7 +41,7 @@ use crate::server_requests::{self, ServerResponse};
 use crate::state::saved_state;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::state::user_lessons::UserLessonContent;
-use crate::state::{State, UiShellRequest, lesson as course};
+use crate::state::{AppShellRequest, State, lesson as course};
 use crate::theme::{self, spacing};
 use crate::timeline::Timeline;
 use crate::widgets;
@@ -82,9 +82,9 @@ impl WidthClass {
 
 /// The transient UI state of each panel, such as text being typed or an open menu.
 #[derive(Default)]
-struct PanelStates {
+struct TransientPanelUiStates {
     canvas: Canvas,
-    below_canvas_pane: BelowCanvasPane,
+    below_canvas_pane: WidgetsBelowCanvas,
     inspector: Inspector,
     commands_panel: CommandListPanel,
     settings_panel: SettingsPanel,
@@ -92,7 +92,7 @@ struct PanelStates {
     code_editor: ProgramPanel,
     language_reference: LanguageReferencePage,
     /// While the language reference is open, the index of the run that was current when it opened. Opening another run closes it.
-    reference_opened_in_run: Option<u32>,
+    run_index_when_reference_opened: Option<u32>,
     editor_column_sizes: editor_column::EditorColumnSizes,
     command_palette: CommandPalette,
     run_until_dialog: RunUntilDialog,
@@ -104,7 +104,7 @@ struct PanelStates {
     history_view: history::HistoryViewer,
     comparison_panel: comparison::ComparisonPanel,
     comparison_canvas: Canvas,
-    comparison_below_canvas: BelowCanvasPane,
+    comparison_below_canvas: WidgetsBelowCanvas,
     /// Identifies the run that was painted last. See [`State::run_navigation_index`].
     last_painted_run_index: u32,
     divider_offsets: center_column::PaneDividerOffsets,
@@ -112,10 +112,10 @@ struct PanelStates {
     hides_spoilers: bool,
 }
 
-impl PanelStates {
+impl TransientPanelUiStates {
     /// Resets zoom and scrolling when a different run has been opened.
     fn reset_view_if_new_run(&mut self, run_index: u32) {
-        self.reference_opened_in_run.take_if(|opened_over| *opened_over != run_index);
+        self.run_index_when_reference_opened.take_if(|opened_over| *opened_over != run_index);
         if std::mem::replace(&mut self.last_painted_run_index, run_index) != run_index {
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
@@ -128,7 +128,7 @@ impl PanelStates {
 /// The Potholes application.
 pub struct App {
     state: State,
-    panel_states: PanelStates,
+    panel_states: TransientPanelUiStates,
     /// The time of the previous frame, in seconds on egui's clock.
     last_frame_at_seconds: Option<f64>,
     /// Persists the state between visits. `None` in tests and screenshots.
@@ -139,7 +139,7 @@ pub struct App {
 }
 
 /// The longest press that counts as a click, in seconds, before allowing for slow frames. This is egui's default.
-const MAX_CLICK_SECONDS: f64 = 0.8;
+const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
 /// How far a tab's scroll bar extends into the margin.
 const SCROLL_BAR_OVERHANG: f32 = 9.0;
 /// The heights of a phone's top bar and bottom bar.
@@ -164,7 +164,7 @@ impl App {
         theme::install_theme(&cc.egui_ctx);
         cc.egui_ctx.options_mut(|options| options.quit_shortcuts.clear());
         let had_run = startup.saved.has_open_run();
-        persister.increment_crash_counter();
+        persister.pre_increment_startup_crash_counter();
         let mut state = State::restore(startup.saved);
         persister.undo_crash_counter_increment();
         if let Some(link) = link {
@@ -184,7 +184,7 @@ impl App {
 
     /// Opens a lesson or assignment from disk, and reloads it whenever the file is saved.
     #[cfg(not(target_arch = "wasm32"))]
-    pub fn open_and_watch(&mut self, content: UserLessonContent, path: std::path::PathBuf) {
+    pub fn open_lesson_and_watch_file(&mut self, content: UserLessonContent, path: std::path::PathBuf) {
         self.file_watcher = Some(FileWatcher::new(path));
         self.state.open_user_lesson_content(content);
     }
@@ -206,7 +206,7 @@ impl App {
     pub fn from_state(state: State) -> App {
         App {
             state,
-            panel_states: PanelStates::default(),
+            panel_states: TransientPanelUiStates::default(),
             last_frame_at_seconds: None,
             persister: None,
             #[cfg(not(target_arch = "wasm32"))]
@@ -235,7 +235,7 @@ impl App {
     }
 
     /// The lab's picture as it was painted last, for tests.
-    pub fn overview_tab(&self) -> &crate::whiteboard::OverviewTab {
+    pub fn last_painted_overview_tab(&self) -> &crate::whiteboard::OverviewTab {
         self.panel_states.below_canvas_pane.overview_tab()
     }
 
@@ -300,7 +300,7 @@ impl App {
         let at_home = self.state.home.is_some();
         // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
         let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
-        let is_covered = is_covered || self.panel_states.reference_opened_in_run.is_some();
+        let is_covered = is_covered || self.panel_states.run_index_when_reference_opened.is_some();
         let is_overlay_open =
             self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
         let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
@@ -357,7 +357,7 @@ impl App {
         // long press.
         let frame = context.input(|input| f64::from(input.stable_dt));
         context.options_mut(|options| {
-            options.input_options.max_click_duration = MAX_CLICK_SECONDS + 2.0 * frame
+            options.input_options.max_click_duration = MAX_CLICK_HOLD_SECONDS + 2.0 * frame
         });
         let now = context.input(|input| input.time);
         let seconds = self.last_frame_at_seconds.map_or(0.0, |last| (now - last).max(0.0));
@@ -381,7 +381,7 @@ impl App {
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
             self.panel_states.request_form.request_focus();
         }
-        self.sync_reference_visibility(&action);
+        self.toggle_language_reference_for_action(&action);
         self.state.apply_action(action);
     }
 
@@ -397,25 +397,25 @@ impl App {
         }
         for request in std::mem::take(&mut self.state.requests) {
             match request {
-                UiShellRequest::Copy(text) => context.copy_text(text),
-                UiShellRequest::OpenPalette => self.focus_search_or_palette(&[]),
-                UiShellRequest::OpenRunUntilDialog => self.panel_states.run_until_dialog.open(),
-                UiShellRequest::OpenExportDialog => self
+                AppShellRequest::Copy(text) => context.copy_text(text),
+                AppShellRequest::OpenPalette => self.focus_search_or_palette(&[]),
+                AppShellRequest::OpenRunUntilDialog => self.panel_states.run_until_dialog.open(),
+                AppShellRequest::OpenExportDialog => self
                     .panel_states
                     .export_dialog
                     .open(&self.state, self.panel_states.below_canvas_pane.visible_time_range()),
-                UiShellRequest::Export(part) => match export::export_open_run(&self.state, &part) {
+                AppShellRequest::Export(part) => match export::export_open_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
                 },
-                UiShellRequest::SaveComparisonScreenshot => self.save_comparison_screenshot(context.theme()),
-                UiShellRequest::Save(name, bytes) => self.save_file(&name, &bytes),
-                UiShellRequest::Fetch(name) => server_requests::fetch_hosted_file(context, &name),
-                UiShellRequest::HandIn { name, link } => {
+                AppShellRequest::SaveComparisonScreenshot => self.save_comparison_screenshot(context.theme()),
+                AppShellRequest::Save(name, bytes) => self.save_file(&name, &bytes),
+                AppShellRequest::Fetch(name) => server_requests::fetch_hosted_file(context, &name),
+                AppShellRequest::HandIn { name, link } => {
                     server_requests::submit_assignment(context, &name, &link)
                 }
-                UiShellRequest::ApplyPreferences => self.apply_preferences(context),
-                UiShellRequest::DeleteBackup => {
+                AppShellRequest::ApplyPreferences => self.apply_preferences(context),
+                AppShellRequest::DeleteSavedStateBackup => {
                     if let Some(persister) = &mut self.persister {
                         persister.delete_backup();
                     }
@@ -438,7 +438,7 @@ impl App {
         self.panel_states.reset_view_if_new_run(self.state.run_navigation_index());
         self.panel_states
             .below_canvas_pane
-            .sync_timeline_range_with_link(&mut self.panel_states.comparison_below_canvas, &mut self.state);
+            .sync_time_range_with_url(&mut self.panel_states.comparison_below_canvas, &mut self.state);
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.
@@ -454,7 +454,7 @@ impl App {
             self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
         let shows_editor =
             is_desk && shows_run && self.has_editor_column() && self.state.is_inspector_shown();
-        if self.panel_states.reference_opened_in_run.is_some() && !shows_editor {
+        if self.panel_states.run_index_when_reference_opened.is_some() && !shows_editor {
             self.language_reference_ui(ui);
             return self.overlays_ui(ui, 0.0, actions);
         }
@@ -475,7 +475,7 @@ impl App {
         }
         self.panel_states.home_page.reset_search_and_scroll();
         if self.panel_states.hides_spoilers {
-            let frame = theme::canvas_frame(ui);
+            let frame = theme::canvas_background_frame(ui);
             CentralPanel::default()
                 .frame(frame)
                 .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
@@ -512,7 +512,7 @@ impl App {
             pages::show_open_page(ui, &self.state, &mut self.panel_states.modal_pages, actions)
         {
             self.state.saved.preferences = preferences;
-            self.state.requests.push(UiShellRequest::ApplyPreferences);
+            self.state.requests.push(AppShellRequest::ApplyPreferences);
             ui.ctx().request_repaint();
         }
         self.panel_states.run_until_dialog.show(ui, &self.state, actions);
@@ -605,7 +605,7 @@ impl App {
             });
         }
         CentralPanel::default()
-            .frame(theme::canvas_frame(ui))
+            .frame(theme::canvas_background_frame(ui))
             .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
     }
 
@@ -614,7 +614,10 @@ impl App {
         let tab = self.state.saved.layout.tab;
         let other = !matches!(
             tab,
-            SidePanelTab::Inspector | SidePanelTab::Lesson | SidePanelTab::LabViews | SidePanelTab::Timeline
+            SidePanelTab::Inspector
+                | SidePanelTab::Lesson
+                | SidePanelTab::LabSpecificViews
+                | SidePanelTab::Timeline
         );
         if other || width_class != WidthClass::Wide {
             ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
@@ -645,7 +648,7 @@ impl App {
             }
             SidePanelTab::CodeEditor => {
                 panel_states.code_editor.show(ui, state, actions);
-                self.save_draft();
+                self.save_editor_draft_if_changed();
             }
             SidePanelTab::Comparison => panel_states.comparison_panel.show(ui, state, actions),
             SidePanelTab::Lesson => {
@@ -655,7 +658,7 @@ impl App {
                     run_summary::show_run_summary_panel(ui, state, telling, actions);
                 }
             }
-            SidePanelTab::LabViews => {
+            SidePanelTab::LabSpecificViews => {
                 let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
                 ui.allocate_ui(size, |ui| {
                     lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, false, actions)
@@ -679,13 +682,16 @@ impl App {
     fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
-        let area = if plain { shopping_lists::cluster_and_lists_rect(rect) } else { rect };
-        let canvas_area =
-            if state.is_ui_element_revealed("lists") { shopping_lists::cluster_rect(area) } else { area };
+        let area = if plain { shopping_lists::cluster_and_shopping_lists_rect(rect) } else { rect };
+        let canvas_area = if state.is_ui_element_revealed("lists") {
+            shopping_lists::area_left_for_cluster(area)
+        } else {
+            area
+        };
         let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
         let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
-        let is_tight = rect.height() < COMPACT_CHIPS_BELOW_HEIGHT;
+        let is_tight = rect.height() < MIN_HEIGHT_FOR_NORMAL_CHIPS;
         let chips = if is_tight {
             theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
         } else {
@@ -729,17 +735,17 @@ const NARRATION_HEIGHT: f32 = 24.0;
 /// A cluster diagram shorter than this has no narration line, and reserves no space for chips while there are none.
 const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
 /// If the cluster diagram is shorter than this, the chips above it get narrower margins.
-const COMPACT_CHIPS_BELOW_HEIGHT: f32 = 300.0;
+const MIN_HEIGHT_FOR_NORMAL_CHIPS: f32 = 300.0;
 
 impl App {
     /// Runs a frame with crash detection, and saves any changes that it made.
     fn run_frame_detecting_crashes(&mut self, ui: &mut Ui) {
         if let Some(persister) = &mut self.persister {
-            persister.increment_crash_counter();
+            persister.pre_increment_startup_crash_counter();
         }
         self.run_frame_catching_panics(ui, App::run_frame);
         if let Some(persister) = &mut self.persister {
-            if persister.count_startup_frame() {
+            if persister.record_frame_and_needs_more() {
                 ui.ctx().request_repaint();
             }
             persister.save_if_changed(&mut self.state);
@@ -762,9 +768,10 @@ impl App {
         if !persister.try_recover_from_panic() {
             resume_unwind(panic);
         }
-        let backup = persister.back_up_state(&self.state.to_saved_state());
+        let backup = persister.back_up_state_after_panic(&self.state.to_saved_state());
         let saved = std::mem::take(&mut self.state.saved).without_run(false);
-        (self.state, self.panel_states) = (State::at_welcome_screen(saved), PanelStates::default());
+        (self.state, self.panel_states) =
+            (State::at_welcome_screen(saved), TransientPanelUiStates::default());
         self.state.offer_backup_recovery(PANIC_RECOVERY_MESSAGE, backup);
         ui.ctx().request_repaint();
     }
@@ -917,7 +924,7 @@ mod tests {
             Some(PANIC_RECOVERY_MESSAGE)
         );
         paint(&mut app, App::run_frame);
-        app.state.apply_action(UiAction::Aside(crate::action::RecoveryBackupAction::Open));
+        app.state.apply_action(UiAction::Aside(crate::action::RecoveryBackupAction::OpenBackedUpRun));
         assert_eq!(app.state.playback.run(), &run);
         let again = catch_unwind(AssertUnwindSafe(|| paint(&mut app, |_, _| panic!("on purpose"))));
         assert!(again.is_err());

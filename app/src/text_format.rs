@@ -15,7 +15,7 @@ pub fn format_count_with_noun(count: u64, noun: &str) -> String {
 }
 
 /// Truncates every number in `text` to at most three decimal places.
-pub fn truncate_decimals(text: &str) -> String {
+pub fn truncate_numbers_to_three_decimals(text: &str) -> String {
     let round = |word: &str| match word.split_once('.') {
         Some((whole, part)) if part.len() > 3 && word.parse::<f64>().is_ok() => {
             format!("{whole}.{}", &part[..3])
@@ -45,7 +45,7 @@ mod tests {
         );
         assert_eq!(truncate_with_ellipsis("shopping", 4), "sho…");
         assert_eq!(
-            truncate_decimals("n1.12345 waits for 5.413010954 s, not 5.4 s"),
+            truncate_numbers_to_three_decimals("n1.12345 waits for 5.413010954 s, not 5.4 s"),
             "n1.12345 waits for 5.413 s, not 5.4 s"
         );
     }

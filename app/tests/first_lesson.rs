@@ -33,7 +33,7 @@ fn at_step(name: &str, step: usize) -> State {
     let (course, playback) =
         ActiveLesson::open_built_in_at_step(name, step, false).expect("the lesson replays");
     (state.lesson, state.playback) = (Some(course), playback);
-    state.reveal_lesson_panels();
+    state.reveal_panels_for_lesson_step();
     state.pause_playback();
     state
 }
@@ -105,11 +105,11 @@ fn waits_are_short_and_explained() {
         if course(&window).phase() != StepPhase::Done {
             let step = course(&window).step_index() + 1;
             assert!(
-                course(&window).session().awaited_event_description().is_some(),
+                course(&window).session().step_waiting_message().is_some(),
                 "step {step} does not say for what"
             );
             assert_eq!(main(&window), None, "step {step}: nothing is to be pressed while it waits");
-            assert!(course(&window).due_hints().is_empty());
+            assert!(course(&window).hints_due_after_idle_time().is_empty());
             assert!(
                 window.query_by_label_contains("Press").is_none(),
                 "step {step} asks for what was pressed"
@@ -235,7 +235,8 @@ fn the_primary_action_is_the_first_tab_stop() {
     }
     // The keys have chosen the first answer and pressed the button.
     assert!(
-        !course(&window).is_prediction_pending() && course(&window).session().is_performing_solution()
+        !course(&window).is_prediction_pending()
+            && course(&window).session().is_solution_playback_in_progress()
             || course(&window).phase() == StepPhase::Done
     );
     wait(&mut window);

@@ -169,7 +169,7 @@ fn every_form_gives_back_the_link_with_its_options() {
 fn a_link_may_be_wrapped_at_any_width() {
     let words =
         format!("{}&assignment={}", link(&run()), lessons::link_encoding::encode_text_for_url(HOMEWORK));
-    for width in 30..testkit::quick_or_deep(50, 200) {
+    for width in 30..testkit::pick_by_test_depth(50, 200) {
         for separator in ["\n", "\r\n> ", " ", " > "] {
             let text = format!("{}{separator}Ada", wrap(&format!("{PAGE}?r={words}"), width, separator));
             assert_eq!(pasted_link::extract_link(&text), Ok(format!("#{words}")), "{text}");
@@ -196,7 +196,7 @@ fn replay_grade_and_the_window_read_every_form() {
     };
     let expected = replayed(&link(&run()));
     let forms = forms(&format!("{}&play", link(&run())));
-    for (form, text) in forms.iter().step_by(testkit::quick_or_deep(3, 1)) {
+    for (form, text) in forms.iter().step_by(testkit::pick_by_test_depth(3, 1)) {
         std::fs::write(&mail, text).unwrap();
         assert_eq!([replayed(text), replayed(&mail)], [expected.clone(), expected.clone()], "{form}");
         let said = say_if(&["grade", "--assignment", &homework, text, &mail], false);
@@ -277,7 +277,7 @@ fn commands_warn_of_a_truncated_file_but_not_of_a_hand_written_one() {
         }
         let mut state = window();
         state.open_file("run.txt", text.as_bytes());
-        assert_eq!(state.playback.replay_warning().is_some(), warns, "{text}");
+        assert_eq!(state.playback.replay_mismatch_warning().is_some(), warns, "{text}");
     }
 }
 

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use run::Run;
 use serde_json::Value;
 use sim::{ProgramSource, RunPosition, Time};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 use crate::support::Folder;
 
@@ -54,7 +54,7 @@ fn a_class_with_runaways_gets_a_line_for_each_hand_in() {
     let mut class: Vec<_> =
         runaways.iter().map(|[name, _, program]| (name.to_string(), program.to_string())).collect();
     let correct = |number| (format!("student-{number}"), format!("const ID = {number};\n{CORRECT}"));
-    class.extend((class.len()..quick_or_deep(class.len() + 2, 60)).map(correct));
+    class.extend((class.len()..pick_by_test_depth(class.len() + 2, 60)).map(correct));
     let (code, lines) = grade(ASSIGNMENT, &class, &["--memory-limit", "700MB"]);
     assert_eq!((code, lines.len()), (Some(1), class.len()));
     for line in lines {

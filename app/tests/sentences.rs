@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use potholes::state::State;
-use potholes::state::gallery::{self, GalleryFailure};
+use potholes::state::gallery::{self, GalleryEntry};
 use potholes::state::headline::VerdictHeadline;
 use run::explanation::ExplanationStep;
 use sim::RunPosition;
@@ -37,7 +37,7 @@ impl Snapshot {
         }
     }
 
-    fn add_failure(&mut self, failure: &GalleryFailure) {
+    fn add_failure(&mut self, failure: &GalleryEntry) {
         let run = failure.parse_run().unwrap();
         let state = State::from_link(&run.to_link(RunPosition::end_of(run.end), None), MAX_EVENTS).unwrap();
         let (playback, names) = (&state.playback, state.lab().names());
@@ -81,7 +81,7 @@ fn sentences_about_real_failures_match_the_snapshot() {
     // One failure per lab keeps the test fast.
     let mut labs = BTreeSet::new();
     for failure in
-        gallery::all_failures().filter(|failure| labs.insert(failure.parse_run().unwrap().lab_id()))
+        gallery::all_gallery_failures().filter(|failure| labs.insert(failure.parse_run().unwrap().lab_id()))
     {
         snapshot.add_failure(&failure);
     }

@@ -15,7 +15,7 @@ use potholes::state::State;
 use potholes::state::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::{ActorId, RunPosition, Time};
-use testkit::{every_nth_unless_deep, quick_or_deep};
+use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
 /// Window sizes in pixels: the smallest phone, a typical phone, a laptop and a 4K display.
 const SIZES: [Vec2; 4] = [vec2(320.0, 480.0), vec2(390.0, 844.0), vec2(1280.0, 800.0), vec2(3840.0, 2160.0)];
@@ -77,13 +77,13 @@ fn lab(lab: &'static dyn sim::Lab, end: Time) -> State {
 
 #[test]
 fn every_lab_at_every_size() {
-    let end = Time::millis(quick_or_deep(3_000, 70_000));
+    let end = Time::millis(pick_by_test_depth(3_000, 70_000));
     for about in every_nth_unless_deep(catalog::LABS, 13) {
         let mut window = Window::new(lab(*about, end));
         // Late in the run, select a node and switch the phone's sheet to another tab.
         let looks = [
             (Time::millis(300), Selection::None, SidePanelTab::Verdict),
-            (end, Selection::Actor(ActorId::node(1)), SidePanelTab::LabViews),
+            (end, Selection::Actor(ActorId::node(1)), SidePanelTab::LabSpecificViews),
         ];
         for (moment, selection, tab) in looks {
             window.app.state_mut().playback.jump_to(RunPosition::end_of(moment));
@@ -128,7 +128,7 @@ fn every_step_of_every_lesson_at_every_size() {
             window.app.state_mut().apply_action(UiAction::Lesson(LessonAction::NextStep));
         }
     }
-    assert!(steps > quick_or_deep(10, 60) && done == steps, "{done} of {steps} steps were done");
+    assert!(steps > pick_by_test_depth(10, 60) && done == steps, "{done} of {steps} steps were done");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         AppPage::Home,
         AppPage::Lessons,
         AppPage::Labs,
-        AppPage::CausedFailures,
+        AppPage::ViolationsCausedByLearner,
         AppPage::Glossary,
         AppPage::Settings,
         AppPage::FailureGallery,
@@ -227,7 +227,7 @@ fn nothing_overlaps_on_the_canvas() {
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut window = Window::new(State::new(Playback::new(run), saved));
-        for &ms in quick_or_deep(&[1_700][..], &[300, 750, 1_250, 1_700, 2_400, 2_950]) {
+        for &ms in pick_by_test_depth(&[1_700][..], &[300, 750, 1_250, 1_700, 2_400, 2_950]) {
             window.app.state_mut().playback.jump_to(RunPosition::end_of(Time::millis(ms)));
             window.app.state_mut().selection =
                 if ms == 1_700 { Selection::Actor(ActorId::node(1)) } else { Selection::None };
@@ -308,7 +308,7 @@ fn no_labels_overlap_on_the_timeline() {
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut window = Window::new(State::new(Playback::new(run), saved));
-        for &ms in quick_or_deep(&[2_350][..], &[900, 2_350, 12_000, 2_300]) {
+        for &ms in pick_by_test_depth(&[2_350][..], &[900, 2_350, 12_000, 2_300]) {
             window.app.state_mut().playback.jump_to(RunPosition::end_of(Time::millis(ms)));
             for text in [1.0, 2.0] {
                 for size in LOOKED_AT {

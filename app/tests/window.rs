@@ -353,7 +353,7 @@ fn finish(name: &str) {
         pass(&mut window, 1);
         let state = window.state().state();
         let course = state.lesson.as_ref().expect("the lesson is open");
-        let doing = course.session().is_performing_solution() || state.pace.is_playing();
+        let doing = course.session().is_solution_playback_in_progress() || state.pace.is_playing();
         match (course.phase(), course.main(&state.saved)) {
             (StepPhase::Done, _) if course.session().is_finished() => break,
             (StepPhase::AwaitingPrediction, _) if course.selected_answer_index().is_none() => {
@@ -403,7 +403,7 @@ fn a_lesson_puts_a_strip_in_front_and_then_the_learner_chooses() {
                 state.apply_action(UiAction::Lesson(LessonAction::Choose(0)));
                 state.apply_action(UiAction::Lesson(LessonAction::SubmitAnswer));
             }
-            StepPhase::AwaitingLearnerAction if !course.session().is_performing_solution() => {
+            StepPhase::AwaitingLearnerAction if !course.session().is_solution_playback_in_progress() => {
                 state.apply_action(UiAction::Lesson(LessonAction::PerformStepForLearner))
             }
             _ => {}

@@ -38,7 +38,7 @@ fn assert_violated(report: &Value, guarantee: &str, reason: &str) {
 #[test]
 fn a_raft_without_snapshots_stays_within_the_limits() {
     let raft = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/yours/tests/data/raft.rhai");
-    let length = testkit::quick_or_deep("3s", "30s");
+    let length = testkit::pick_by_test_depth("3s", "30s");
     let report = run("--set workload=lin-kv --set clients=6", &["--code", raft, "--for", length], 0);
     assert_eq!(claim(&report, "linearizable")["holds"], true);
     assert!(report["operations"]["ok"].as_u64() > Some(10), "{report}");
@@ -168,7 +168,7 @@ fn the_counters_potholes_are_suggested_only_for_the_built_in_counter() {
         let mut run = run::Run::new(catalog::lab("yours").unwrap());
         run.parameters.assign(&format!("workload={workload}")).unwrap();
         run.parameters.set_code(code.map(sim::ProgramSource::new));
-        run::failure_search::relevant_potholes::potholes_violating(
+        run::failure_search::relevant_potholes::potholes_able_to_violate(
             &run,
             run::failure_search::SearchGoal::AnyViolation,
         )

@@ -5,7 +5,7 @@
 //! prose matches the run. It also checks that every name in a condition exists in the lab.
 
 use crate::condition::validation::ConditionValidator;
-use crate::condition::{Condition, ConditionEventScope};
+use crate::condition::{Condition, EventsVisibleToCondition};
 use crate::file::{Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::prose::Paragraph;
@@ -50,22 +50,22 @@ impl LessonCheckReport {
 
 /// Replays a lesson and makes every check.
 pub fn check_lesson(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), RedundancyCheck::Enabled)
+    check_steps(lesson.into(), RedundantActionCheck::Enabled)
 }
 
 /// Replays a lesson once. This makes every check except the slow one, which repeats each step without each of its actions.
-pub fn check_lesson_quickly(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
-    check_steps(lesson.into(), RedundancyCheck::Disabled)
+pub fn check_lesson_without_redundancy_check(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
+    check_steps(lesson.into(), RedundantActionCheck::Disabled)
 }
 
 /// Whether to check that a step's solution needs every one of its actions.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum RedundancyCheck {
+enum RedundantActionCheck {
     Enabled,
     Disabled,
 }
 
-fn check_steps(lesson: LessonHandle, leave_one_out: RedundancyCheck) -> LessonCheckReport {
+fn check_steps(lesson: LessonHandle, leave_one_out: RedundantActionCheck) -> LessonCheckReport {
     let mut checked = LessonCheckReport {
         lesson: lesson.id.clone(),
         wrong: check_referenced_names(&lesson),
@@ -161,7 +161,7 @@ pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
 /// Reports the `continue` actions that name a step that does not exist. A step in another file cannot be checked from here.
 fn unknown_step_problems(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
     lesson.steps.iter().filter_map(move |step| {
-        let (source, id) = step.program_source_step(lesson)?;
+        let (source, id) = step.continued_lesson_and_step_ids(lesson)?;
         let exists = match crate::find(source) {
             _ if source == lesson.id => lesson.step_index(id).is_some(),
             Some(built_in) => built_in.step_index(id).is_some(),
@@ -251,26 +251,26 @@ fn check_step(
     session: &mut LessonSession,
     playback: &mut Playback,
     step: &LessonStep,
-    leave_one_out: RedundancyCheck,
+    leave_one_out: RedundantActionCheck,
     problems: &mut Vec<LessonProblem>,
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem {
         line,
         reason: format!("step “{}”: {reason}", step.id),
     };
-    session.play_to_question(playback)?;
+    session.play_until_learner_must_act(playback)?;
     if session.phase() == StepPhase::AwaitingPrediction {
         session.record_answer(LearnerAnswer::NotSure);
     }
     if let Some(until) = &step.until {
-        if !step.solution.is_empty() && until.holds(playback, session.condition_event_scope()) {
+        if !step.solution.is_empty() && until.holds(playback, session.events_visible_to_step_conditions()) {
             problems.push(problem(
                 step.lines.until,
                 "the step's “until:” condition already holds before the learner does anything",
             ));
         }
-        if leave_one_out == RedundancyCheck::Enabled {
-            check_every_action_needed(session, playback, step, problems);
+        if leave_one_out == RedundantActionCheck::Enabled {
+            check_no_redundant_solution_action(session, playback, step, problems);
         }
     } else if !step.solution.is_empty() {
         // Without a condition, the step would pass even if the learner skipped the actions.
@@ -281,7 +281,7 @@ fn check_step(
     session.perform_actions(&actions, playback)?;
     check_prose_values_match_run(&step.then, playback, step, problems);
     if let Some(prediction) = &step.predict {
-        let scope = session.condition_event_scope();
+        let scope = session.events_visible_to_step_conditions();
         let right: Vec<&str> = prediction
             .choices
             .iter()
@@ -307,7 +307,7 @@ fn check_step(
 }
 
 /// Checks that the solution fails without any one of its actions.
-fn check_every_action_needed(
+fn check_no_redundant_solution_action(
     session: &LessonSession,
     playback: &Playback,
     step: &LessonStep,
@@ -341,7 +341,7 @@ fn check_prose_values_match_run(
 ) {
     for paragraph in paragraphs {
         for (written, is) in paragraph.live_expressions() {
-            let value = is.evaluate(playback, ConditionEventScope::default()).to_string();
+            let value = is.evaluate(playback, EventsVisibleToCondition::default()).to_string();
             if value != written {
                 let reason = format!(
                     "step “{}”: the text says “{written}”, but the expression {is} evaluates to {value}",

@@ -6,7 +6,7 @@ macro_rules! aliases {
     (assignment) => { sim::renamed! {
         struct Given => AssignmentStartingRun;
         use alike => similarity;
-        use ASKS => GRADED_REQUIREMENT_KEYS;
+        use ASKS => REQUIREMENT_KEYS;
         use Judging => Grader;
         use Mark => Grade;
         use faults_of => fault_count;
@@ -20,7 +20,7 @@ macro_rules! aliases {
     (assignment::grading) => { sim::renamed! {
         impl Grader { fn mark(&self) -> &Grade => grade; fn judge(self) -> Grade => grade_to_completion; }
         impl Assignment {
-            fn seems_done(&self, playback: &Playback) -> bool => might_meet_requirements;
+            fn seems_done(&self, playback: &Playback) -> bool => is_run_worth_grading;
             fn check_goal(&self) -> Result<(), String> => check_not_already_solved;
             fn mark_of_the_solution(&self) -> Option<Grade> => grade_solution;
         }
@@ -41,13 +41,13 @@ macro_rules! aliases {
         impl LessonCheckReport { fn holds(&self) -> bool => has_passed; }
     } };
     (condition) => { sim::renamed! {
-        use Scope => ConditionEventScope;
-        use Seen => NamesInSampleRuns;
-        use seen => collect_sample_run_names;
+        use Scope => EventsVisibleToCondition;
+        use Seen => NamesSeenInSampleRuns;
+        use seen => collect_names_from_sample_runs;
         use BadCondition => ConditionSyntaxError;
         use Value => ConditionValue;
         impl Condition {
-            fn value(&self, playback: &Playback, scope: ConditionEventScope) -> ConditionValue => evaluate;
+            fn value(&self, playback: &Playback, scope: EventsVisibleToCondition) -> ConditionValue => evaluate;
             fn check(&self, run: Option<&Run>) -> Result<(), String> => validate_as_boolean;
             fn check_value(&self, run: Option<&Run>) -> Result<(), String> => validate_as_any_type;
         }
@@ -118,7 +118,7 @@ macro_rules! aliases {
         impl Paragraph {
             fn words(&self) -> usize => word_count;
             fn plain(&self) -> String => plain_text;
-            fn shown(&self, playback: &Playback, scope: ConditionEventScope) -> Vec<RenderedProseSpan> => render;
+            fn shown(&self, playback: &Playback, scope: EventsVisibleToCondition) -> Vec<RenderedProseSpan> => render;
             fn values(&self) -> impl Iterator<Item = (&str, &Condition)> => live_expressions;
         }
     } };
@@ -139,13 +139,13 @@ macro_rules! aliases {
         impl LearnerAnswer { Unknown => NotSure; }
         impl LessonSession {
             fn finished(&self) -> bool => is_finished;
-            fn asks(&self) -> bool => is_question_open;
+            fn asks(&self) -> bool => is_awaiting_prediction;
             fn shows(&self, element: &str) -> bool => is_element_visible;
-            fn panels(&self) -> Vec<&str> => revealed_elements;
+            fn panels(&self) -> Vec<&str> => ui_elements_revealed_so_far;
             fn press(&mut self, playback: &mut Playback) => queue_solution;
-            fn is_untouched(&self, playback: &Playback) -> bool => is_run_unchanged;
-            fn is_doing(&self) -> bool => is_performing_solution;
-            fn wants_search(&self) -> bool => is_search_action_next;
+            fn is_untouched(&self, playback: &Playback) -> bool => is_run_unchanged_this_step;
+            fn is_doing(&self) -> bool => is_solution_playback_in_progress;
+            fn wants_search(&self) -> bool => is_next_action_a_search;
             fn observe(&mut self, playback: &Playback) -> Option<StepPhaseChange> => update_phase;
             fn answer(&mut self, answer: LearnerAnswer) => record_answer;
             fn answered(&self) -> Option<LearnerAnswer> => current_answer;
@@ -156,11 +156,12 @@ macro_rules! aliases {
             fn hints(&self, idle_time: Span) -> impl Iterator<Item = &HintKind> => due_hints;
             fn prose(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> => render_intro;
             fn then(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> => render_closing_text;
-            fn waiting_for(&self) -> Option<&str> => awaited_event_description;
-            fn do_it(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => perform_solution;
+            fn waiting_for(&self) -> Option<&str> => step_waiting_message;
+            fn do_it(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => apply_recorded_step_solution;
             fn skip(&mut self, playback: &mut Playback) => skip_step;
-            fn play_up(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => play_to_question;
+            fn play_up(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> => play_until_learner_must_act;
             fn back_to(&mut self, step_id: &str, playback: &mut Playback) -> Result<(), SolutionReplayError> => rewind_to_step;
+            fn advance(&mut self, playback: &mut Playback, until: Time) -> Option<StepPhaseChange> => play_until_phase_change;
         }
     } };
     (text_decoding) => { sim::renamed! { fn read(bytes: &[u8]) -> Result<String, String> => decode_text_file; } };

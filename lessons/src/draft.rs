@@ -11,7 +11,7 @@ const MAX_DRAFTED_STEPS: usize = 20;
 /// How long the run continues after the last command before its outcome is checked, unless it ends earlier.
 const WAIT_AFTER_LAST_COMMAND: Span = Span::secs(5);
 /// The checkers' budget for deciding the outcome: rounds, and events per round.
-const MAX_CHECKER_ROUNDS: u32 = 200;
+const MAX_CHECKER_ROUNDS_FOR_VERDICT: u32 = 200;
 const EVENTS_PER_CHECKER_ROUND: u64 = 100_000;
 
 /// The placeholder sentences that the teacher should replace.
@@ -54,7 +54,7 @@ pub fn draft_lesson(run: &Run, file_name: &str) -> Result<String, String> {
             steps.len()
         ));
     }
-    let mut text = draft_header(run, file_name);
+    let mut text = draft_lesson_front_matter(run, file_name);
     let mut untouched = run.clone();
     untouched.commands.clear();
     let mut playback = Playback::new(untouched);
@@ -68,11 +68,11 @@ pub fn draft_lesson(run: &Run, file_name: &str) -> Result<String, String> {
     if number == 0 {
         return Err("none of this run's commands had any effect".to_owned());
     }
-    text.push_str(&draft_outcome_step(&mut playback));
+    text.push_str(&draft_final_guarantee_question(&mut playback));
     Ok(text)
 }
 
-fn draft_header(run: &Run, file_name: &str) -> String {
+fn draft_lesson_front_matter(run: &Run, file_name: &str) -> String {
     let about = run.lab().about();
     let title = file_name.trim_end_matches(".md").replace(['-', '_'], " ");
     let mut text = format!("---\ntitle: {title}\nlab: {} {} seed={}", about.id, about.revision, run.seed);
@@ -112,7 +112,7 @@ fn draft_step(
     let descriptions: Vec<String> = done.iter().map(|command| names.describe_command(command)).collect();
     let title = sim::kit::capitalized(descriptions.first()?);
     let words: Vec<String> = done.iter().map(|command| names.format_with_aliases(command)).collect();
-    let until: Vec<String> = words.iter().map(|words| command_issued_condition(words)).collect();
+    let until: Vec<String> = words.iter().map(|words| condition_matching_issued_command(words)).collect();
     let mut text = format!("## {title} {{#step-{step_number}}}\n{INTRO_PLACEHOLDER}\n");
     if at > from || !first.is_empty() {
         let wait = if at > from {
@@ -132,7 +132,7 @@ fn draft_step(
 }
 
 /// The condition that a command was issued, such as `did(crash, n1)`. Words that are not plain identifiers are quoted.
-fn command_issued_condition(command_text: &str) -> String {
+fn condition_matching_issued_command(command_text: &str) -> String {
     let plain = |word: &&str| word.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '@' | '_'));
     let quoted = command_text.split(' ').map(|word| match word {
         word if plain(&word) => word.to_owned(),
@@ -142,11 +142,11 @@ fn command_issued_condition(command_text: &str) -> String {
 }
 
 /// Generates the last step, which asks whether a guarantee held.
-fn draft_outcome_step(playback: &mut Playback) -> String {
+fn draft_final_guarantee_question(playback: &mut Playback) -> String {
     let from = playback.shown_moment().at;
     let end = (from + WAIT_AFTER_LAST_COMMAND).min(playback.run().end);
     playback.seek(RunPosition::end_of(end));
-    for _ in 0..MAX_CHECKER_ROUNDS {
+    for _ in 0..MAX_CHECKER_ROUNDS_FOR_VERDICT {
         if playback.advance_pending_work(EVENTS_PER_CHECKER_ROUND) == run::PlaybackProgress::Done {
             break;
         }

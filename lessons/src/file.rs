@@ -41,7 +41,7 @@
 //! A step's instructions must be in this order. A line that starts with a misspelt key is reported as an error.
 
 use crate::condition::Condition;
-use crate::header::{ASSIGNMENT_HEADER_KEYS, GRADED_REQUIREMENT_KEYS, LabHeaderLine, display_file_name};
+use crate::header::{ASSIGNMENT_HEADER_KEYS, LabHeaderLine, REQUIREMENT_KEYS, display_file_name};
 use crate::prose::Paragraph;
 use crate::suggestions::closest_match;
 use sim::Span;
@@ -433,7 +433,7 @@ impl LessonParser<'_> {
             "source" => lesson.source = value.to_owned(),
             "say" => lesson.say = value.to_owned(),
             _ if ASSIGNMENT_HEADER_KEYS.contains(&key) => {
-                let asks = GRADED_REQUIREMENT_KEYS.join(":”, “");
+                let asks = REQUIREMENT_KEYS.join(":”, “");
                 return Err(self.error(format!(
                     "“{key}:” is only valid in an assignment, which needs one of these header keys: “{asks}:”"
                 )));
@@ -765,7 +765,7 @@ impl LessonParser<'_> {
                 self.line_index += 1;
             }
             let (reply, see) = match reply.split_once("see: ") {
-                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_see_target_time(moment)?),
+                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_time_of_see_directive(moment)?),
                 None => (reply, None),
             };
             if reply.is_empty() {
@@ -794,7 +794,7 @@ impl LessonParser<'_> {
 
     /// Parses a reply's `see:` target. `see: lab raft` names further material rather than a time, like the header's `next`, and
     /// gives `None`.
-    fn parse_see_target_time(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
+    fn parse_time_of_see_directive(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }
     }
 }

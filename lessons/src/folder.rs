@@ -35,7 +35,7 @@ impl TeachingFileKind {
         }
         let head = text.lines().skip(1).take_while(|line| line.trim_end() != "---");
         let mut keys = head.filter_map(|line| Some(line.split_once(':')?.0.trim().to_lowercase()));
-        let asks = keys.any(|key| crate::header::GRADED_REQUIREMENT_KEYS.contains(&key.as_str()));
+        let asks = keys.any(|key| crate::header::REQUIREMENT_KEYS.contains(&key.as_str()));
         Some(if asks { TeachingFileKind::Assignment } else { TeachingFileKind::Lesson })
     }
 }

@@ -7,7 +7,7 @@ use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession};
 
 /// The correct choice stands out if it is this much longer than all the others, as a percentage and in characters.
-const GIVEAWAY_LENGTH_MARGIN: (usize, usize) = (150, 15);
+const GIVEAWAY_LENGTH_PERCENT_AND_CHARS: (usize, usize) = (150, 15);
 
 /// The order in which a step's choices are shown, as indices into the file's order. It is the same for every learner, so that a
 /// class can talk about "the second one". A last choice such as "Both" or "None of these" stays last.
@@ -30,10 +30,10 @@ pub fn choice_display_order(lesson: &Lesson, step: &LessonStep) -> Vec<usize> {
 pub fn correct_choices(lesson: impl Into<LessonHandle>) -> Vec<Option<usize>> {
     let mut answers = Vec::new();
     let Ok((mut session, mut playback)) = LessonSession::begin(lesson) else { return answers };
-    session.skip_recorded_searches();
-    while session.play_to_question(&mut playback).is_ok() {
+    session.treat_solution_searches_as_passed();
+    while session.play_until_learner_must_act(&mut playback).is_ok() {
         session.record_answer(LearnerAnswer::NotSure);
-        if session.perform_solution(&mut playback).is_err() {
+        if session.apply_recorded_step_solution(&mut playback).is_err() {
             break;
         }
         answers.push(session.correct_choice(&playback));
@@ -45,7 +45,7 @@ pub fn correct_choices(lesson: impl Into<LessonHandle>) -> Vec<Option<usize>> {
 }
 
 /// Whether a choice gives a reason for itself.
-pub fn choice_gives_reason(choice: &str) -> bool {
+pub fn choice_contains_justification(choice: &str) -> bool {
     [": ", "because", ", for ", ", since ", ", so "].iter().any(|mark| choice.contains(mark))
 }
 
@@ -71,12 +71,14 @@ fn answer_giveaways(heading: &str, choices: &[&str], correct_index: usize) -> Ve
         choices[correct_index].chars().count(),
         others().map(|text| text.chars().count()).max().unwrap_or(0),
     );
-    let (percent, characters) = GIVEAWAY_LENGTH_MARGIN;
+    let (percent, characters) = GIVEAWAY_LENGTH_PERCENT_AND_CHARS;
     let is_in_heading =
         |text: &str| format!(" {} ", heading.to_lowercase()).contains(&format!(" {} ", text.to_lowercase()));
     let found = [
         (
-            others().any(|text| choice_gives_reason(text) != choice_gives_reason(choices[correct_index])),
+            others().any(|text| {
+                choice_contains_justification(text) != choice_contains_justification(choices[correct_index])
+            }),
             "only some choices give a reason, which hints at the answer. Give a reason in every choice, or in none",
         ),
         (

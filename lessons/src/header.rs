@@ -11,7 +11,7 @@ pub(crate) const ASSIGNMENT_HEADER_KEYS: &[&str] = &[
     "goal", "waiting", "survives", "solution",
 ];
 /// A file is an assignment if its header has at least one of these keys.
-pub const GRADED_REQUIREMENT_KEYS: &[&str] = &["goal", "breaks", "keeps", "survives"];
+pub const REQUIREMENT_KEYS: &[&str] = &["goal", "breaks", "keeps", "survives"];
 
 /// A parsed `lab:` line, such as `raft 2 seed=7 nodes=3`.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -24,11 +24,11 @@ pub fn build_lecture(lesson: impl Into<LessonHandle>) -> Result<Lecture, String>
     let (mut session, mut playback) = LessonSession::begin(lesson)?;
     let mut stops: Vec<(Time, String, Run)> = Vec::new();
     loop {
-        session.play_to_question(&mut playback).map_err(|stuck| stuck.to_string())?;
+        session.play_until_learner_must_act(&mut playback).map_err(|stuck| stuck.to_string())?;
         if session.phase() == StepPhase::AwaitingPrediction {
             session.record_answer(LearnerAnswer::NotSure);
         }
-        session.perform_solution(&mut playback).map_err(|stuck| stuck.to_string())?;
+        session.apply_recorded_step_solution(&mut playback).map_err(|stuck| stuck.to_string())?;
         let at = playback.shown_moment().at;
         // A transfer question does not advance the run, so it needs no stop.
         if stops.last().is_none_or(|(last, ..)| *last != at) {
@@ -40,19 +40,19 @@ pub fn build_lecture(lesson: impl Into<LessonHandle>) -> Result<Lecture, String>
     }
     let run = playback.run().clone();
     if let Some((_, title, _)) =
-        stops.iter().find(|(at, _, earlier)| !has_same_run_prefix(&playback, earlier, *at))
+        stops.iter().find(|(at, _, earlier)| !is_same_run_until(&playback, earlier, *at))
     {
         return Err(format!(
             "a later step rewinds the run to before “{title}”, but a presentation must be one continuous run"
         ));
     }
-    let panels = session.revealed_elements().into_iter().map(str::to_owned).collect();
+    let panels = session.ui_elements_revealed_so_far().into_iter().map(str::to_owned).collect();
     let stops = stops.into_iter().map(|(at, title, _)| (at, title)).collect();
     Ok(Lecture { run, stops, shows: panels })
 }
 
 /// Whether the playback's run is identical to `earlier` up to time `until`.
-fn has_same_run_prefix(playback: &Playback, earlier: &Run, until: Time) -> bool {
+fn is_same_run_until(playback: &Playback, earlier: &Run, until: Time) -> bool {
     let run = playback.run();
     let before =
         |run: &Run| run.commands.iter().filter(|timed| timed.at.at <= until).cloned().collect::<Vec<_>>();

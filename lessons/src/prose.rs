@@ -3,7 +3,7 @@
 //! `[1.4 s](= expression)` is a live value. The app shows the expression's value in the learner's run, and the lesson check
 //! compares the written value with the recorded run.
 
-use crate::condition::{Condition, ConditionEventScope};
+use crate::condition::{Condition, EventsVisibleToCondition};
 use run::Playback;
 
 /// A span of a paragraph.
@@ -84,7 +84,7 @@ impl Paragraph {
     }
 
     /// The spans to display, with live values evaluated at the playback's current position.
-    pub fn render(&self, playback: &Playback, scope: ConditionEventScope) -> Vec<RenderedProseSpan> {
+    pub fn render(&self, playback: &Playback, scope: EventsVisibleToCondition) -> Vec<RenderedProseSpan> {
         let show = |piece: &ProseSpan| match piece {
             ProseSpan::Plain(text) => RenderedProseSpan::Plain(text.clone()),
             ProseSpan::Strong(text) => RenderedProseSpan::Strong(text.clone()),

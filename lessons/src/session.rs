@@ -4,7 +4,7 @@
 //! ([`StepPhase::AwaitingPrediction`]), waits for the learner to act ([`StepPhase::AwaitingLearnerAction`]) and then is done ([`StepPhase::Done`]). The start of
 //! each step is a checkpoint. This module never reads a clock: the caller supplies the learner's idle time.
 
-use crate::condition::{Condition, ConditionEventScope, ConditionValue};
+use crate::condition::{Condition, ConditionValue, EventsVisibleToCondition};
 use crate::file::{AnswerChoice, HintKind, Lesson, LessonStep, StepAction};
 use crate::handle::LessonHandle;
 use crate::header::LabHeaderLine;
@@ -18,7 +18,7 @@ use std::collections::VecDeque;
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
 /// The maximum number of events to simulate while waiting for a condition, and the size of one slice of work.
-const MAX_EVENTS_PER_WAIT: u64 = 300_000;
+const MAX_EVENTS_AWAITING_CONDITION: u64 = 300_000;
 
 /// The learner's phase within a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,7 +95,7 @@ pub struct LessonSession {
     wait_action_ends_at: Option<Time>,
     /// Whether the button was pressed in this step and none of its actions has failed.
     is_solution_requested: bool,
-    /// Whether a recorded `search` passes without being run. See [`LessonSession::skip_recorded_searches`].
+    /// Whether a recorded `search` passes without being run. See [`LessonSession::treat_solution_searches_as_passed`].
     skips_recorded_searches: bool,
 }
 
@@ -158,7 +158,7 @@ impl LessonSession {
     /// From now on, a recorded solution's `search` counts as passed without being run. A window uses this to skip a step or to
     /// resume after it, because the search could block it for a minute. [`crate::check`] runs those searches, and so does the
     /// window after [`LessonSession::queue_solution`].
-    pub fn skip_recorded_searches(&mut self) {
+    pub fn treat_solution_searches_as_passed(&mut self) {
         self.skips_recorded_searches = true;
     }
 
@@ -188,7 +188,7 @@ impl LessonSession {
     }
 
     /// Whether a question is open, in which case the run must stay paused.
-    pub fn is_question_open(&self) -> bool {
+    pub fn is_awaiting_prediction(&self) -> bool {
         self.phase == StepPhase::AwaitingPrediction
     }
 
@@ -204,7 +204,7 @@ impl LessonSession {
     }
 
     /// The UI elements revealed by the current step and all earlier ones.
-    pub fn revealed_elements(&self) -> Vec<&str> {
+    pub fn ui_elements_revealed_so_far(&self) -> Vec<&str> {
         let steps = &self.lesson.steps[..=self.step_index];
         let mut panels: Vec<&str> = steps.iter().flat_map(|s| s.show.iter().map(String::as_str)).collect();
         panels.sort_unstable();
@@ -214,11 +214,11 @@ impl LessonSession {
 
     /// The events that the step's conditions see: those since it began. A step without `until` only asks about the past, so it
     /// sees the whole run.
-    pub(crate) fn condition_event_scope(&self) -> ConditionEventScope {
+    pub(crate) fn events_visible_to_step_conditions(&self) -> EventsVisibleToCondition {
         if self.step().until.is_none() {
-            return ConditionEventScope::default();
+            return EventsVisibleToCondition::default();
         }
-        ConditionEventScope {
+        EventsVisibleToCondition {
             since: self
                 .checkpoints
                 .get(self.step_index)
@@ -261,19 +261,21 @@ impl LessonSession {
         };
     }
 
-    /// Queues the recorded solution, which [`LessonSession::advance`] then performs at playback speed. If the learner has changed the
+    /// Queues the recorded solution, which [`LessonSession::play_until_phase_change`] then performs at playback speed. If the learner has changed the
     /// run, it first rewinds to the start of the step and keeps their attempt as a branch. A step with a `play:` line continues
     /// from the current position instead.
     pub fn queue_solution(&mut self, playback: &mut Playback) {
         if self.phase != StepPhase::AwaitingLearnerAction {
             return;
         }
-        if self.step().play.is_none() && !self.is_run_unchanged(playback) {
+        if self.step().play.is_none() && !self.is_run_unchanged_this_step(playback) {
             let program = playback.run().parameters.code().cloned();
             self.restore_checkpoint(self.step_index, playback);
-            if self.tests_learners_program() {
+            if self.solution_tests_earlier_program() {
                 playback.set_program(program);
-                while playback.advance_pending_work(MAX_EVENTS_PER_WAIT) != run::PlaybackProgress::Done {}
+                while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                    != run::PlaybackProgress::Done
+                {}
             }
         }
         self.queued_actions = self.step().solution.iter().cloned().collect();
@@ -287,25 +289,26 @@ impl LessonSession {
     }
 
     /// Whether the run is the one that this step began with.
-    pub fn is_run_unchanged(&self, playback: &Playback) -> bool {
+    pub fn is_run_unchanged_this_step(&self, playback: &Playback) -> bool {
         self.run_at_step_start() == Some(playback.run())
     }
 
     /// Whether the button's actions are still running, or their expected outcome is still pending.
-    pub fn is_performing_solution(&self) -> bool {
+    pub fn is_solution_playback_in_progress(&self) -> bool {
         // The learner's program may never reach the goal, so the button and the hints return once the actions are done.
-        let may_have_failed = self.queued_actions.is_empty() && self.tests_learners_program();
+        let may_have_failed = self.queued_actions.is_empty() && self.solution_tests_earlier_program();
         self.is_solution_requested && self.phase == StepPhase::AwaitingLearnerAction && !may_have_failed
     }
 
     /// Whether the step's solution is a test of the program that the learner has brought from an earlier step.
-    fn tests_learners_program(&self) -> bool {
-        self.step().program_source_step(&self.lesson).is_some() && !self.step().is_solved_by_program()
+    fn solution_tests_earlier_program(&self) -> bool {
+        self.step().continued_lesson_and_step_ids(&self.lesson).is_some()
+            && !self.step().is_solved_by_program()
     }
 
     /// If this step asks for a program that survives a search, returns the run to search from: the settings that the step began
     /// with, and the program of the learner's run. Settings that the step's solution changes are taken from the learner too.
-    pub fn fault_search_starting_run(&self, learner_run: &Run) -> Option<Run> {
+    pub fn base_run_for_program_search(&self, learner_run: &Run) -> Option<Run> {
         let checkpoint = self.checkpoints.get(self.step_index)?;
         checkpoint.run.lab().code(&checkpoint.parameters)?;
         self.step().until.as_ref().filter(|until| until.calls_function("survived"))?;
@@ -326,12 +329,12 @@ impl LessonSession {
     }
 
     /// Whether the button's next action is a search, which the UI must run.
-    pub fn is_search_action_next(&self) -> bool {
+    pub fn is_next_action_a_search(&self) -> bool {
         matches!(self.queued_actions.front(), Some(StepAction::Search(_)))
     }
 
     /// Performs the queued actions that are due at the current time.
-    fn run_due_actions(&mut self, playback: &mut Playback) {
+    fn run_due_step_actions(&mut self, playback: &mut Playback) {
         while let Some(action) = self.queued_actions.front().cloned() {
             match &action {
                 StepAction::Wait(span) => {
@@ -342,13 +345,13 @@ impl LessonSession {
                     self.wait_action_ends_at = None;
                 }
                 StepAction::Until(condition) => {
-                    if !condition.holds(playback, self.condition_event_scope()) {
+                    if !condition.holds(playback, self.events_visible_to_step_conditions()) {
                         return;
                     }
                 }
                 // The UI runs the search and records how many runs passed.
                 StepAction::Search(runs) => {
-                    if playback.violation_free_run_count() < *runs {
+                    if playback.other_runs_without_violation_count() < *runs {
                         return;
                     }
                 }
@@ -373,7 +376,7 @@ impl LessonSession {
         match self.phase {
             StepPhase::AutoPlaying => {
                 let play = self.step().play.as_ref();
-                if !play.is_none_or(|play| play.holds(playback, self.condition_event_scope())) {
+                if !play.is_none_or(|play| play.holds(playback, self.events_visible_to_step_conditions())) {
                     return None;
                 }
                 let asks = self.step().predict.is_some();
@@ -383,7 +386,7 @@ impl LessonSession {
             }
             StepPhase::AwaitingLearnerAction => {
                 let until = self.step().until.as_ref()?;
-                if !until.holds(playback, self.condition_event_scope()) {
+                if !until.holds(playback, self.events_visible_to_step_conditions()) {
                     return None;
                 }
                 self.phase = StepPhase::Done;
@@ -394,23 +397,27 @@ impl LessonSession {
     }
 
     /// Plays event by event up to `until`, stopping early if the step enters a new phase.
-    pub fn advance(&mut self, playback: &mut Playback, until: Time) -> Option<StepPhaseChange> {
-        self.run_due_actions(playback);
+    pub fn play_until_phase_change(
+        &mut self,
+        playback: &mut Playback,
+        until: Time,
+    ) -> Option<StepPhaseChange> {
+        self.run_due_step_actions(playback);
         if let Some(signal) = self.update_phase(playback) {
             return Some(signal);
         }
         while playback.next_event_time().is_some_and(|next| next <= until) {
-            if !playback.step() {
+            if !playback.step_one_event() {
                 break;
             }
-            self.run_due_actions(playback);
+            self.run_due_step_actions(playback);
             if let Some(signal) = self.update_phase(playback) {
                 return Some(signal);
             }
         }
         if playback.shown_moment().at < until {
             playback.advance_to(until);
-            self.run_due_actions(playback);
+            self.run_due_step_actions(playback);
         }
         self.update_phase(playback)
     }
@@ -435,14 +442,22 @@ impl LessonSession {
         &self.answers
     }
 
-    fn is_correct(&self, choice: &AnswerChoice, playback: &Playback) -> bool {
+    fn is_choice_correct(&self, choice: &AnswerChoice, playback: &Playback) -> bool {
         choice.right
-            || choice.when.as_ref().is_some_and(|when| when.holds(playback, self.condition_event_scope()))
+            || choice
+                .when
+                .as_ref()
+                .is_some_and(|when| when.holds(playback, self.events_visible_to_step_conditions()))
     }
 
     /// The index of the first choice that is correct in this run.
     pub(crate) fn correct_choice(&self, playback: &Playback) -> Option<usize> {
-        self.step().predict.as_ref()?.choices.iter().position(|choice| self.is_correct(choice, playback))
+        self.step()
+            .predict
+            .as_ref()?
+            .choices
+            .iter()
+            .position(|choice| self.is_choice_correct(choice, playback))
     }
 
     /// The feedback on the learner's answer. `None` until the step is done.
@@ -451,8 +466,8 @@ impl LessonSession {
             return None;
         }
         let prediction = self.step().predict.as_ref()?;
-        let scope = self.condition_event_scope();
-        let is_right = |index: usize| self.is_correct(&prediction.choices[index], playback);
+        let scope = self.events_visible_to_step_conditions();
+        let is_right = |index: usize| self.is_choice_correct(&prediction.choices[index], playback);
         let truth = self.correct_choice(playback);
         let truth_text = truth.map(|index| prediction.choices[index].text.clone()).unwrap_or_default();
         let (right, chosen, explained_index) = match self.answers[self.step_index]? {
@@ -507,7 +522,7 @@ impl LessonSession {
     fn restore_checkpoint(&self, step_index: usize, playback: &mut Playback) {
         let Some(checkpoint) = self.checkpoints.get(step_index) else { return };
         if checkpoint.run.lab_id() == playback.run().lab_id() {
-            playback.show_run_on_branch(checkpoint.run.clone(), checkpoint.shown_run_position);
+            playback.switch_run_keeping_old_branch(checkpoint.run.clone(), checkpoint.shown_run_position);
         } else {
             *playback = Playback::new(checkpoint.run.clone());
             playback.jump_to(checkpoint.shown_run_position);
@@ -517,7 +532,8 @@ impl LessonSession {
     /// The hints that are due after `idle_time` without progress, earliest first. There are none while the button's actions are
     /// running, so that the learner is not told to press it again.
     pub fn due_hints(&self, idle_time: Span) -> impl Iterator<Item = &HintKind> {
-        let shown = self.phase == StepPhase::AwaitingLearnerAction && !self.is_performing_solution();
+        let shown =
+            self.phase == StepPhase::AwaitingLearnerAction && !self.is_solution_playback_in_progress();
         self.step().hints.iter().filter(move |hint| shown && hint.after <= idle_time).map(|hint| &hint.kind)
     }
 
@@ -542,12 +558,12 @@ impl LessonSession {
     ) -> Vec<Vec<RenderedProseSpan>> {
         paragraphs
             .iter()
-            .map(|paragraph| paragraph.render(playback, ConditionEventScope::default()))
+            .map(|paragraph| paragraph.render(playback, EventsVisibleToCondition::default()))
             .collect()
     }
 
     /// The text that tells the learner what the step is waiting for, if it has one.
-    pub fn awaited_event_description(&self) -> Option<&str> {
+    pub fn step_waiting_message(&self) -> Option<&str> {
         let text = match self.phase {
             StepPhase::AutoPlaying => self.step().meanwhile.as_str(),
             StepPhase::AwaitingLearnerAction => self.step().waiting.as_str(),
@@ -560,8 +576,11 @@ impl LessonSession {
     ///
     /// # Errors
     /// Returns the action that failed.
-    pub fn perform_solution(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
-        self.play_to_question(playback)?;
+    pub fn apply_recorded_step_solution(
+        &mut self,
+        playback: &mut Playback,
+    ) -> Result<(), SolutionReplayError> {
+        self.play_until_learner_must_act(playback)?;
         let lesson = self.lesson.clone();
         let actions: Vec<&StepAction> = lesson.steps[self.step_index].solution.iter().collect();
         self.perform_actions(&actions, playback)
@@ -574,7 +593,7 @@ impl LessonSession {
         if self.phase == StepPhase::Done {
             return;
         }
-        if !self.is_run_unchanged(playback) || self.complete_with_solution(playback).is_err() {
+        if !self.is_run_unchanged_this_step(playback) || self.complete_with_solution(playback).is_err() {
             self.restart_step(playback);
             if self.complete_with_solution(playback).is_err() {
                 self.phase = StepPhase::Done;
@@ -583,16 +602,23 @@ impl LessonSession {
     }
 
     fn complete_with_solution(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
-        self.play_to_question(playback)?;
+        self.play_until_learner_must_act(playback)?;
         self.record_answer(LearnerAnswer::NotSure);
-        if self.phase == StepPhase::AwaitingLearnerAction { self.perform_solution(playback) } else { Ok(()) }
+        if self.phase == StepPhase::AwaitingLearnerAction {
+            self.apply_recorded_step_solution(playback)
+        } else {
+            Ok(())
+        }
     }
 
     /// Plays until the step's `play` condition holds, which is where the learner answers or acts.
     ///
     /// # Errors
     /// Fails if the condition is never met.
-    pub fn play_to_question(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
+    pub fn play_until_learner_must_act(
+        &mut self,
+        playback: &mut Playback,
+    ) -> Result<(), SolutionReplayError> {
         let Some(play) = self.step().play.clone() else { return Ok(()) };
         if self.phase == StepPhase::AutoPlaying && !self.run_until(&play, playback) {
             return Err(self.solution_error(format!("play: {play}"), CONDITION_NOT_MET_MESSAGE));
@@ -634,7 +660,7 @@ impl LessonSession {
         }
         match action {
             // Only the UI has the learner's saved programs, so it handles `continue`.
-            _ if crate::staged_challenges::parse_continue_action(action).is_some() => {}
+            _ if crate::staged_challenges::step_named_by_continue_action(action).is_some() => {}
             StepAction::Command(text) => {
                 let wrong = |reason: String| self.solution_error(text.clone(), &reason);
                 let command = sim::command::parse_command(text).map_err(|e| wrong(e.to_string()))?;
@@ -642,13 +668,15 @@ impl LessonSession {
                     playback
                         .set_parameter(&format!("{parameter}={value}"))
                         .map_err(|e| wrong(e.to_string()))?;
-                    while playback.advance_pending_work(MAX_EVENTS_PER_WAIT) != run::PlaybackProgress::Done {}
+                    while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                        != run::PlaybackProgress::Done
+                    {}
                 } else {
                     playback.issue_command(command).map_err(|e| wrong(e.to_string()))?;
                 }
             }
             StepAction::Program(name) => {
-                let code = match self.lesson.program_text(name) {
+                let code = match self.lesson.text_of_named_program(name) {
                     Some(text) => Some(ProgramSource::new(text)),
                     // `own` is the lab's built-in program for this workload.
                     None if name == "own" => None,
@@ -658,7 +686,9 @@ impl LessonSession {
                     }
                 };
                 playback.set_program(code);
-                while playback.advance_pending_work(MAX_EVENTS_PER_WAIT) != run::PlaybackProgress::Done {}
+                while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
+                    != run::PlaybackProgress::Done
+                {}
             }
             StepAction::Search(runs) if self.skips_recorded_searches => {
                 playback.record_violation_free_runs(&playback.parameters().clone(), *runs);
@@ -700,14 +730,14 @@ impl LessonSession {
                 };
                 self.restore_checkpoint(step, playback);
                 // Later events belong to the current step.
-                self.reset_condition_event_scope(playback);
+                self.count_condition_events_from_now(playback);
             }
         }
         Ok(())
     }
 
     /// After a rewind to an earlier step, makes the current step's conditions count events from the new position.
-    fn reset_condition_event_scope(&mut self, playback: &Playback) {
+    fn count_condition_events_from_now(&mut self, playback: &Playback) {
         if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
             checkpoint.first_event_in_condition_scope = playback.view().events;
         }
@@ -726,9 +756,9 @@ impl LessonSession {
     }
 
     fn run_until(&self, condition: &Condition, playback: &mut Playback) -> bool {
-        let scope = self.condition_event_scope();
+        let scope = self.events_visible_to_step_conditions();
         let limit = playback.shown_moment().at + MAX_CONDITION_WAIT;
-        playback.run_until(&|playback| condition.holds(playback, scope), limit, MAX_EVENTS_PER_WAIT)
+        playback.run_until(&|playback| condition.holds(playback, scope), limit, MAX_EVENTS_AWAITING_CONDITION)
     }
 
     fn solution_error(&self, action: String, reason: &str) -> SolutionReplayError {
@@ -741,11 +771,11 @@ impl LessonSession {
         time_expression: &Condition,
         playback: &Playback,
     ) -> ConditionValue {
-        let here = time_expression.evaluate(playback, self.condition_event_scope());
+        let here = time_expression.evaluate(playback, self.events_visible_to_step_conditions());
         if here.is_truthy() {
             here
         } else {
-            time_expression.evaluate(playback, ConditionEventScope::default())
+            time_expression.evaluate(playback, EventsVisibleToCondition::default())
         }
     }
 }

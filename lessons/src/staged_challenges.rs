@@ -14,15 +14,15 @@ pub(crate) fn split_step_reference(reference: &str) -> Option<(Option<&str>, &st
 }
 
 /// The step that an action names, if it is a `continue` action.
-pub(crate) fn parse_continue_action(action: &StepAction) -> Option<(Option<&str>, &str)> {
+pub(crate) fn step_named_by_continue_action(action: &StepAction) -> Option<(Option<&str>, &str)> {
     let StepAction::Command(text) = action else { return None };
     split_step_reference(text.strip_prefix("continue ")?)
 }
 
 impl LessonStep {
     /// The IDs of the lesson and the step whose program this step continues. `lesson` is the lesson that contains this step.
-    pub fn program_source_step<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
-        let (other, step) = self.first.iter().find_map(parse_continue_action)?;
+    pub fn continued_lesson_and_step_ids<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
+        let (other, step) = self.first.iter().find_map(step_named_by_continue_action)?;
         Some((other.unwrap_or(&lesson.id), step))
     }
 
@@ -34,12 +34,12 @@ impl LessonStep {
 
 impl Lesson {
     /// The text of one of this lesson's programs. `LESSON~NAME` names a program of a built-in lesson.
-    pub fn program_text(&self, name: &str) -> Option<&str> {
+    pub fn text_of_named_program(&self, name: &str) -> Option<&str> {
         if let Some((_, text)) = self.programs.iter().find(|(known, _)| known == name) {
             return Some(text);
         }
         let (lesson, name) = name.split_once('~')?;
-        crate::find(lesson)?.program_text(name)
+        crate::find(lesson)?.text_of_named_program(name)
     }
 }
 
@@ -63,7 +63,7 @@ mod tests {
             ("first-program~b", ("first-program", "b"), 1),
         ] {
             let lesson = lesson(&format!("continue {reference}"));
-            assert_eq!(lesson.steps[0].program_source_step(&lesson), Some(expected));
+            assert_eq!(lesson.steps[0].continued_lesson_and_step_ids(&lesson), Some(expected));
             assert_eq!(crate::check::check_referenced_names(&lesson).len(), problems, "{reference}");
         }
     }
@@ -71,7 +71,13 @@ mod tests {
     #[test]
     fn a_program_can_come_from_a_built_in_lesson() {
         let lesson = lesson("wait 1s");
-        assert_eq!(lesson.program_text("first-program~begin"), Some("fn request(r) {\n    reply(r);\n}\n"));
-        assert_eq!((lesson.program_text("begin"), lesson.program_text("first-program~none")), (None, None));
+        assert_eq!(
+            lesson.text_of_named_program("first-program~begin"),
+            Some("fn request(r) {\n    reply(r);\n}\n")
+        );
+        assert_eq!(
+            (lesson.text_of_named_program("begin"), lesson.text_of_named_program("first-program~none")),
+            (None, None)
+        );
     }
 }

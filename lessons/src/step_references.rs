@@ -35,7 +35,7 @@ pub fn resolve_step_index(lesson: &Lesson, id: Option<&str>, legacy_position: us
 impl LessonStep {
     /// The built-in lesson and step that teach what this step asks about. A review says so by using the reference to that step
     /// as its own step's ID.
-    pub fn step_under_review(&self) -> Option<(&'static Lesson, &'static LessonStep)> {
+    pub fn original_step_being_reviewed(&self) -> Option<(&'static Lesson, &'static LessonStep)> {
         let (lesson, step) = split_lesson_and_step(&self.id);
         let lesson = crate::find(lesson)?;
         Some((lesson, lesson.steps.get(lesson.step_index(step?)?)?))

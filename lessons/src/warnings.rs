@@ -12,15 +12,15 @@ use run::Run;
 /// The warnings for a lesson's conditions.
 pub fn lesson_warnings(lesson: impl Into<LessonHandle>) -> Vec<LessonProblem> {
     let scenes = crate::multi_lab::split_by_lab(&lesson.into());
-    scenes.into_iter().flat_map(|scene| single_lab_warnings(&scene.into())).collect()
+    scenes.into_iter().flat_map(|scene| warnings_for_single_lab_lesson(&scene.into())).collect()
 }
 
 /// The warnings for a lesson that has only one lab.
-fn single_lab_warnings(lesson: &LessonHandle) -> Vec<LessonProblem> {
+fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let mut vocabulary = LabVocabulary::new(&run);
-    lesson.programs.iter().for_each(|(_, text)| vocabulary.add_program(text));
-    learn_names_from_replay(lesson, &mut vocabulary);
+    lesson.programs.iter().for_each(|(_, text)| vocabulary.append_node_program_text(text));
+    extend_vocabulary_from_solution_run(lesson, &mut vocabulary);
     let mut warnings = Vec::new();
     for step in &lesson.steps {
         for (line, condition, _) in step_expressions(step) {
@@ -33,11 +33,11 @@ fn single_lab_warnings(lesson: &LessonHandle) -> Vec<LessonProblem> {
 }
 
 /// Collects the names that the lesson's own run shows, as far as its solution works. `check` reports where it does not.
-fn learn_names_from_replay(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
+fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
     let (mut session, mut playback) = LessonSession::begin(lesson.clone()).ok()?;
-    session.skip_recorded_searches();
+    session.treat_solution_searches_as_passed();
     while let Some(step) = lesson.steps.get(session.step_index()) {
-        session.play_to_question(&mut playback).ok()?;
+        session.play_until_learner_must_act(&mut playback).ok()?;
         vocabulary.add_playback(&playback);
         if session.phase() == StepPhase::AwaitingPrediction {
             session.record_answer(LearnerAnswer::NotSure);
@@ -54,8 +54,13 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
     let (Some(goal), Some(given)) = (&assignment.goal, &assignment.given) else { return Vec::new() };
     let mut vocabulary = LabVocabulary::new(&given.run);
     if let Some(solution) = &assignment.solution {
-        solution.run.parameters.code().into_iter().for_each(|code| vocabulary.add_program(code.text()));
-        vocabulary.add_run(&solution.run);
+        solution
+            .run
+            .parameters
+            .code()
+            .into_iter()
+            .for_each(|code| vocabulary.append_node_program_text(code.text()));
+        vocabulary.add_names_from_run(&solution.run);
     }
     vocabulary
         .unknown_name_warnings(goal)
@@ -65,6 +70,6 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
 }
 
 /// The warnings for a condition that will be evaluated on runs like `run`.
-pub fn condition_warnings(condition: &Condition, run: &Run) -> Vec<String> {
+pub fn condition_unknown_name_warnings(condition: &Condition, run: &Run) -> Vec<String> {
     LabVocabulary::new(run).unknown_name_warnings(condition)
 }

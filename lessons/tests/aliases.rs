@@ -1,7 +1,7 @@
 //! Conditions, lessons and assignments accept both an ID and its alias, and both the released and the current wording of a text.
 
 use lessons::assignment::{Grade, Grader};
-use lessons::condition::ConditionEventScope;
+use lessons::condition::EventsVisibleToCondition;
 use lessons::{Assignment, Condition, Lesson, check, warnings};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{RunPosition, Time};
@@ -32,7 +32,7 @@ fn assert_all(playback: &Playback, expected: bool, conditions: &[&str]) {
     for text in conditions {
         let condition = Condition::parse(text).unwrap_or_else(|wrong| panic!("{text}: {wrong}"));
         assert_eq!(condition.validate_as_boolean(Some(playback.run())), Ok(()), "{text}");
-        assert_eq!(condition.holds(playback, ConditionEventScope::default()), expected, "{text}");
+        assert_eq!(condition.holds(playback, EventsVisibleToCondition::default()), expected, "{text}");
     }
 }
 

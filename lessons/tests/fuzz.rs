@@ -5,7 +5,7 @@
 
 use crate::random as fuzz;
 
-use lessons::condition::{Condition, ConditionEventScope};
+use lessons::condition::{Condition, EventsVisibleToCondition};
 use lessons::prose::Paragraph;
 use lessons::{Lesson, LessonSession};
 use run::{Playback, Run};
@@ -44,8 +44,8 @@ fn fuzz_conditions() {
     fuzz::texts(20_000, CONDITIONS, |text| match Condition::parse(text) {
         Ok(condition) => {
             accepted += 1;
-            let value = condition.evaluate(&playback, ConditionEventScope::default());
-            assert_eq!(condition.holds(&playback, ConditionEventScope::default()), value.is_truthy());
+            let value = condition.evaluate(&playback, EventsVisibleToCondition::default());
+            assert_eq!(condition.holds(&playback, EventsVisibleToCondition::default()), value.is_truthy());
             let _ = value.to_string();
             let again = Condition::parse(&condition.to_string()).unwrap();
             assert_eq!(again, condition);
@@ -60,7 +60,8 @@ fn fuzz_prose() {
     let playback = playback();
     fuzz::texts(20_000, PROSE, |text| {
         if let Ok(paragraph) = Paragraph::parse(text) {
-            let _ = (paragraph.word_count(), paragraph.render(&playback, ConditionEventScope::default()));
+            let _ =
+                (paragraph.word_count(), paragraph.render(&playback, EventsVisibleToCondition::default()));
         }
     });
 }
@@ -85,7 +86,7 @@ fn fuzz_lessons() {
             let lesson: &'static Lesson = Box::leak(Box::new(lesson));
             if let Ok((mut session, mut playback)) = LessonSession::begin(lesson) {
                 begun += 1;
-                session.advance(&mut playback, sim::Time::millis(500));
+                session.play_until_phase_change(&mut playback, sim::Time::millis(500));
             }
         }
         Ok(_) => {}
@@ -109,7 +110,7 @@ fn nested_calls_are_evaluated_once() {
             let text = format!("{}n1{}", call.repeat(depth), ")".repeat(depth));
             let condition = Condition::parse(&text).unwrap();
             assert_linear_allocations(&text, || {
-                _ = condition.holds(&playback, ConditionEventScope::default())
+                _ = condition.holds(&playback, EventsVisibleToCondition::default())
             });
         }
     }
@@ -125,7 +126,7 @@ fn long_conditions_and_long_prose_need_memory_in_proportion() {
         let text = vec!["1"; 1_990 / (1 + joint.len())].join(joint);
         if let Ok(condition) = Condition::parse(&text) {
             assert_linear_allocations(&text, || {
-                _ = condition.holds(&playback, ConditionEventScope::default())
+                _ = condition.holds(&playback, EventsVisibleToCondition::default())
             });
         }
     }

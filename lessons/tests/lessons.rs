@@ -3,7 +3,7 @@
 use lessons::file::StepAction;
 use lessons::session::LearnerAnswer;
 use lessons::{Condition, Lesson, LessonSession, StepPhase, check};
-use testkit::{is_deep_test_run, quick_or_deep};
+use testkit::{is_deep_test_run, pick_by_test_depth};
 use tests::parallel::run_seeds_in_parallel;
 
 /// Leaks a lesson to give it the `'static` lifetime of a built-in one.
@@ -61,7 +61,7 @@ fn every_lesson_holds() {
         let checked = if in_full {
             check::check_lesson(lesson)
         } else {
-            check::check_lesson_quickly(with_short_searches(lesson))
+            check::check_lesson_without_redundancy_check(with_short_searches(lesson))
         };
         assert!(checked.events > 0 || !checked.has_passed(), "{}: nothing was replayed", lesson.id);
         checked.wrong.iter().map(|reason| format!("{}: {reason}", lesson.id)).collect()
@@ -72,11 +72,11 @@ fn every_lesson_holds() {
 fn follow(lesson: &'static Lesson) -> Result<(), String> {
     let (mut session, mut playback) = LessonSession::begin(lesson)?;
     loop {
-        session.play_to_question(&mut playback).map_err(|stuck| stuck.to_string())?;
+        session.play_until_learner_must_act(&mut playback).map_err(|stuck| stuck.to_string())?;
         if session.phase() == StepPhase::AwaitingPrediction {
             session.record_answer(LearnerAnswer::NotSure);
         }
-        session.perform_solution(&mut playback).map_err(|stuck| stuck.to_string())?;
+        session.apply_recorded_step_solution(&mut playback).map_err(|stuck| stuck.to_string())?;
         if !session.advance_to_next_step(&mut playback).map_err(|stuck| stuck.to_string())? {
             return Ok(());
         }
@@ -87,7 +87,7 @@ fn follow(lesson: &'static Lesson) -> Result<(), String> {
 /// learner would.
 #[test]
 fn a_lesson_without_any_one_of_its_actions_fails() {
-    let sample: Vec<_> = asked_for().into_iter().step_by(quick_or_deep(80, 8)).collect();
+    let sample: Vec<_> = asked_for().into_iter().step_by(pick_by_test_depth(80, 8)).collect();
     assert_no_problems(&sample, |lesson| {
         let mut wrong = Vec::new();
         for (step, at) in
@@ -181,7 +181,10 @@ fn a_log_record_is_found_by_its_released_wording() {
     let holds = |record: &str| {
         let text = include_str!("../text/undoing.md")
             .replace("if in_log(n3, \"reject book 2\")", &format!("if in_log(n3, \"{record}\")"));
-        check::check_lesson_quickly(keep(Lesson::parse("undoing.md", &text).expect("it parses"))).has_passed()
+        check::check_lesson_without_redundancy_check(keep(
+            Lesson::parse("undoing.md", &text).expect("it parses"),
+        ))
+        .has_passed()
     };
     assert!(holds("no book 2"));
     assert!(!holds("no book 9"));

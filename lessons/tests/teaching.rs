@@ -44,8 +44,8 @@ const STRATEGIES: &[Strategy] = &[
     ("fewest words", |choices, at| -words(choices, at)),
     ("most punctuation", |choices, at| marks(choices[at])),
     ("least punctuation", |choices, at| -marks(choices[at])),
-    ("with a reason", |choices, at| i64::from(guessability::choice_gives_reason(choices[at]))),
-    ("without a reason", |choices, at| i64::from(!guessability::choice_gives_reason(choices[at]))),
+    ("with a reason", |choices, at| i64::from(guessability::choice_contains_justification(choices[at]))),
+    ("without a reason", |choices, at| i64::from(!guessability::choice_contains_justification(choices[at]))),
     ("odd punctuation out", |choices, at| {
         -(choices.iter().filter(|other| marks(other) == marks(choices[at])).count() as i64)
     }),
@@ -146,7 +146,7 @@ fn every_path_ends_with_a_review_that_leads_back_to_its_steps() {
         assert!(review.is_review_lesson() && (6..=10).contains(&review.steps.len()), "{}", review.id);
         for step in &review.steps {
             assert!(
-                step.predict.is_some() && step.step_under_review().is_some(),
+                step.predict.is_some() && step.original_step_being_reviewed().is_some(),
                 "{}: {}",
                 review.id,
                 step.id

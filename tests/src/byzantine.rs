@@ -3,7 +3,7 @@
 use run::Run;
 use run::sweep::{self, SeedResult};
 use sim::time::Time;
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 /// The leader, n1, alters what clients wrote. It then crashes, and the clients read.
 const BYZANTINE_LEADER_COMMANDS: &[&str] = &[
@@ -31,7 +31,7 @@ fn run_with_byzantine_leader(lab: &str, seed: u64, assignments: &[&str]) -> Seed
 #[test]
 fn one_byzantine_node_breaks_raft_outside_its_fault_model() {
     let mut broken = 0;
-    for seed in 0..quick_or_deep(5, 30) {
+    for seed in 0..pick_by_test_depth(5, 30) {
         for violation in run_with_byzantine_leader("raft", seed, &["nodes=5"]).violations {
             assert!(
                 violation.blame.contains("outside the fault model: n1 turns Byzantine (equivocation)"),
@@ -46,7 +46,7 @@ fn one_byzantine_node_breaks_raft_outside_its_fault_model() {
 
 #[test]
 fn pbft_tolerates_one_byzantine_node() {
-    for seed in 0..quick_or_deep(1, 10) {
+    for seed in 0..pick_by_test_depth(1, 10) {
         let result = run_with_byzantine_leader("pbft", seed, &[]);
         assert_eq!(result.violations, Vec::new(), "seed {seed}");
         assert_eq!(result.undecided, Vec::<&str>::new(), "seed {seed}");
@@ -64,7 +64,7 @@ fn two_byzantine_nodes_of_four_are_outside_the_fault_model_of_pbft() {
         .map(|text| sim::command::parse_timed_command(text).unwrap())
         .collect();
     let mut broken = 0;
-    for seed in 0..quick_or_deep(6, 40) {
+    for seed in 0..pick_by_test_depth(6, 40) {
         for violation in sweep::execute_with_seed(&run, seed).violations {
             assert!(
                 violation.blame.contains("outside the fault model: n2 turns Byzantine"),

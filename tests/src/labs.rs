@@ -60,7 +60,7 @@ fn labs_and_lessons_refer_to_each_other() {
 }
 
 /// The module names of the labs that a family benchmarks, such as `dynamo` for `dynamo::LAB`.
-fn benchmarked_labs(family: &str) -> BTreeSet<String> {
+fn benchmarked_lab_module_names(family: &str) -> BTreeSet<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols").join(family).join("benches");
     let files = std::fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     let texts = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap());
@@ -86,7 +86,7 @@ fn every_lab_has_a_benchmark_and_conformance_tests() {
     let families: BTreeSet<&str> = catalog::LABS.iter().map(|lab| lab.about().family).collect();
     for family in families {
         let labs = catalog::LABS.iter().filter(|lab| lab.about().family == family).count();
-        let measured = benchmarked_labs(family);
+        let measured = benchmarked_lab_module_names(family);
         assert_eq!(measured.len(), labs, "{family}: benchmarks of {measured:?}");
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols").join(family).join("tests");
         assert_eq!(

@@ -80,7 +80,7 @@ impl Workspace {
     }
 
     /// The protocol families, which are the crates under `protocols` that contain labs.
-    fn protocol_families(&self) -> BTreeSet<String> {
+    fn protocol_crates_with_labs(&self) -> BTreeSet<String> {
         let layers = ["derive", "sim", "check", "workload", "glossary", "catalog", "run", "conformance"];
         let protocols = self
             .member_folders_and_manifests
@@ -166,7 +166,7 @@ fn dependency_violations(
 #[test]
 fn crate_dependencies_follow_architecture() {
     let workspace = Workspace::read();
-    let families = workspace.protocol_families();
+    let families = workspace.protocol_crates_with_labs();
     assert!(families.contains("consensus"), "{families:?}");
     let text = std::fs::read_to_string(workspace_root().join("ARCHITECTURE.md")).unwrap();
     let table = parse_dependency_table(&text, &families);
@@ -212,7 +212,7 @@ fn platform_dependencies_count_but_dev_dependencies_do_not() {
 }
 
 /// The paths that a source file includes with `include_str!` or `include_bytes!`.
-fn included_paths(source: &str) -> impl Iterator<Item = &str> {
+fn include_macro_paths(source: &str) -> impl Iterator<Item = &str> {
     ["include_str!(\"", "include_bytes!(\""]
         .into_iter()
         .flat_map(|call| source.split(call).skip(1).filter_map(|rest| rest.split('"').next()))
@@ -236,7 +236,7 @@ fn a_crate_includes_nothing_from_outside() {
         let folder = workspace_root().join(folder).canonicalize().unwrap();
         for source in rust_files(&folder).into_iter().filter(|_| is_packed) {
             let text = std::fs::read_to_string(&source).unwrap();
-            for name in included_paths(&text) {
+            for name in include_macro_paths(&text) {
                 let file = source.parent().unwrap().join(name).canonicalize();
                 let file = file.unwrap_or_else(|error| panic!("{}: {name}: {error}", source.display()));
                 assert!(file.starts_with(&folder), "{} includes {name}", source.display());

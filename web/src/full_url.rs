@@ -5,19 +5,19 @@ use std::sync::{Arc, Mutex, PoisonError};
 use eframe::egui;
 
 /// An egui plugin that adds the page's URL to links that are copied.
-pub struct CopiedLinkPrefixPlugin {
+pub struct LinkUrlPrefixingPlugin {
     /// The prefix for links: the page's URL followed by `#`, or by `?r=` if the server generates previews.
     pub link_prefix: String,
     /// Receives the text for the user to copy manually. It is set on pages without HTTPS, which have no clipboard.
-    pub manual_copy_text: Option<SharedManualCopyText>,
+    pub clipboard_fallback_text: Option<SharedManualCopyText>,
 }
 
 /// Text that the page should show for manual copying.
 pub type SharedManualCopyText = Arc<Mutex<Option<String>>>;
 
-impl CopiedLinkPrefixPlugin {
+impl LinkUrlPrefixingPlugin {
     /// The full URL for a bare link. Returns `None` for any other text, including a URL.
-    fn full_url_for(&self, text: &str) -> Option<String> {
+    fn expand_bare_link_to_url(&self, text: &str) -> Option<String> {
         let bare = !text.is_empty() && !text.contains(['#', '/', ' ', '\n']);
         // Options such as an assignment or `&embed` may follow the run.
         let link = text.split('&').next().unwrap_or_default();
@@ -26,7 +26,7 @@ impl CopiedLinkPrefixPlugin {
     }
 }
 
-impl egui::Plugin for CopiedLinkPrefixPlugin {
+impl egui::Plugin for LinkUrlPrefixingPlugin {
     fn debug_name(&self) -> &'static str {
         "whole addresses"
     }
@@ -34,12 +34,12 @@ impl egui::Plugin for CopiedLinkPrefixPlugin {
     fn output_hook(&mut self, _: &egui::Context, output: &mut egui::FullOutput) {
         for command in &mut output.platform_output.commands {
             if let egui::OutputCommand::CopyText(text) = command
-                && let Some(url) = self.full_url_for(text)
+                && let Some(url) = self.expand_bare_link_to_url(text)
             {
                 *text = url;
             }
         }
-        if let Some(manual_copy) = &self.manual_copy_text {
+        if let Some(manual_copy) = &self.clipboard_fallback_text {
             output.platform_output.commands.retain(|command| match command {
                 egui::OutputCommand::CopyText(text) => {
                     *manual_copy.lock().unwrap_or_else(PoisonError::into_inner) = Some(text.clone());
@@ -62,9 +62,9 @@ mod tests {
         copied_to(text, None)
     }
 
-    fn copied_to(text: &str, manual_copy_text: Option<SharedManualCopyText>) -> String {
+    fn copied_to(text: &str, clipboard_fallback_text: Option<SharedManualCopyText>) -> String {
         let ctx = egui::Context::default();
-        ctx.add_plugin(CopiedLinkPrefixPlugin { link_prefix: format!("{PAGE}#"), manual_copy_text });
+        ctx.add_plugin(LinkUrlPrefixingPlugin { link_prefix: format!("{PAGE}#"), clipboard_fallback_text });
         let mut arrived = String::new();
         for _ in 0..2 {
             let output = ctx.run_ui(egui::RawInput::default(), |ui| ui.ctx().copy_text(text.to_owned()));

@@ -1,4 +1,4 @@
-//! Wraps any [`Workbench`] as an eframe app for the web page. The page and the app communicate through an [`SharedPageState`].
+//! Wraps any [`Workbench`] as an eframe app for the web page. The page and the app communicate through an [`StateSharedWithWebPage`].
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -26,7 +26,7 @@ pub trait Workbench: eframe::App {
 
 /// The state shared between the page and the app. It lives outside the app, which is inaccessible after a panic.
 #[derive(Debug, Default)]
-pub struct SharedPageState {
+pub struct StateSharedWithWebPage {
     /// The link from before the last input was handled, for the crash screen.
     pub crash_recovery_link: String,
     /// From the page: a link from the address bar that the app should open.
@@ -39,8 +39,8 @@ pub struct SharedPageState {
     pub requested_history_index_and_link: Option<(u32, Option<String>)>,
 }
 
-/// A shared handle to the [`SharedPageState`].
-pub type SharedPageStateHandle = Rc<RefCell<SharedPageState>>;
+/// A shared handle to the [`StateSharedWithWebPage`].
+pub type SharedPageStateHandle = Rc<RefCell<StateSharedWithWebPage>>;
 
 /// The eframe app that hosts a [`Workbench`] in the page.
 pub struct WebShell<W> {
@@ -108,7 +108,7 @@ impl<W: Workbench> WebShell<W> {
         exchange.url_fragment.clone()
     }
 
-    fn follow_browser_navigation(&mut self) {
+    fn apply_browser_back_or_forward(&mut self) {
         let to_go = self.page_state.borrow_mut().requested_history_index_and_link.take();
         if let Some((run_index, link)) = to_go
             && !self.workbench.go_to(run_index)
@@ -123,7 +123,7 @@ impl<W: Workbench> WebShell<W> {
         if let Some(link) = link {
             self.workbench.open(&link);
         }
-        self.follow_browser_navigation();
+        self.apply_browser_back_or_forward();
         let (run_index, mut exchange) = (self.workbench.place(), self.page_state.borrow_mut());
         if exchange.browser_history_index != run_index {
             // The cached address belongs to the previous run.
@@ -131,7 +131,7 @@ impl<W: Workbench> WebShell<W> {
         }
     }
 
-    fn refresh_crash_link(&mut self, ctx: &egui::Context) {
+    fn refresh_crash_recovery_link(&mut self, ctx: &egui::Context) {
         let (now, has_user_input) = ctx.input(|input| (input.time, input.events.iter().any(is_user_input)));
         self.is_url_fragment_stale = true;
         let age = now - self.link_saved_at_seconds;
@@ -163,7 +163,7 @@ fn is_user_input(event: &egui::Event) -> bool {
 impl<W: Workbench + 'static> eframe::App for WebShell<W> {
     fn logic(&mut self, ctx: &egui::Context, frame: &mut eframe::Frame) {
         self.open_requested_link();
-        self.refresh_crash_link(ctx);
+        self.refresh_crash_recovery_link(ctx);
         self.workbench.logic(ctx, frame);
     }
 
@@ -257,7 +257,7 @@ mod tests {
         let input = egui::RawInput { time: Some(time), events, ..egui::RawInput::default() };
         let output = ctx.run_ui(input, |ui| {
             shell.open_requested_link();
-            shell.refresh_crash_link(ui.ctx());
+            shell.refresh_crash_recovery_link(ui.ctx());
             shell.workbench.commands += keys;
         });
         output.drop_without_applying_deltas();

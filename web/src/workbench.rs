@@ -25,7 +25,7 @@ impl Workbench for potholes::App {
     }
 
     fn address(&mut self) -> Option<String> {
-        self.state_mut().record_url_fragment()
+        self.state_mut().save_and_return_url_fragment()
     }
 
     fn open(&mut self, link: &str) {

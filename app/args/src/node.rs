@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use ::node::{ClientConcurrency, Fault, LatencyDistributionKind, RequiredAvailability};
+use ::node::{ClientConcurrency, FaultKind, LatencyDistributionKind, RequiredAvailability};
 use check::isolation::lattice::Model;
 use clap::Args;
 use workload::{Topology, Workload};
@@ -48,7 +48,7 @@ pub struct NodeArgs {
     pub loss: f64,
     /// Comma-separated faults to inject: partition, kill.
     #[arg(long, value_name = "FAULTS", value_delimiter = ',')]
-    pub nemesis: Vec<Fault>,
+    pub nemesis: Vec<FaultKind>,
     /// The mean duration of each fault and of the gap between faults, in seconds. The first fault starts at once.
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = parse_seconds)]
     pub nemesis_interval: Duration,

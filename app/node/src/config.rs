@@ -37,7 +37,7 @@ pub struct RunConfig {
     /// The probability of losing a message between nodes, from 0 to 1.
     pub loss: f64,
     /// The kinds of fault to inject, in rotation.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<FaultKind>,
     /// The mean time between injecting a fault and healing it, and between healing and the next fault.
     pub interval: Duration,
     /// The topology sent to the nodes in the broadcast workload.
@@ -174,20 +174,20 @@ impl FromStr for LatencyDistributionKind {
 
 /// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum FaultKind {
     /// A network partition between nodes.
     Partition,
     /// Some nodes are killed and later restarted.
     Kill,
 }
 
-impl FromStr for Fault {
+impl FromStr for FaultKind {
     type Err = String;
 
     fn from_str(name: &str) -> Result<Self, String> {
         match name.trim() {
-            "partition" => Ok(Fault::Partition),
-            "kill" => Ok(Fault::Kill),
+            "partition" => Ok(FaultKind::Partition),
+            "kill" => Ok(FaultKind::Kill),
             _ => Err("expected partition, kill, or both separated by a comma".to_owned()),
         }
     }
@@ -278,6 +278,6 @@ mod tests {
         assert!(
             "2".parse::<RequiredAvailability>().is_err() && "NaN".parse::<RequiredAvailability>().is_err()
         );
-        assert!("majority".parse::<Fault>().unwrap_err().contains("partition, kill, or both"));
+        assert!("majority".parse::<FaultKind>().unwrap_err().contains("partition, kill, or both"));
     }
 }

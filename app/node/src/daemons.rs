@@ -4,33 +4,33 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The environment variable that holds the marker.
-pub(crate) const RUN_MARKER_ENV_VAR: &str = "POTHOLES_NODE";
+pub(crate) const DAEMON_TRACKING_ENV_VAR: &str = "POTHOLES_NODE";
 
 /// Returns a new marker prefix for one run, of the form `PID.RUN.`
-pub(crate) fn new_run_marker() -> String {
+pub(crate) fn new_process_marker_prefix() -> String {
     static RUN_MARKER_COUNTER: AtomicU64 = AtomicU64::new(0);
     format!("{}.{}.", std::process::id(), RUN_MARKER_COUNTER.fetch_add(1, Ordering::Relaxed))
 }
 
 /// Kills all processes spawned by any run in this process. Call it before exiting abruptly.
 pub fn kill_all_daemons() {
-    kill_marked_processes(&format!("{}.", std::process::id()));
+    kill_processes_by_marker_prefix(&format!("{}.", std::process::id()));
 }
 
 /// Kills all processes whose marker starts with `marker_prefix`, and returns their number.
 #[cfg(target_os = "linux")]
-pub(crate) fn kill_marked_processes(marker_prefix: &str) -> u64 {
+pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
     use std::collections::BTreeSet;
 
     use nix::sys::signal::{Signal, kill};
     use nix::unistd::Pid;
 
     /// Give up on a process that forks faster than it can be killed.
-    const MAX_KILL_ROUNDS: u64 = 200;
+    const MAX_DAEMON_KILL_ATTEMPTS: u64 = 200;
 
     let mut killed = BTreeSet::new();
-    for _ in 0..MAX_KILL_ROUNDS {
-        let found = marked_process_ids(marker_prefix);
+    for _ in 0..MAX_DAEMON_KILL_ATTEMPTS {
+        let found = pids_with_marker_env_prefix(marker_prefix);
         if found.is_empty() {
             break;
         }
@@ -51,8 +51,8 @@ pub(crate) fn end(_mark: &str) -> u64 {
 
 /// Returns the IDs of the processes whose marker starts with `marker_prefix`. Zombies have no environment, so they are skipped.
 #[cfg(target_os = "linux")]
-fn marked_process_ids(marker_prefix: &str) -> Vec<i32> {
-    let wanted = format!("{RUN_MARKER_ENV_VAR}={marker_prefix}");
+fn pids_with_marker_env_prefix(marker_prefix: &str) -> Vec<i32> {
+    let wanted = format!("{DAEMON_TRACKING_ENV_VAR}={marker_prefix}");
     let is_marked = |process: &i32| {
         let environment = std::fs::read(format!("/proc/{process}/environ")).unwrap_or_default();
         environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(wanted.as_bytes()))

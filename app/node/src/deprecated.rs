@@ -33,6 +33,7 @@ macro_rules! aliases {
         use Elements => SetElementStats;
         use Function => RequestStats;
         use Quantiles => LatencyQuantiles;
+        use Fault => FaultKind;
     } };
     (export) => { derive::renamed! {
         impl FinishedRun {

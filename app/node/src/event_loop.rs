@@ -37,7 +37,7 @@ const EVENT_QUEUE_CAPACITY: usize = 4_096;
 /// The interval for polling child processes and the stop signal, in nanoseconds.
 const POLL_INTERVAL_NS: u64 = 50_000_000;
 /// A loop iteration that takes longer than this, in nanoseconds, means that this process was suspended.
-const PROCESS_SUSPENDED_THRESHOLD_NS: u64 = 1_000_000_000;
+const LOOP_STALL_MEANING_SUSPENSION_NS: u64 = 1_000_000_000;
 /// How long to drain standard error after killing the programs, in nanoseconds.
 const STDERR_DRAIN_TIMEOUT_NS: u64 = 2_000_000_000;
 /// How many queued events are handled before checking the timers again.
@@ -87,7 +87,7 @@ enum ScheduledAction {
     /// Send the next client request.
     SendRequest,
     /// A request times out. Holds the client's index and the message ID.
-    TimeOutRequest(usize, u64),
+    RequestTimeout(usize, u64),
     /// Start or heal a fault.
     InjectOrHealFault,
     /// End the current phase.
@@ -127,7 +127,7 @@ pub(crate) struct UncheckedRunResults {
     pub history: HistoryRecorder,
     pub message_log: MessageLog,
     pub faults: Vec<InjectedFault>,
-    pub findings: Vec<MisbehaviourFinding>,
+    pub misbehaviour_findings: Vec<MisbehaviourFinding>,
     pub warnings: Vec<MisbehaviourFinding>,
     pub participant_names: Vec<String>,
     /// Each node's standard error, as lines with their times.
@@ -153,11 +153,11 @@ pub(crate) struct EventLoop<'a> {
     /// Since when a request has been overdue because all clients are busy.
     request_overdue_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
-    all_clients_busy_ns: u64,
+    time_without_idle_client_ns: u64,
     /// The number of operations started before the time limit.
     started_operation_count: u64,
     /// The active fault.
-    active_fault: Option<crate::Fault>,
+    active_fault: Option<crate::FaultKind>,
     injected_faults: Vec<InjectedFault>,
     /// The nemesis has its own generator, so that the seed alone determines the faults.
     nemesis_rng: SplitMix64,
@@ -174,7 +174,7 @@ pub(crate) struct EventLoop<'a> {
     /// Warnings about unusual behaviour that does not fail the run.
     warnings: FindingList,
     /// Traced messages that have not been passed to the caller yet.
-    pending_trace_lines: Vec<(bool, u64, String)>,
+    traced_messages_awaiting_flush: Vec<(bool, u64, String)>,
     /// The marker prefix that identifies this run's processes.
     process_marker_prefix: String,
     early_end_reason: Option<&'static str>,
@@ -210,7 +210,7 @@ impl<'a> EventLoop<'a> {
             scheduled_actions: BinaryHeap::new(),
             phase: RunPhase::SendingInit,
             request_overdue_since: None,
-            all_clients_busy_ns: 0,
+            time_without_idle_client_ns: 0,
             started_operation_count: 0,
             active_fault: None,
             injected_faults: Vec::new(),
@@ -224,8 +224,8 @@ impl<'a> EventLoop<'a> {
             message_log: MessageLog::new(config.limits.messages),
             findings: FindingList::default(),
             warnings: FindingList::default(),
-            pending_trace_lines: Vec::new(),
-            process_marker_prefix: daemons::new_run_marker(),
+            traced_messages_awaiting_flush: Vec::new(),
+            process_marker_prefix: daemons::new_process_marker_prefix(),
             early_end_reason: None,
             program_events: mpsc::sync_channel(EVENT_QUEUE_CAPACITY),
         };
@@ -253,7 +253,7 @@ impl<'a> EventLoop<'a> {
         let (mut next_poll, mut last) = (0, self.elapsed_ns());
         while self.phase != RunPhase::Finished {
             let mut now = self.elapsed_ns();
-            if now - last > PROCESS_SUSPENDED_THRESHOLD_NS {
+            if now - last > LOOP_STALL_MEANING_SUSPENSION_NS {
                 // This process was suspended, by Ctrl-Z or an overloaded machine. Do not count that time against the nodes.
                 self.started_at += Duration::from_nanos(now - last);
                 now = last;
@@ -271,7 +271,7 @@ impl<'a> EventLoop<'a> {
                 }
             }
             while let Some((message, fate)) = self.network.pop_due(now) {
-                self.on_message_arrival_time(now, message, fate);
+                self.deliver_or_drop_due_message(now, message, fate);
             }
             // Deliver messages before firing timeouts.
             while let Some(Reverse((at, action))) =
@@ -298,7 +298,7 @@ impl<'a> EventLoop<'a> {
     }
 
     fn flush_traced_messages(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
-        for (sent, at, line) in self.pending_trace_lines.drain(..) {
+        for (sent, at, line) in self.traced_messages_awaiting_flush.drain(..) {
             on_progress(RunProgressEvent::Message { sent, at: Duration::from_nanos(at), line: &line });
         }
     }
@@ -309,7 +309,7 @@ impl<'a> EventLoop<'a> {
         let duration_ns = self.elapsed_ns();
         self.warn_of_hung_nodes();
         self.nodes.iter_mut().for_each(|node| drop(node.program.take()));
-        let left = daemons::kill_marked_processes(&self.process_marker_prefix);
+        let left = daemons::kill_processes_by_marker_prefix(&self.process_marker_prefix);
         if left > 0 {
             let sentence = format!(
                 "the programs left {} running in the background, which Potholes killed",
@@ -326,16 +326,16 @@ impl<'a> EventLoop<'a> {
                 break;
             }
         }
-        self.warn_of_shortened_logs();
+        self.warn_of_truncated_stderr();
         self.warn_of_low_request_rate();
-        if let Some(sentence) = self.message_log.describe_omissions() {
+        if let Some(sentence) = self.message_log.describe_unlogged_messages() {
             self.record_warning("log", None, sentence, None);
         }
         UncheckedRunResults {
             faults: self.injected_faults,
             history: self.history,
             message_log: self.message_log,
-            findings: self.findings.0,
+            misbehaviour_findings: self.findings.0,
             warnings: self.warnings.0,
             participant_names: self.participant_names,
             stderr_by_node: self.nodes.into_iter().map(|node| node.stderr.into_lines()).collect(),
@@ -367,7 +367,7 @@ impl<'a> EventLoop<'a> {
         sentence: String,
         line: Option<String>,
     ) {
-        let finding = self.new_finding(kind, node, sentence, line);
+        let finding = self.new_misbehaviour_finding(kind, node, sentence, line);
         self.findings.add(finding);
     }
 
@@ -379,11 +379,11 @@ impl<'a> EventLoop<'a> {
         sentence: String,
         line: Option<String>,
     ) {
-        let finding = self.new_finding(kind, node, sentence, line);
+        let finding = self.new_misbehaviour_finding(kind, node, sentence, line);
         self.warnings.add(finding);
     }
 
-    fn new_finding(
+    fn new_misbehaviour_finding(
         &self,
         kind: &'static str,
         node: Option<ParticipantIndex>,
@@ -415,7 +415,7 @@ impl<'a> EventLoop<'a> {
                 let writer = &mut self.nodes[node as usize];
                 (writer.last_sent_at, writer.timed_out_request_count) = (now, 0);
                 if let Some(program) = &mut writer.program {
-                    program.release_held_messages();
+                    program.release_messages_held_for_init();
                 }
                 match (self.participant_by_name.get(&from), self.participant_by_name.get(&to)) {
                     (Some(from), Some(to)) => {
@@ -451,7 +451,7 @@ impl<'a> EventLoop<'a> {
         match action {
             ScheduledAction::SendRequest => self.send_next_request(scheduled_at),
             ScheduledAction::RetryFinalRead(worker) => self.send_final_read(worker),
-            ScheduledAction::TimeOutRequest(worker, message) => self.on_request_timeout(worker, message),
+            ScheduledAction::RequestTimeout(worker, message) => self.on_request_timeout(worker, message),
             ScheduledAction::InjectOrHealFault => self.inject_or_heal_fault(scheduled_at),
             ScheduledAction::NextPhase => self.enter_next_phase(),
             ScheduledAction::RestartClient => self.restart_random_client(),
@@ -479,7 +479,7 @@ impl<'a> EventLoop<'a> {
             }
             RunPhase::RunningWorkload => {
                 self.heal_fault();
-                self.stop_waiting_for_idle_client();
+                self.end_all_clients_busy_interval();
                 self.phase = RunPhase::AwaitingConvergence;
                 // Without last reads there is nothing to settle, but open requests may still be answered.
                 let reads = self.config.workload.has_final_reads();

@@ -40,7 +40,7 @@ pub(crate) struct HistoryRecorder {
     workload: Workload,
     pub edn_text: String,
     /// The indices of the events that are excluded from checking.
-    pub unchecked_event_indices: Vec<u64>,
+    pub event_indices_excluded_from_checking: Vec<u64>,
     pub requests: Vec<RequestRecord>,
     /// The node that received each request, by the `:index` of its invocation.
     pub node_by_event_index: BTreeMap<u64, ParticipantIndex>,
@@ -54,7 +54,7 @@ impl HistoryRecorder {
         Self {
             workload,
             edn_text: String::new(),
-            unchecked_event_indices: Vec::new(),
+            event_indices_excluded_from_checking: Vec::new(),
             requests: Vec::new(),
             node_by_event_index: BTreeMap::new(),
             nemesis_actions: Vec::new(),
@@ -137,7 +137,7 @@ impl HistoryRecorder {
     ) {
         let is_read = request.function == "read";
         if is_read && !client.is_final_read && self.workload.checks_only_final_reads() {
-            self.unchecked_event_indices.push(self.event_count);
+            self.event_indices_excluded_from_checking.push(self.event_count);
         }
         self.begin_edn_event(at, kind, client.process_id);
         let _ = write!(
@@ -198,8 +198,8 @@ impl HistoryRecorder {
     }
 
     /// Returns the text to check and, for each of its lines, the line number in the full history.
-    pub(crate) fn checkable_text_and_lines(&self) -> (String, Vec<u64>) {
-        let mut unchecked_events = self.unchecked_event_indices.iter().peekable();
+    pub(crate) fn checkable_text_with_line_numbers(&self) -> (String, Vec<u64>) {
+        let mut unchecked_events = self.event_indices_excluded_from_checking.iter().peekable();
         let (mut text, mut lines) = (String::new(), Vec::new());
         for (number, line) in (0..).zip(self.edn_text.split_inclusive('\n')) {
             if unchecked_events.next_if(|other| **other == number).is_none() {
@@ -222,7 +222,7 @@ fn write_edn(value: &Value, is_transaction: bool, out: &mut String) {
                     out.push(' ');
                 }
                 match item {
-                    Value::Array(parts) if is_transaction => write_micro_operation(parts, out),
+                    Value::Array(parts) if is_transaction => write_micro_op_as_edn(parts, out),
                     item => write_edn(item, false, out),
                 }
             }
@@ -243,7 +243,7 @@ fn write_edn(value: &Value, is_transaction: bool, out: &mut String) {
     }
 }
 
-fn write_micro_operation(parts: &[Value], out: &mut String) {
+fn write_micro_op_as_edn(parts: &[Value], out: &mut String) {
     out.push('[');
     for (index, part) in parts.iter().enumerate() {
         match part {

@@ -41,7 +41,7 @@ use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 
 pub use config::{
-    ClientConcurrency, Fault, LatencyDistribution, LatencyDistributionKind, MAX_CLIENTS, MAX_NODES,
+    ClientConcurrency, FaultKind, LatencyDistribution, LatencyDistributionKind, MAX_CLIENTS, MAX_NODES,
     MessageTracingOptions, RequiredAvailability, ResourceLimits, RunConfig,
 };
 pub use daemons::kill_all_daemons;

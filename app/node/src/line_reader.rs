@@ -18,7 +18,7 @@ pub(crate) struct StdoutMessage {
 
 /// An error in a line of output.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct InvalidLine {
+pub(crate) struct InvalidOutputLineError {
     /// The error, phrased to follow the node's name.
     pub reason: String,
     /// The line, or its beginning.
@@ -96,9 +96,10 @@ pub(crate) fn truncate_for_display(line: &[u8]) -> String {
 }
 
 /// Parses a line as a message.
-pub(crate) fn parse_message(line: &[u8]) -> Result<StdoutMessage, InvalidLine> {
-    let invalid =
-        |reason: &str| Err(InvalidLine { reason: reason.to_owned(), line: truncate_for_display(line) });
+pub(crate) fn parse_message(line: &[u8]) -> Result<StdoutMessage, InvalidOutputLineError> {
+    let invalid = |reason: &str| {
+        Err(InvalidOutputLineError { reason: reason.to_owned(), line: truncate_for_display(line) })
+    };
     let Ok(value) = serde_json::from_slice::<Value>(line) else {
         return invalid(
             "wrote a line to standard output that is not valid JSON. Use standard error for logging",

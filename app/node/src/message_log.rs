@@ -67,7 +67,7 @@ pub(crate) struct MessageLog {
 /// The maximum number of distinct message types, because a program could invent one per message. Others share a generic name.
 const MAX_MESSAGE_TYPES: usize = 1_000;
 /// The total size of the recorded bodies, in bytes, after which messages are recorded without them.
-const MAX_TOTAL_BODY_BYTES: usize = 64 << 20;
+const MAX_LOGGED_MESSAGE_BODY_BYTES: usize = 64 << 20;
 
 impl MessageLog {
     pub(crate) fn new(max_records: usize) -> Self {
@@ -93,8 +93,8 @@ impl MessageLog {
     }
 
     /// Records the body of the message that is about to be sent.
-    pub(crate) fn record_body(&mut self, body: &Value) {
-        if self.bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
+    pub(crate) fn record_outgoing_message_body(&mut self, body: &Value) {
+        if self.bodies.len() < self.max_records && self.body_bytes < MAX_LOGGED_MESSAGE_BODY_BYTES {
             let text = body.to_string();
             self.body_bytes += text.len();
             self.bodies.push(text);
@@ -102,7 +102,7 @@ impl MessageLog {
     }
 
     /// Says what the log had to leave out, if anything.
-    pub(crate) fn describe_omissions(&self) -> Option<String> {
+    pub(crate) fn describe_unlogged_messages(&self) -> Option<String> {
         let (sent, records, bodies) = (self.traffic_counts.all.sent, self.records.len(), self.bodies.len());
         ((bodies as u64) < sent).then(|| {
             format!(

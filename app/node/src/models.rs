@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use crate::findings::MisbehaviourFinding;
 use crate::report::FinishedRun;
-use crate::verdict::run_checker;
+use crate::verdict::run_checker_until_time_limit;
 
 /// The verdict on one consistency model.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -38,7 +38,7 @@ pub fn guarantee_for_model(model: Model) -> Option<Guarantee> {
 impl FinishedRun {
     /// Checks a transactional history against those of `models` that [`guarantee_for_model`] does not cover. A violation
     /// becomes a finding in the report, and an undecided model makes the run inconclusive.
-    pub fn check_models(&mut self, models: &[Model], interrupted: &AtomicBool) {
+    pub fn check_remaining_isolation_models(&mut self, models: &[Model], interrupted: &AtomicBool) {
         let models: Vec<Model> =
             models.iter().copied().filter(|model| guarantee_for_model(*model).is_none()).collect();
         let data_model = self.report.workload.model_name().parse::<DataModelName>();
@@ -52,7 +52,7 @@ impl FinishedRun {
             ..HistoryCheckOptions::default()
         };
         let Ok(mut checker) = HistoryCheck::new(history, &request) else { return };
-        run_checker(&mut checker, interrupted);
+        run_checker_until_time_limit(&mut checker, interrupted);
         let statuses = checker.consistency_model_statuses();
         for model in models {
             let entry = statuses.entry(model);

@@ -10,7 +10,7 @@ use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
 use std::thread;
 
 use crate::daemons;
-use crate::line_reader::{self, BoundedLineReader, InvalidLine, StdoutMessage};
+use crate::line_reader::{self, BoundedLineReader, InvalidOutputLineError, StdoutMessage};
 use crate::network::ParticipantIndex;
 
 /// Output from a node's process.
@@ -23,7 +23,7 @@ pub(crate) struct ProgramEvent {
 
 pub(crate) enum ProgramOutput {
     /// A line on standard output.
-    StdoutLine(Result<StdoutMessage, InvalidLine>),
+    StdoutLine(Result<StdoutMessage, InvalidOutputLineError>),
     /// The first message on standard output, which no newline has followed so far.
     UnterminatedMessage(String),
     /// A line on standard error.
@@ -49,9 +49,9 @@ pub(crate) struct RunningProgram {
     child: Child,
     stdin_queue: Sender<Vec<u8>>,
     /// The number of lines queued for its standard input.
-    queued_line_count: Arc<AtomicU64>,
+    queued_stdin_line_count: Arc<AtomicU64>,
     /// The messages held back until its first output, and `None` after that.
-    held_messages: Option<Vec<Vec<u8>>>,
+    messages_held_until_first_output: Option<Vec<Vec<u8>>>,
 }
 
 impl RunningProgram {
@@ -61,7 +61,7 @@ impl RunningProgram {
         command
             .args(options.arguments)
             .current_dir(std::env::temp_dir())
-            .env(daemons::RUN_MARKER_ENV_VAR, options.process_marker);
+            .env(daemons::DAEMON_TRACKING_ENV_VAR, options.process_marker);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
@@ -84,15 +84,20 @@ impl RunningProgram {
             let queued_count = Arc::clone(&queued_count);
             thread::spawn(move || write_lines(to, &lines, &queued_count));
         }
-        Ok(Self { child, stdin_queue, queued_line_count: queued_count, held_messages: Some(Vec::new()) })
+        Ok(Self {
+            child,
+            stdin_queue,
+            queued_stdin_line_count: queued_count,
+            messages_held_until_first_output: Some(Vec::new()),
+        })
     }
 
     /// Queues a message for the program, and returns the queue's length.
     ///
     /// Messages are held back until the program's first output. Otherwise a program that starts slowly would receive them
     /// together with `init`, and one that handles each line in its own thread could handle them before it knows its ID.
-    pub(crate) fn enqueue_or_hold_line(&mut self, line: Vec<u8>) -> u64 {
-        match &mut self.held_messages {
+    pub(crate) fn enqueue_line_once_program_ready(&mut self, line: Vec<u8>) -> u64 {
+        match &mut self.messages_held_until_first_output {
             Some(early) => {
                 early.push(line);
                 early.len() as u64
@@ -102,15 +107,15 @@ impl RunningProgram {
     }
 
     /// Releases the held messages, because the program's first output shows that it has handled `init`.
-    pub(crate) fn release_held_messages(&mut self) {
-        for line in self.held_messages.take().into_iter().flatten() {
+    pub(crate) fn release_messages_held_for_init(&mut self) {
+        for line in self.messages_held_until_first_output.take().into_iter().flatten() {
             self.enqueue_stdin_line(line);
         }
     }
 
     /// Queues a line without holding it back, and returns the queue's length.
     pub(crate) fn enqueue_stdin_line(&self, line: Vec<u8>) -> u64 {
-        let queued_count = self.queued_line_count.fetch_add(1, Ordering::Relaxed) + 1;
+        let queued_count = self.queued_stdin_line_count.fetch_add(1, Ordering::Relaxed) + 1;
         // A failed write means that the program has exited, which polling detects.
         if self.stdin_queue.send(line).is_ok() { queued_count } else { 0 }
     }
@@ -121,8 +126,8 @@ impl RunningProgram {
     }
 
     /// Whether the program has written nothing and can do nothing until it gets more input. False if that is unknown.
-    pub(crate) fn is_silently_awaiting_input(&self) -> bool {
-        self.held_messages.is_some() && is_blocked_on_stdin(self.child.id())
+    pub(crate) fn is_awaiting_input_without_output(&self) -> bool {
+        self.messages_held_until_first_output.is_some() && is_blocked_on_stdin(self.child.id())
     }
 
     /// Returns the exit status if the program has exited.
@@ -165,7 +170,7 @@ fn forward_stdout(stdout: impl Read, max_line_bytes: usize, send: impl Fn(Progra
             line_reader::parse_message(&lines.line)
         } else {
             let reason = format!("wrote a line longer than {max_line_bytes} bytes");
-            Err(InvalidLine { reason, line: line_reader::truncate_for_display(&lines.line) })
+            Err(InvalidOutputLineError { reason, line: line_reader::truncate_for_display(&lines.line) })
         };
         if !send(ProgramOutput::StdoutLine(message)) {
             return;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use check::check::{CitedOperation, GuaranteeResult};
+use check::check::{CounterexampleOperation, GuaranteeResult};
 use serde::Serialize;
 use serde_json::{Value, json};
 use workload::Workload;
@@ -21,9 +21,9 @@ use crate::statistics::{self, RequestStats, SetElementStats};
 use crate::verdict::{self, HistoryCheckResult};
 
 /// A correct program may reject this many requests of one kind in a row, such as compare-and-sets with stale values.
-const MAX_BENIGN_REJECTIONS: u64 = 20;
+const MAX_CONSECUTIVE_BENIGN_REJECTIONS: u64 = 20;
 /// How the finding about a missed `--availability` target ends.
-pub(crate) const AVAILABILITY_SHORTFALL_SUFFIX: &str = "% were required";
+pub(crate) const MISSED_AVAILABILITY_MESSAGE_SUFFIX: &str = "% were required";
 
 /// The overall verdict of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -111,7 +111,7 @@ pub struct FinishedRun {
     pub seed: u64,
     /// The injected faults, in order.
     pub faults: Vec<InjectedFault>,
-    /// The results of [`FinishedRun::check_models`].
+    /// The results of [`FinishedRun::check_remaining_isolation_models`].
     pub model_verdicts: Vec<ModelVerdict>,
     node_by_event_index: BTreeMap<u64, ParticipantIndex>,
     pub(crate) participant_names: Vec<String>,
@@ -129,7 +129,7 @@ impl FinishedRun {
             history,
             message_log,
             faults,
-            mut findings,
+            mut misbehaviour_findings,
             warnings,
             participant_names,
             stderr_by_node,
@@ -141,7 +141,7 @@ impl FinishedRun {
             verdict::check_history(plan, &history, interrupted);
         let functions = statistics::stats_by_operation_type(&history.requests);
         let mut operations = OutcomeCounts::default();
-        for function in statistics::merge_commits_into_polls(&functions).values() {
+        for function in statistics::merge_commit_stats_into_polls(&functions).values() {
             operations.ok += function.ok;
             operations.failed += function.failed;
             operations.unknown += function.unknown;
@@ -149,7 +149,7 @@ impl FinishedRun {
         let asked = operations.ok + operations.failed + operations.unknown;
         let availability = operations.ok as f64 / asked.max(1) as f64;
         if early_end_reason.is_none() {
-            findings.extend(availability_findings(plan, &functions, availability, duration_ns));
+            misbehaviour_findings.extend(availability_findings(plan, &functions, availability, duration_ns));
         }
         let report = ClusterRunReport {
             schema: 1,
@@ -160,7 +160,7 @@ impl FinishedRun {
             functions,
             availability,
             claims: guarantee_results,
-            findings,
+            findings: misbehaviour_findings,
             notes: warnings,
             messages: message_log.traffic_stats(asked),
             elements: parsed_history
@@ -192,13 +192,13 @@ impl FinishedRun {
     }
 
     /// Returns the node that received an operation of a proof.
-    pub fn node_of(&self, operation: &CitedOperation) -> Option<&str> {
+    pub fn node_of(&self, operation: &CounterexampleOperation) -> Option<&str> {
         let node = self.node_by_event_index.get(&u64::try_from(operation.index?).ok()?)?;
         Some(&self.participant_names[*node as usize])
     }
 
     /// Returns the first fault that was active during an operation of a proof.
-    pub fn fault_during(&self, operation: &CitedOperation) -> Option<&InjectedFault> {
+    pub fn first_fault_active_during(&self, operation: &CounterexampleOperation) -> Option<&InjectedFault> {
         let invoked = operation.invoked?;
         let (from, to) = (invoked as f64 / 1e9, operation.answered.unwrap_or(invoked) as f64 / 1e9);
         self.faults
@@ -218,7 +218,7 @@ impl FinishedRun {
             for (index, operation) in claim.evidence.iter().flat_map(|proof| &proof.operations).enumerate() {
                 let entry = &mut document["claims"][claim_index]["evidence"]["operations"][index];
                 entry["node"] = json!(self.node_of(operation));
-                entry["fault"] = json!(self.fault_during(operation));
+                entry["fault"] = json!(self.first_fault_active_during(operation));
             }
         }
         document
@@ -236,7 +236,7 @@ fn availability_findings(
     for (name, function) in functions {
         let RequestStats { ok, failed, unknown, refused, .. } = function;
         if *ok == 0 {
-            let is_chance_plausible = *refused && failed + unknown < MAX_BENIGN_REJECTIONS;
+            let is_chance_plausible = *refused && failed + unknown < MAX_CONSECUTIVE_BENIGN_REJECTIONS;
             let advice = if is_chance_plausible {
                 ". In so short a run that can happen by chance, so try a higher --rate or --time-limit"
             } else {
@@ -250,7 +250,7 @@ fn availability_findings(
     if let Some(required) = plan.availability.filter(|required| availability < required.0) {
         let (is, due) = (availability * 100.0, required.0 * 100.0);
         sentences.push(format!(
-            "only {is:.1} % of the requests succeeded, but {due:.1} {AVAILABILITY_SHORTFALL_SUFFIX}"
+            "only {is:.1} % of the requests succeeded, but {due:.1} {MISSED_AVAILABILITY_MESSAGE_SUFFIX}"
         ));
     }
     let finding = |sentence| MisbehaviourFinding {

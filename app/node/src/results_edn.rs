@@ -5,15 +5,17 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use crate::message_log::MessageCounts;
-use crate::report::{AVAILABILITY_SHORTFALL_SUFFIX, ClusterRunReport, OverallVerdict};
-use crate::statistics::{LatencyQuantiles, RequestStats, merge_commits_into_polls};
+use crate::report::{ClusterRunReport, MISSED_AVAILABILITY_MESSAGE_SUFFIX, OverallVerdict};
+use crate::statistics::{LatencyQuantiles, RequestStats, merge_commit_stats_into_polls};
 
 impl ClusterRunReport {
     /// Returns the contents of `results.edn`.
     pub fn to_results_edn(&self) -> String {
         let mut text = format!("{{:stats {},\n", self.format_stats());
-        let is_available =
-            !self.findings.iter().any(|finding| finding.sentence.ends_with(AVAILABILITY_SHORTFALL_SUFFIX));
+        let is_available = !self
+            .findings
+            .iter()
+            .any(|finding| finding.sentence.ends_with(MISSED_AVAILABILITY_MESSAGE_SUFFIX));
         // Writing to a String cannot fail.
         let _ =
             writeln!(text, " :availability {{:valid? {is_available}, :ok-fraction {}}},", self.availability);
@@ -25,7 +27,8 @@ impl ClusterRunReport {
             format_message_counts(&net.clients),
             format_message_counts(&net.servers)
         );
-        let _ = writeln!(text, " :workload {{{}}},", self.workload_entries().join(",\n            "));
+        let _ =
+            writeln!(text, " :workload {{{}}},", self.workload_section_edn_entries().join(",\n            "));
         let errors = self.findings.iter().map(|finding| match &finding.node {
             Some(node) => format!("{node} {}", finding.sentence),
             None => finding.sentence.clone(),
@@ -44,7 +47,7 @@ impl ClusterRunReport {
     }
 
     fn format_stats(&self) -> String {
-        let functions = merge_commits_into_polls(&self.functions);
+        let functions = merge_commit_stats_into_polls(&self.functions);
         let all = functions.values().fold(RequestStats::default(), |mut all, function| {
             all.ok += function.ok;
             all.failed += function.failed;
@@ -63,7 +66,7 @@ impl ClusterRunReport {
     }
 
     /// The entries of `:workload`: whether the responses were correct, each violation, and the statistics of a set.
-    fn workload_entries(&self) -> Vec<String> {
+    fn workload_section_edn_entries(&self) -> Vec<String> {
         let mut responses_only = self.clone();
         responses_only.findings.retain(|finding| matches!(finding.kind, "answer" | "model"));
         let mut entries = vec![format!(":valid? {}", format_validity(responses_only.overall_verdict()))];

@@ -73,7 +73,7 @@ pub(crate) fn stats_by_operation_type(requests: &[RequestRecord]) -> BTreeMap<&'
 
 /// Counts operations as Maelstrom does: a Kafka commit is part of the poll before it, whose outcome is unknown if the commit
 /// does not succeed.
-pub(crate) fn merge_commits_into_polls(
+pub(crate) fn merge_commit_stats_into_polls(
     functions: &BTreeMap<&'static str, RequestStats>,
 ) -> BTreeMap<&'static str, RequestStats> {
     let mut operations = functions.clone();
@@ -104,10 +104,10 @@ pub struct SetElementStats {
 
 /// When an element became known, and when reads last included and omitted it, in nanoseconds plus 1. 0 means never.
 #[derive(Clone, Copy, Default)]
-struct SetElementTimes {
+struct SetElementVisibilityTimes {
     first_known_at: u64,
     last_present_at: u64,
-    last_absent_at: u64,
+    last_read_without_element_at: u64,
 }
 
 /// Computes the statistics on a set's elements. Returns `None` for a history of another kind.
@@ -115,14 +115,14 @@ pub(crate) fn set_element_stats(imported: &ImportedHistory) -> Option<SetElement
     let HistoryContents::Objects(history) = &imported.subject else { return None };
     let operations = || history.operations().iter().zip(&imported.origins);
     let time = |time: Option<i64>| time.and_then(|time| u64::try_from(time).ok()).map_or(0, |time| time + 1);
-    let mut elements: BTreeMap<&Value, SetElementTimes> = BTreeMap::new();
+    let mut elements: BTreeMap<&Value, SetElementVisibilityTimes> = BTreeMap::new();
     for (operation, origin) in operations().filter(|(operation, _)| operation.function == "add") {
         let seen = elements.entry(operation.input.first()?).or_default();
         if operation.outcome == Outcome::Ok {
             seen.first_known_at = time(origin.completed_nanos());
         }
     }
-    let mut elements: Vec<(&Value, SetElementTimes)> = elements.into_iter().collect();
+    let mut elements: Vec<(&Value, SetElementVisibilityTimes)> = elements.into_iter().collect();
     for (operation, origin) in operations().filter(|(operation, _)| operation.outcome == Outcome::Ok) {
         let ("read", Some(Value::List(items))) = (&*operation.function, operation.output.first()) else {
             continue;
@@ -138,19 +138,21 @@ pub(crate) fn set_element_stats(imported: &ImportedHistory) -> Option<SetElement
                 seen.first_known_at =
                     if seen.first_known_at == 0 { ended } else { seen.first_known_at.min(ended) };
             } else {
-                seen.last_absent_at = seen.last_absent_at.max(began);
+                seen.last_read_without_element_at = seen.last_read_without_element_at.max(began);
             }
         }
     }
     let mut counts = SetElementStats { attempted: elements.len() as u64, ..SetElementStats::default() };
     let mut latencies = Vec::new();
-    for (_, SetElementTimes { first_known_at, last_present_at, last_absent_at }) in elements {
-        if last_present_at > last_absent_at {
-            let latency = last_absent_at.saturating_sub(first_known_at);
+    for (_, SetElementVisibilityTimes { first_known_at, last_present_at, last_read_without_element_at }) in
+        elements
+    {
+        if last_present_at > last_read_without_element_at {
+            let latency = last_read_without_element_at.saturating_sub(first_known_at);
             counts.stable += 1;
             counts.stale += u64::from(latency > 0);
             latencies.push(latency);
-        } else if first_known_at > 0 && last_absent_at > first_known_at {
+        } else if first_known_at > 0 && last_read_without_element_at > first_known_at {
             counts.lost += 1;
         } else {
             counts.never_read += 1;

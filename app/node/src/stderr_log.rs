@@ -3,17 +3,17 @@
 use std::collections::VecDeque;
 
 /// How many bytes are kept from the beginning of the log.
-const MAX_HEAD_BYTES: usize = 12 << 20;
+const MAX_BYTES_KEPT_FROM_START: usize = 12 << 20;
 /// How many bytes are kept from the end of the log.
-const MAX_TAIL_BYTES: usize = 4 << 20;
+const MAX_STDERR_TAIL_BYTES: usize = 4 << 20;
 
 /// A line, with its time in nanoseconds since the start of the run.
 type TimedLine = (u64, String);
 
 #[derive(Default)]
 pub(crate) struct StderrLog {
-    head: Vec<TimedLine>,
-    head_bytes: usize,
+    first_lines: Vec<TimedLine>,
+    first_lines_byte_count: usize,
     tail: VecDeque<TimedLine>,
     tail_bytes: usize,
     /// The number of lines dropped between the head and the tail.
@@ -21,35 +21,35 @@ pub(crate) struct StderrLog {
 }
 
 /// The memory that a line takes, so that empty lines count too.
-fn stored_line_bytes(line: &str) -> usize {
+fn line_memory_footprint_bytes(line: &str) -> usize {
     line.len() + size_of::<TimedLine>()
 }
 
 impl StderrLog {
     pub(crate) fn push(&mut self, at: u64, line: String) {
-        if self.head_bytes < MAX_HEAD_BYTES {
-            self.head_bytes += stored_line_bytes(&line);
-            return self.head.push((at, line));
+        if self.first_lines_byte_count < MAX_BYTES_KEPT_FROM_START {
+            self.first_lines_byte_count += line_memory_footprint_bytes(&line);
+            return self.first_lines.push((at, line));
         }
-        self.tail_bytes += stored_line_bytes(&line);
+        self.tail_bytes += line_memory_footprint_bytes(&line);
         self.tail.push_back((at, line));
-        while self.tail_bytes > MAX_TAIL_BYTES {
+        while self.tail_bytes > MAX_STDERR_TAIL_BYTES {
             let Some((_, oldest)) = self.tail.pop_front() else { break };
-            self.tail_bytes -= stored_line_bytes(&oldest);
+            self.tail_bytes -= line_memory_footprint_bytes(&oldest);
             self.omitted_line_count += 1;
         }
     }
 
     /// Returns up to `count` of the latest lines, oldest first.
     pub(crate) fn last_lines(&self, count: usize) -> Vec<&str> {
-        let newest_first = self.head.iter().chain(&self.tail).rev().take(count);
+        let newest_first = self.first_lines.iter().chain(&self.tail).rev().take(count);
         let mut lines: Vec<&str> = newest_first.map(|(_, line)| line.as_str()).collect();
         lines.reverse();
         lines
     }
 
     pub(crate) fn into_lines(self) -> Vec<TimedLine> {
-        let Self { head: mut lines, tail, omitted_line_count, .. } = self;
+        let Self { first_lines: mut lines, tail, omitted_line_count, .. } = self;
         if omitted_line_count > 0 {
             let at = lines.last().map_or(0, |(at, _)| *at);
             lines.push((at, format!("[Potholes omitted {omitted_line_count} lines here]")));

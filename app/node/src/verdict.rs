@@ -30,7 +30,7 @@ pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
     if workload.checks_only_final_reads() {
         return vec![Guarantee::Convergent];
     }
-    workload.guarantees().iter().filter_map(|name| name.parse().ok()).collect()
+    workload.guarantee_ids_to_check().iter().filter_map(|name| name.parse().ok()).collect()
 }
 
 pub(crate) fn check_history(
@@ -40,7 +40,7 @@ pub(crate) fn check_history(
 ) -> HistoryCheckResult {
     let workload = plan.workload;
     let Ok(model) = workload.model_name().parse() else { return HistoryCheckResult::default() };
-    let (text, lines) = record.checkable_text_and_lines();
+    let (text, lines) = record.checkable_text_with_line_numbers();
     let options =
         HistoryReadOptions { format: Some(Format::Edn), model: Some(model), ..HistoryReadOptions::default() };
     let open =
@@ -68,7 +68,7 @@ pub(crate) fn check_history(
         Ok(checking) => checking,
         Err(error) => return open(error.to_string()),
     };
-    run_checker(&mut checking, interrupted);
+    run_checker_until_time_limit(&mut checking, interrupted);
     let mut guarantee_results = checking.guarantee_results();
     let interval =
         guarantee_results.iter_mut().find(|claim| claim.guarantee == Guarantee::CounterWithinBounds);
@@ -90,7 +90,7 @@ pub(crate) fn check_history(
 }
 
 /// Runs a checker until it finishes, reaches the time limit or is interrupted.
-pub(crate) fn run_checker(checking: &mut HistoryCheck, interrupted: &AtomicBool) {
+pub(crate) fn run_checker_until_time_limit(checking: &mut HistoryCheck, interrupted: &AtomicBool) {
     let (started, was_interrupted) = (Instant::now(), interrupted.load(Ordering::Relaxed));
     while !checking.advance(CHECKER_STEPS_PER_SLICE) {
         // An interrupt during the run still gets a verdict. Only an interrupt during checking cancels it.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use check::isolation::lattice::Model;
 use check::names::Guarantee;
 use check::read::{HistoryReadOptions, read_history_from_bytes};
-use node::{Fault, FinishedRun, OverallVerdict, RunConfig};
+use node::{FaultKind, FinishedRun, OverallVerdict, RunConfig};
 use serde_json::{Value, json};
 
 use super::{passes, ran};
@@ -56,7 +56,7 @@ fn saved_bodies(run: &FinishedRun, message_type: &str) -> Vec<Value> {
 
 #[test]
 fn a_short_run_is_partitioned_and_the_proof_names_the_node_and_the_partition() {
-    let partition = |plan: &mut RunConfig| plan.faults = vec![Fault::Partition];
+    let partition = |plan: &mut RunConfig| plan.faults = vec![FaultKind::Partition];
     let Some(run) = short_run("broadcast", 3, "broadcast.py once", partition) else { return };
     let report = failure_report(&run);
     assert!(run.history.lines().next().unwrap().contains(":f :start-partition"));
@@ -81,7 +81,7 @@ fn a_short_run_is_partitioned_and_the_proof_names_the_node_and_the_partition() {
 fn the_seed_determines_the_partitions() {
     let partitions = |seed: u64| {
         let run = short_run("unique-ids", 5, "ids.pl", |plan| {
-            (plan.faults, plan.seed) = (vec![Fault::Partition], seed);
+            (plan.faults, plan.seed) = (vec![FaultKind::Partition], seed);
             (plan.interval, plan.time) = (Duration::from_millis(10), Duration::from_millis(400));
         })?;
         let report = run.to_json();
@@ -155,7 +155,7 @@ fn every_init_has_message_id_one() {
 
 #[test]
 fn a_counter_without_a_final_read_is_undecided() {
-    let partition = |plan: &mut RunConfig| plan.faults = vec![Fault::Partition];
+    let partition = |plan: &mut RunConfig| plan.faults = vec![FaultKind::Partition];
     let Some(run) = short_run("g-counter", 2, "alone.py no-reads", partition) else { return };
     let report = run.to_json();
     assert_ne!(run.report.overall_verdict(), OverallVerdict::GuaranteesHeld, "{report}");
@@ -213,7 +213,7 @@ fn models_without_a_guarantee_are_checked() {
         let Some(mut run) = short_run("txn-list-append", 1, &format!("alone.py {mistake}"), weakest) else {
             return;
         };
-        run.check_models(&[model], &AtomicBool::new(false));
+        run.check_remaining_isolation_models(&[model], &AtomicBool::new(false));
         let report = run.to_json();
         assert!(
             report["models"][0]["model"] == model.name() && report["models"][0]["holds"] == holds,

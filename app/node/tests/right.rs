@@ -7,8 +7,8 @@ use check::check::{HistoryCheck, HistoryCheckOptions};
 use check::names::Guarantee;
 use check::read::{HistoryReadOptions, read_history_from_bytes};
 use node::{
-    Fault, LatencyDistribution, LatencyDistributionKind, MessageTracingOptions, RunConfig, RunProgressEvent,
-    run_cluster,
+    FaultKind, LatencyDistribution, LatencyDistributionKind, MessageTracingOptions, RunConfig,
+    RunProgressEvent, run_cluster,
 };
 use workload::Workload;
 
@@ -74,7 +74,7 @@ fn messages_can_be_overheard() {
 #[test]
 fn unique_ids_in_perl_under_partitions() {
     passes("unique-ids", 3, "ids.pl", |plan| {
-        (plan.faults, plan.interval) = (vec![Fault::Partition], Duration::from_millis(400));
+        (plan.faults, plan.interval) = (vec![FaultKind::Partition], Duration::from_millis(400));
         plan.availability = Some("total".parse().unwrap());
     });
 }
@@ -82,7 +82,7 @@ fn unique_ids_in_perl_under_partitions() {
 #[test]
 fn a_broadcast_in_python_under_partitions_latency_and_loss() {
     let ran = passes("broadcast", 5, "broadcast.py", |plan| {
-        (plan.faults, plan.interval) = (vec![Fault::Partition], Duration::from_millis(400));
+        (plan.faults, plan.interval) = (vec![FaultKind::Partition], Duration::from_millis(400));
         plan.latency = LatencyDistribution {
             mean: Duration::from_millis(10),
             spread: LatencyDistributionKind::Exponential,
@@ -132,7 +132,7 @@ fn a_counter_in_rust_over_a_service_that_is_behind() {
 #[test]
 fn nodes_that_are_killed_come_back() {
     let ran = passes("lin-kv", 3, "kv.js", |plan| {
-        (plan.faults, plan.interval) = (vec![Fault::Kill], Duration::from_millis(300));
+        (plan.faults, plan.interval) = (vec![FaultKind::Kill], Duration::from_millis(300));
         plan.limits.answer = Some(Duration::from_millis(300));
     });
     let Some(ran) = ran else { return };

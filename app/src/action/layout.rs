@@ -22,7 +22,7 @@ pub enum AppPage {
     /// The list of lessons.
     Lessons,
     /// The field guide: the violations that the learner has caused, each with a link.
-    CausedFailures,
+    ViolationsCausedByLearner,
     /// Preferences and keyboard shortcuts.
     Settings,
     /// The glossary.
@@ -50,7 +50,7 @@ pub enum SidePanelTab {
     Inspector,
     /// The lab's own views, such as its replicated logs.
     #[serde(rename = "Logs")]
-    LabViews,
+    LabSpecificViews,
     /// The timeline, in layouts where it shares its space with the lab's views.
     #[serde(rename = "Time")]
     Timeline,

@@ -15,9 +15,9 @@ use crate::command;
 pub(crate) use focus::TimelineAutoFitTarget;
 pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 pub use panel_actions::{
-    AlternativeRunsAction, ComparisonAction, ConsistencyMapAction, CustomFigureForm, ExportRequest,
-    FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RecoveryBackupAction,
-    RunEdit, RunSummaryAction, RunVariation, ViolationSearchAction,
+    AlternativeRunsAction, ComparedRunDifference, ComparisonAction, ConsistencyMapAction, CustomFigureForm,
+    ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction,
+    RecoveryBackupAction, RunEdit, RunSummaryAction, ViolationSearchAction,
 };
 pub use selection::Selection;
 

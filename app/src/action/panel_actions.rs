@@ -35,9 +35,9 @@ pub enum RunEdit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LectureAction {
     /// Plays to the next stop.
-    PlayToNextStop,
+    PlayToNextCaption,
     /// Returns to the previous stop.
-    GoToPreviousStop,
+    GoToPreviousPausePoint,
 }
 
 /// An action of the lesson panel.
@@ -103,7 +103,7 @@ pub struct CustomFigureForm {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ComparisonAction {
     /// Starts comparing the run with a variant of it.
-    Compare(RunVariation),
+    Compare(ComparedRunDifference),
     /// Seeks to the time of the first difference.
     ToDifference(Time),
     /// Saves a picture of both runs.
@@ -114,7 +114,7 @@ pub enum ComparisonAction {
 
 /// How the second run of a side-by-side comparison differs from the open run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum RunVariation {
+pub enum ComparedRunDifference {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
     /// Another lab, with its default settings.
@@ -215,7 +215,7 @@ pub struct ExportRequest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryBackupAction {
     /// Opens the backup's run.
-    Open,
+    OpenBackedUpRun,
     /// Saves the backup as a file.
     SaveToFile,
     Delete,

@@ -115,13 +115,13 @@ mod workers {
 
         pub fn drain_results_into(&self, computation: &mut FigureComputation) {
             for (piece, result) in self.task_result_receiver.try_iter() {
-                computation.record_result(piece, result);
+                computation.record_task_result(piece, result);
             }
         }
 
         pub fn wait_for_result(&self, computation: &mut FigureComputation) {
             if let Ok((piece, result)) = self.task_result_receiver.recv_timeout(WORKER_POLL_INTERVAL) {
-                computation.record_result(piece, result);
+                computation.record_task_result(piece, result);
             }
         }
     }
@@ -143,7 +143,7 @@ mod tests {
     fn plan(seeds: u64) -> FigurePlan {
         let mut run = Run::new(catalog::LABS[0]);
         run.end = sim::Time::millis(1_000);
-        FigurePlan::for_distribution(&run, "elections", seeds).unwrap()
+        FigurePlan::for_distribution_over_seeds(&run, "elections", seeds).unwrap()
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::ForkedFuturesEstimator`].
 
-use run::failure_forecast::{ForkedFuturesEstimator, ForkedFuturesPlan};
+use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
 
 #[cfg(not(target_arch = "wasm32"))]
 use workers::ReplayWorkerPool;
@@ -16,7 +16,7 @@ pub struct BackgroundFailureForecast {
 }
 
 impl BackgroundFailureForecast {
-    pub fn new(plan: ForkedFuturesPlan) -> Self {
+    pub fn new(plan: ReseededContinuationsPlan) -> Self {
         Self {
             is_stopped: plan.is_empty(),
             #[cfg(not(target_arch = "wasm32"))]
@@ -76,7 +76,7 @@ mod workers {
     use std::sync::mpsc::{self, Receiver};
     use std::thread;
 
-    use run::failure_forecast::{ForkedFuturesEstimator, ForkedFuturesPlan};
+    use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
 
     /// One thread per core. Each takes the next attempt in order, so the estimates for all starting points improve together.
     pub(super) struct ReplayWorkerPool {
@@ -85,7 +85,7 @@ mod workers {
     }
 
     impl ReplayWorkerPool {
-        pub fn start(plan: &ForkedFuturesPlan) -> Self {
+        pub fn start(plan: &ReseededContinuationsPlan) -> Self {
             let (send, replay_outcome_receiver) = mpsc::channel();
             let stop_requested = Arc::new(AtomicBool::new(false));
             let next = Arc::new(AtomicU64::new(0));

@@ -74,14 +74,16 @@ impl BackgroundFailureSearch {
 
 /// The fraction of the time limit after which a search that has found a failure moves on to shrinking it.
 #[cfg(not(target_arch = "wasm32"))]
-const SHRINK_START_TIME_FRACTION: f64 = 0.75;
+const TIME_LIMIT_FRACTION_BEFORE_SHRINKING: f64 = 0.75;
 /// The minimum time allowed for shrinking, even if the failure was found just before the time limit.
 #[cfg(not(target_arch = "wasm32"))]
 const MIN_SHRINKING_SECONDS: f64 = 5.0;
 
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
-    use super::{FailureSearchStatus, MIN_SHRINKING_SECONDS, SHRINK_START_TIME_FRACTION, SearchCoverage};
+    use super::{
+        FailureSearchStatus, MIN_SHRINKING_SECONDS, SearchCoverage, TIME_LIMIT_FRACTION_BEFORE_SHRINKING,
+    };
     use run::failure_search::{FailureSearch, SearchAttemptResult, SearchJob};
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::atomic::{AtomicBool, Ordering};
@@ -144,7 +146,9 @@ mod inner {
         };
         let stopped = || shared.stop_requested.load(Ordering::Relaxed);
         run_search_jobs(&mut search, shared, &|search| {
-            stopped() || over(1.0) || (over(SHRINK_START_TIME_FRACTION) && has_found_failure(search))
+            stopped()
+                || over(1.0)
+                || (over(TIME_LIMIT_FRACTION_BEFORE_SHRINKING) && has_found_failure(search))
         });
         // Shrink the best failure so far, unless the search was cancelled.
         if search.stop_searching_and_start_shrinking() {

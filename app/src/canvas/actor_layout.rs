@@ -65,7 +65,7 @@ const MAX_DISC_RADIUS: f32 = 46.0;
 /// The radius of the smallest disc that can hold a name, in points.
 pub const MIN_DISC_RADIUS_FOR_NAME: f32 = 11.0;
 /// The smallest disc radius at which the crown is drawn above the disc. On a smaller disc it overlaps the rim.
-pub const MIN_RADIUS_FOR_RAISED_CROWN: f32 = 14.0;
+pub const MIN_RADIUS_FOR_CROWN_ABOVE: f32 = 14.0;
 /// Half the side of a client's square, as a fraction of a node's radius.
 const CLIENT_TO_NODE_SIZE_RATIO: f32 = 0.57;
 /// The minimum half-side of a client's square, in points.
@@ -97,7 +97,7 @@ pub fn leader_crown_width(radius: f32) -> f32 {
 
 /// The height that a crown needs above the rings.
 fn leader_crown_clearance(radius: f32) -> f32 {
-    if radius < MIN_RADIUS_FOR_RAISED_CROWN {
+    if radius < MIN_RADIUS_FOR_CROWN_ABOVE {
         GAP_BETWEEN_RINGS
     } else {
         0.84 * leader_crown_width(radius) + GAP_BETWEEN_RINGS
@@ -112,7 +112,7 @@ enum ReservedLabelSpace {
     /// No space. Text that does not fit is available in the tooltip.
     None,
     /// No space for captions, because the caller has already reserved space for name plates.
-    NamePlates,
+    AlreadyReservedForNamePlates,
 }
 
 impl ReservedLabelSpace {
@@ -181,7 +181,7 @@ impl ActorLayout {
     /// Like [`ActorLayout::try_on_ellipse`], but the ellipse may be as flat as a short canvas requires. `actors` must be sorted.
     pub(super) fn try_on_flat_ellipse(actors: &[ActorId], area: Rect, radius: f32) -> Option<Self> {
         let (nodes, clients) = actors.split_at(actors.partition_point(|actor| actor.is_node()));
-        Self::try_on_ellipse(nodes, clients, area, radius, ReservedLabelSpace::NamePlates)
+        Self::try_on_ellipse(nodes, clients, area, radius, ReservedLabelSpace::AlreadyReservedForNamePlates)
     }
 
     /// Places the nodes on one ellipse. Returns `None` if discs of this radius do not fit.
@@ -192,7 +192,7 @@ impl ActorLayout {
         radius: f32,
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
-        let half = if label_space == ReservedLabelSpace::NamePlates {
+        let half = if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates {
             client_icon_half_side(radius)
         } else {
             client_square_half_side(radius)
@@ -201,7 +201,7 @@ impl ActorLayout {
         let mut around = area;
         // Leave some length for the clients' links.
         around.min.x += client_grid.width
-            + if label_space == ReservedLabelSpace::NamePlates && !clients.is_empty() {
+            + if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates && !clients.is_empty() {
                 area.width() * 0.08
             } else {
                 0.0
@@ -222,8 +222,8 @@ impl ActorLayout {
         if inner.width() < 0.0 || inner.height() < 0.0 {
             return None;
         }
-        let is_flat =
-            label_space == ReservedLabelSpace::NamePlates || area.height() < 200.0 && area.width() > 600.0;
+        let is_flat = label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
+            || area.height() < 200.0 && area.width() > 600.0;
         let ring = NodeEllipse::fit_to_area(
             nodes.len(),
             inner,
@@ -364,7 +364,7 @@ impl ActorLayout {
 
     /// The areas covered by the lists of stored items below the nodes on the left, as obstacles for links. Nodes on the right
     /// have their lists beside them.
-    pub fn shopping_list_obstacles(&self) -> Vec<ActorPosition> {
+    pub fn item_lists_as_link_obstacles(&self) -> Vec<ActorPosition> {
         let nodes = || self.spots.iter().filter(|position| position.actor.is_node());
         let middle = nodes().map(|position| position.at.x).sum::<f32>() / nodes().count().max(1) as f32;
         let under =
@@ -426,7 +426,10 @@ impl ClientGrid {
         let side = 2.0 * radius_with_status_rings(client_half_side) + GAP_BETWEEN_RINGS;
         let max_rows = (area.height() / (side + caption_size.y)) as usize;
         // Name plates go between the columns.
-        if label_space == ReservedLabelSpace::NamePlates && clients > max_rows && area.width() > 600.0 {
+        if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
+            && clients > max_rows
+            && area.width() > 600.0
+        {
             caption_size.x = side + 72.0;
         }
         if clients == 0 {
@@ -508,9 +511,9 @@ impl ColumnGrid {
         // Twice the outer radius, plus a crown of 0.7 times the radius.
         let roomy = ((cell.y - CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_RINGS) / 3.35).min(cell.x * 0.2);
         let close = radius_without_status_rings((cell.y - GAP_BETWEEN_RINGS) / 2.0)
-            .min(MIN_RADIUS_FOR_RAISED_CROWN - 0.1);
+            .min(MIN_RADIUS_FOR_CROWN_ABOVE - 0.1);
         across
-            .min(if roomy >= MIN_RADIUS_FOR_RAISED_CROWN { roomy } else { close })
+            .min(if roomy >= MIN_RADIUS_FOR_CROWN_ABOVE { roomy } else { close })
             .within(3.0, MAX_DISC_RADIUS * 0.8)
     }
 

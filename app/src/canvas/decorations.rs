@@ -5,7 +5,7 @@ use sim::timeline_data::RoleCategory;
 use sim::view::{ActorStatus, ActorView};
 
 use super::actor_layout::{
-    ActorPosition, MIN_RADIUS_FOR_RAISED_CROWN, leader_crown_width, radius_with_status_rings,
+    ActorPosition, MIN_RADIUS_FOR_CROWN_ABOVE, leader_crown_width, radius_with_status_rings,
 };
 use crate::icons::Icon;
 use crate::within::Within;
@@ -20,7 +20,7 @@ pub fn has_leader_crown(actor: &ActorView) -> bool {
 pub fn crown_rect(position: &ActorPosition) -> Rect {
     let size = leader_crown_width(position.radius);
     let tall = 0.84 * size;
-    let bottom = if position.radius < MIN_RADIUS_FOR_RAISED_CROWN {
+    let bottom = if position.radius < MIN_RADIUS_FOR_CROWN_ABOVE {
         position.at.y - position.radius + tall / 2.0
     } else {
         position.at.y - radius_with_status_rings(position.radius)

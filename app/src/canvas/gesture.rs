@@ -81,7 +81,7 @@ pub fn nodes_in_box(selection_box: Rect, layout: &ActorLayout, to_screen: TSTran
 /// Returns the partition commands for a line drawn in screen coordinates.
 ///
 /// If there are too many links to draw, the hidden links count as well.
-pub fn partition_commands_for_line(
+pub fn partition_commands_for_drawn_line(
     line: &[Pos2],
     view: &ClusterView,
     geometry: &NetworkGeometry,
@@ -90,8 +90,8 @@ pub fn partition_commands_for_line(
 ) -> Vec<Command> {
     let back = to_screen.inverse();
     let line: Vec<Pos2> = line.iter().map(|at| back * *at).collect();
-    if layout.actor_descriptions.has_connections() {
-        return sparse_partition_commands(&line, view, geometry, layout);
+    if layout.actor_descriptions.declares_connection_topology() {
+        return partition_commands_for_sparse_topology(&line, view, geometry, layout);
     }
     let nodes = || view.links.iter().filter(|(_, b)| b.is_node());
     // A column layout draws only the links in use, and those are the ones that the user means.
@@ -123,7 +123,7 @@ pub fn partition_commands_for_line(
 /// Returns the partition commands for a drawn line in a lab that draws only its declared links. A line that separates the
 /// nodes blocks every link between its sides, drawn or not. Any other line blocks only the drawn or declared links that it
 /// crosses.
-fn sparse_partition_commands(
+fn partition_commands_for_sparse_topology(
     line: &[Pos2],
     view: &ClusterView,
     geometry: &NetworkGeometry,

@@ -26,9 +26,9 @@ use crate::theme::{self, TextSize, spacing};
 /// The minimum width of an actor's touch target.
 const MIN_TOUCH_TARGET_SIZE: f32 = spacing::TOUCH_CONTROL_HEIGHT;
 /// How close to a link a click must be to hit it, in points: `[mouse, touch]`.
-const LINK_HIT_DISTANCES: [f32; 2] = [7.0, 18.0];
+const MOUSE_AND_TOUCH_HIT_DISTANCES: [f32; 2] = [7.0, 18.0];
 /// How close to a message dot a click must be to hit it, in points: `[mouse, touch]`.
-const MESSAGE_HIT_DISTANCES: [f32; 2] = [9.0, 20.0];
+const MESSAGE_HIT_RADIUS_MOUSE_TOUCH: [f32; 2] = [9.0, 20.0];
 /// The maximum number of messages, and of links, that get an accessible name of their own.
 const MAX_SCREEN_READER_ITEMS: usize = 60;
 
@@ -63,7 +63,7 @@ impl Canvas {
                 actions.push(UiAction::Select(Selection::Link(a, b)));
             }
             if response.has_focus() {
-                let stroke = Stroke::new(spacing::RING_STROKE_WIDTH, painter.palette.act);
+                let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, painter.palette.act);
                 painter.shapes.push(Shape::circle_stroke(middle, 9.0, stroke));
                 if is_menu_key_pressed(ui) {
                     self.open_menu(FaultMenuTarget::Link(a, b), middle);
@@ -71,9 +71,10 @@ impl Canvas {
             }
             if selected {
                 let line = link.route.in_screen_space(to_screen).polyline_points();
-                painter
-                    .shapes
-                    .push(Shape::line(line, Stroke::new(spacing::RING_STROKE_WIDTH, painter.palette.act)));
+                painter.shapes.push(Shape::line(
+                    line,
+                    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, painter.palette.act),
+                ));
             }
         }
     }
@@ -167,7 +168,7 @@ impl Canvas {
                     Role::Button,
                     true,
                     selected,
-                    nodes::accessible_name_for_lab(
+                    nodes::accessible_name_with_role_titles(
                         actor,
                         inputs.version_word,
                         self.lab_names,
@@ -296,13 +297,13 @@ impl Canvas {
             .couriers
             .iter()
             .map(|courier| (at.distance(to_screen * courier.at), courier.flight))
-            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_DISTANCES[finger])
+            .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_RADIUS_MOUSE_TOUCH[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let link = geometry
             .links
             .iter()
             .map(|link| (link.route.in_screen_space(to_screen).distance_to(at), link.pair))
-            .filter(|(far, _)| *far < LINK_HIT_DISTANCES[finger])
+            .filter(|(far, _)| *far < MOUSE_AND_TOUCH_HIT_DISTANCES[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let named = self.painted_elements.iter().find_map(|thing| match (thing.what, thing.outline) {
             (PaintedElementKind::Name(actor), ElementOutline::Box(rect)) if rect.contains(at) => Some(actor),
@@ -356,7 +357,7 @@ impl Canvas {
             drag.extend_to(at, &self.actor_layout, to_screen);
         }
         let commands = match &drag {
-            DragGesture::Cut { line } => gesture::partition_commands_for_line(
+            DragGesture::Cut { line } => gesture::partition_commands_for_drawn_line(
                 line,
                 inputs.view,
                 geometry,
@@ -408,7 +409,7 @@ impl Canvas {
                 primitives::push_dashed_line(
                     &mut painter.shapes,
                     line,
-                    Stroke::new(spacing::RING_STROKE_WIDTH, act),
+                    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, act),
                 );
                 let words = commands.iter().map(partition::format_partition).collect::<Vec<_>>().join(", ");
                 if let (Some(end), false) = (line.last(), words.is_empty()) {
@@ -462,7 +463,7 @@ impl Canvas {
                     .map_or(*to, |position| to_screen * position.at);
                 let start = to_screen * start.at;
                 let heading = (end - start).normalized();
-                let stroke = Stroke::new(spacing::RING_STROKE_WIDTH, act);
+                let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, act);
                 painter.shapes.push(Shape::line_segment([start, end], stroke));
                 let side = vec2(-heading.y, heading.x);
                 let tip = end - heading * if over.is_some() { 34.0 } else { 0.0 };

@@ -17,7 +17,7 @@ use crate::within::Within;
 pub struct LabelStyle {
     face: FontFace,
     /// The size in half points. Rounding limits the number of sizes that zooming produces, which keeps the atlas small.
-    size_half_points: u16,
+    font_size_in_half_points: u16,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -41,7 +41,7 @@ impl LabelStyle {
             FontWeight::Medium => FontFace::Medium,
             FontWeight::Semibold => FontFace::Semibold,
         };
-        Self { face, size_half_points: to_half_points(points) }
+        Self { face, font_size_in_half_points: font_size_in_half_points(points) }
     }
 
     /// The style for changing values, such as numbers, in one of the theme's sizes.
@@ -51,11 +51,11 @@ impl LabelStyle {
 
     /// The style for changing values at an arbitrary size, but no smaller than the theme's smallest.
     pub fn monospace_sized(points: f32) -> Self {
-        Self { face: FontFace::Monospace, size_half_points: to_half_points(points) }
+        Self { face: FontFace::Monospace, font_size_in_half_points: font_size_in_half_points(points) }
     }
 
     fn font_id(self) -> FontId {
-        let points = f32::from(self.size_half_points) / 2.0;
+        let points = f32::from(self.font_size_in_half_points) / 2.0;
         match self.face {
             FontFace::Regular => theme::text_font_sized(points, FontWeight::Regular),
             FontFace::Medium => theme::text_font_sized(points, FontWeight::Medium),
@@ -65,12 +65,12 @@ impl LabelStyle {
     }
 }
 
-fn to_half_points(points: f32) -> u16 {
+fn font_size_in_half_points(points: f32) -> u16 {
     (points.within(TextSize::Small.points(), 96.0) * 2.0).round() as u16
 }
 
 /// A galley may be evicted after this many frames without use.
-const MAX_IDLE_FRAMES: u32 = 240;
+const UNUSED_FRAMES_BEFORE_GALLEY_EVICTION: u32 = 240;
 /// Eviction runs only while the cache holds more galleys than this.
 const GALLEY_EVICTION_THRESHOLD: usize = 2_000;
 
@@ -104,7 +104,9 @@ impl LabelCache {
         if self.galley_count > GALLEY_EVICTION_THRESHOLD {
             let frame = self.frame_number;
             for texts in self.galleys_by_style_and_text.values_mut() {
-                texts.retain(|_, cached| frame.wrapping_sub(cached.last_used_frame) < MAX_IDLE_FRAMES);
+                texts.retain(|_, cached| {
+                    frame.wrapping_sub(cached.last_used_frame) < UNUSED_FRAMES_BEFORE_GALLEY_EVICTION
+                });
             }
             self.galley_count = self.galleys_by_style_and_text.values().map(HashMap::len).sum();
         }

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use eframe::egui::{Align, Button, Layout, Popup, PopupCloseBehavior, Pos2, ScrollArea, Ui, vec2};
 use sim::command::{
-    ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
+    MessageSelector,
 };
 use sim::kit::capitalized;
 use sim::names::{DisplayNames, NameKind};
@@ -92,7 +93,7 @@ const NODE_SLOWDOWN_FACTOR: u32 = 10;
 const INJECTED_CLOCK_STEP_NANOS: i64 = 200_000_000;
 const INJECTED_DRIFT_PPB: i64 = 200_000;
 const INJECTED_LOSS_BASIS_POINTS: u32 = 1_000;
-const INJECTED_DUPLICATION_BASIS_POINTS: u32 = 500;
+const MESSAGE_DUPLICATION_CHANCE_BASIS_POINTS: u32 = 500;
 
 /// Builds the menu for `target`. It is empty if the target no longer exists.
 pub fn menu_rows(
@@ -100,7 +101,7 @@ pub fn menu_rows(
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
 ) -> Vec<MenuRow> {
-    menu_rows_for_lab(target, view, lab_entries, DisplayNames::COMMON_ONLY)
+    menu_rows_for_lab(target, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
 fn menu_rows_for_lab(
@@ -124,7 +125,7 @@ fn menu_rows_for_lab(
 
 /// Returns the heading of the menu for `target`.
 pub fn menu_title(target: FaultMenuTarget, view: &ClusterView) -> String {
-    menu_title_for_lab(target, view, DisplayNames::COMMON_ONLY)
+    fault_menu_title(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
 /// The heading for a message: "Vote request from n1 to n2".
@@ -132,7 +133,7 @@ pub(crate) fn message_title(names: DisplayNames, kind: &str, from: ActorId, to: 
     format!("{} from {from} to {to}", capitalized(&names.title(NameKind::Message, kind)))
 }
 
-fn menu_title_for_lab(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
+fn fault_menu_title(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
     match target {
         FaultMenuTarget::Actor(actor) => actor.to_string(),
         FaultMenuTarget::Link(a, b) => format!("Link between {a} and {b}"),
@@ -157,7 +158,7 @@ fn actor_menu_rows(
         let word = if actor.status == ActorStatus::NotStarted { "Start" } else { "Restart" };
         rows.push(MenuRow::single_action(Icon::Restart, word, Command::Restart(who())));
         if actor.id.is_node() && actor.status == ActorStatus::Down {
-            let wipe = Command::Disk { who: who(), change: DiskChange::Wipe, span: None };
+            let wipe = Command::Disk { who: who(), change: DiskFaultOrRepair::Wipe, span: None };
             rows.push(MenuRow::single_action(Icon::Disk, "Wipe disk", wipe));
         }
         return rows;
@@ -226,14 +227,14 @@ fn actor_menu_rows(
 fn disk_fault_row(actor: &ActorView) -> MenuRow {
     let disk = |change| Command::Disk { who: ActorSelector::Actor(actor.id), change, span: None };
     let mut variants = vec![
-        ("slow".to_owned(), disk(DiskChange::Slow(NODE_SLOWDOWN_FACTOR))),
-        ("fail".to_owned(), disk(DiskChange::Fail)),
-        ("full".to_owned(), disk(DiskChange::Full)),
-        ("corrupt".to_owned(), disk(DiskChange::Corrupt)),
-        ("wipe".to_owned(), disk(DiskChange::Wipe)),
+        ("slow".to_owned(), disk(DiskFaultOrRepair::Slow(NODE_SLOWDOWN_FACTOR))),
+        ("fail".to_owned(), disk(DiskFaultOrRepair::FailWritesAndSyncs)),
+        ("full".to_owned(), disk(DiskFaultOrRepair::Full)),
+        ("corrupt".to_owned(), disk(DiskFaultOrRepair::CorruptLatestDurableWrite)),
+        ("wipe".to_owned(), disk(DiskFaultOrRepair::Wipe)),
     ];
     if !actor.disk.is_empty() {
-        variants.insert(0, ("repair".to_owned(), disk(DiskChange::Healthy)));
+        variants.insert(0, ("repair".to_owned(), disk(DiskFaultOrRepair::Healthy)));
     }
     MenuRow::with_choices(Icon::Disk, "Disk", variants)
 }
@@ -306,7 +307,7 @@ fn link_menu_rows(a: ActorId, b: ActorId) -> Vec<MenuRow> {
                 (
                     "5 % duplicates".to_owned(),
                     quality(Some(LinkQualityOverrides {
-                        duplicate: Some(INJECTED_DUPLICATION_BASIS_POINTS),
+                        duplicate: Some(MESSAGE_DUPLICATION_CHANCE_BASIS_POINTS),
                         ..LinkQualityOverrides::default()
                     })),
                 ),
@@ -375,7 +376,7 @@ pub fn show_fault_menu(
     lab_entries: LabMenuEntries<'_>,
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    show_fault_menu_for_lab(ui, menu, view, lab_entries, DisplayNames::COMMON_ONLY, actions)
+    show_fault_menu_for_lab(ui, menu, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, actions)
 }
 
 /// Like [`show`], with a lab's titles for its messages, timers and Byzantine behaviours.
@@ -388,7 +389,7 @@ pub(super) fn show_fault_menu_for_lab(
     actions: &mut Vec<UiAction>,
 ) -> bool {
     let rows = menu_rows_for_lab(menu.target, view, lab_entries, names);
-    let title = menu_title_for_lab(menu.target, view, names);
+    let title = fault_menu_title(menu.target, view, names);
     if rows.is_empty() {
         return false;
     }

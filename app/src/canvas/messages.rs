@@ -21,7 +21,7 @@ const MESSAGE_TAIL_LENGTH: f32 = 26.0;
 /// How far a dimmed message is blended into the background, out of 255.
 const DIMMED_MESSAGE_FADE_AMOUNT: u16 = 170;
 /// With more messages than this, dots are smaller and have no tail.
-const MAX_MESSAGES_WITH_TAILS: usize = 400;
+const MAX_MESSAGES_DRAWN_WITH_TAILS: usize = 400;
 
 impl CanvasPainter<'_> {
     fn scene_to_screen(&self, pos_in_scene: Pos2) -> Pos2 {
@@ -34,7 +34,7 @@ impl CanvasPainter<'_> {
         let line = route.polyline_points();
         let palette = self.palette;
         let (width, colour) = match (is_crossed, link.selected) {
-            (true, _) => (spacing::RING_STROKE_WIDTH, palette.act),
+            (true, _) => (spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
             _ if link.cut == [true, true] => (spacing::HAIRLINE_WIDTH, palette.faded_colour(palette.link)),
             (_, true) => {
                 (spacing::HAIRLINE_WIDTH, crate::theme::blend_colours(palette.link, palette.act, 100))
@@ -129,7 +129,7 @@ impl CanvasPainter<'_> {
                 continue;
             }
             // Heartbeats are too frequent to label, and other labels may not fit. Such messages are dots with a tooltip.
-            self.paint_message_dot(message, flight, geometry.couriers.len() > MAX_MESSAGES_WITH_TAILS);
+            self.paint_message_dot(message, flight, geometry.couriers.len() > MAX_MESSAGES_DRAWN_WITH_TAILS);
             if !geometry.dots {
                 found.push((
                     primitives::centred_rect(self.scene_to_screen(message.at), 18.0, 18.0),
@@ -198,7 +198,7 @@ impl CanvasPainter<'_> {
             if flight.routine || dim {
                 palette.text
             } else {
-                primitives::text_colour_on_role(palette, message.rank)
+                primitives::text_colour_on_role_background(palette, message.rank)
             }
         } else {
             self.shapes.push(Shape::rect_filled(rect, corner, palette.canvas));
@@ -222,7 +222,7 @@ impl CanvasPainter<'_> {
         }
         if is_selected {
             let ring = CornerRadius::same((size.y / 2.0 + 3.0) as u8);
-            let stroke = Stroke::new(spacing::RING_STROKE_WIDTH, palette.act);
+            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act);
             self.shapes.push(Shape::rect_stroke(rect.expand(3.5), ring, stroke, StrokeKind::Middle));
         }
     }

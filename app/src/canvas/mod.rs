@@ -70,8 +70,8 @@ use camera::Camera;
 use gesture::DragGesture;
 use labels::LabelCache;
 use menu::{FaultMenuTarget, LabMenuEntries};
-use name_plates::MeasuredActors;
-use network_geometry::{LinkFirstUseTimes, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary};
+use name_plates::ActorsWithTextSizes;
+use network_geometry::{FirstMessageTimeByLink, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary};
 use nodes::CanvasPainter;
 use overlap::PaintedElement;
 use partition::ActorPair;
@@ -141,7 +141,7 @@ pub struct Canvas {
     actor_layout: ActorLayout,
     layout_cache_key: (Vec<ActorId>, Vec<Vec<ActorId>>, Vec2, f32),
     sites: Vec<sites::SiteGroup>,
-    link_first_use_times: LinkFirstUseTimes,
+    link_first_use_times: FirstMessageTimeByLink,
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
     /// The command that the current drag last previewed.
@@ -228,7 +228,7 @@ impl Canvas {
         let painter = ui.painter_at(rect);
         self.update_layout(&inputs, rect, &painter);
         let to_screen = self.camera.scene_to_screen(rect);
-        let under = if inputs.lists { self.actor_layout.shopping_list_obstacles() } else { Vec::new() };
+        let under = if inputs.lists { self.actor_layout.item_lists_as_link_obstacles() } else { Vec::new() };
         let scene = NetworkGeometryInputs {
             under: &under,
             arrangement: &self.actor_layout,
@@ -258,7 +258,7 @@ impl Canvas {
         let mut texts = PlacedCanvasTexts::new(page, &mut self.label_cache, &painter);
         let mut brush = CanvasPainter::new(&painter, theme::palette(ui), to_screen);
         (brush.plain, brush.still) = (inputs.plain, theme::is_motion_reduced(ui));
-        brush.dim = self.dimmed_messages(&inputs);
+        brush.dim = self.messages_dimmed_by_filter(&inputs);
         sites::paint_region_backgrounds(&mut brush, &geometry.regions);
         let crossed = self.links_crossed_by_drag(&geometry, to_screen);
         for link in &geometry.links {
@@ -323,7 +323,7 @@ impl Canvas {
     }
 
     /// The messages in flight that the lens dims, oldest first.
-    fn dimmed_messages(&self, inputs: &CanvasInputs<'_>) -> Vec<MessageId> {
+    fn messages_dimmed_by_filter(&self, inputs: &CanvasInputs<'_>) -> Vec<MessageId> {
         let Some(lens) = inputs.lens else { return Vec::new() };
         let dim = |id: &MessageId| {
             inputs
@@ -391,7 +391,7 @@ impl Canvas {
         if !same {
             let mut actors: Vec<ActorId> = inputs.view.actors.iter().map(|actor| actor.id).collect();
             self.layout_cache_key = (actors.clone(), inputs.columns.to_vec(), area, inputs.reserved);
-            self.link_first_use_times = LinkFirstUseTimes::default();
+            self.link_first_use_times = FirstMessageTimeByLink::default();
             actors.sort_unstable();
             actors.dedup();
             self.actor_layout = if !places.is_empty() {
@@ -446,10 +446,10 @@ impl Canvas {
             _ => 13.5,
         };
         let mut measure = |style, text: &str| self.label_cache.cached_galley(painter, style, text).size();
-        let mut roster = MeasuredActors::new(&self.actor_descriptions, actors, font, &mut measure);
+        let mut roster = ActorsWithTextSizes::new(&self.actor_descriptions, actors, font, &mut measure);
         let area = area.shrink2(vec2(2.0, 0.0));
         let mut with_plates = match (self.actor_layout.regions.is_empty(), columns.is_empty()) {
-            (true, true) => roster.arrange_on_ellipse(area),
+            (true, true) => roster.place_nodes_on_ellipse(area),
             (true, false) => tiers::arrange_in_tiers(&roster, columns, area),
             (false, _) => None,
         };
@@ -457,7 +457,7 @@ impl Canvas {
             .as_ref()
             .map(|layout| tiers::roster_with_tier_groups(&self.actor_descriptions, columns, layout));
         if let Some(titled) = titled.as_ref().filter(|titled| **titled != self.actor_descriptions) {
-            let with_titles = MeasuredActors::new(titled, actors, font, &mut measure);
+            let with_titles = ActorsWithTextSizes::new(titled, actors, font, &mut measure);
             if let Some(layout) = tiers::arrange_in_tiers(&with_titles, columns, area) {
                 (roster, with_plates) = (with_titles, Some(layout));
             }

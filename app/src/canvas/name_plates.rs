@@ -24,31 +24,31 @@ pub(super) const GROUP_TITLE_HEIGHT: f32 = 19.0;
 pub(super) const GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
 /// The actors to lay out, with the sizes of their texts.
-pub(super) struct MeasuredActors<'a> {
+pub(super) struct ActorsWithTextSizes<'a> {
     pub actor_descriptions: &'a Roster,
     /// Sorted by ID.
-    pub actors: &'a [ActorId],
+    pub sorted_actor_ids: &'a [ActorId],
     /// For each actor, the size of its ID alone ("n1") and of its ID with its part ("broker n1").
     short_and_full_name_sizes: Vec<[Vec2; 2]>,
     /// The width of each group's title.
     pub group_title_widths: Vec<f32>,
 }
 
-impl<'a> MeasuredActors<'a> {
+impl<'a> ActorsWithTextSizes<'a> {
     /// Measures the texts. `font_size` is the size of the names, in points.
     pub fn new(
         actor_descriptions: &'a Roster,
-        actors: &'a [ActorId],
+        sorted_actor_ids: &'a [ActorId],
         font_size: f32,
         measure_text: &mut dyn FnMut(LabelStyle, &str) -> Vec2,
     ) -> Self {
         let mut roster = Self {
             actor_descriptions,
-            actors,
+            sorted_actor_ids,
             short_and_full_name_sizes: Vec::new(),
             group_title_widths: Vec::new(),
         };
-        for actor in actors {
+        for actor in sorted_actor_ids {
             let style = LabelStyle::proportional_sized(font_size, FontWeight::Semibold);
             roster.short_and_full_name_sizes.push([
                 measure_text(style, &actor.to_string()),
@@ -66,7 +66,7 @@ impl<'a> MeasuredActors<'a> {
 
     /// The size of an actor's name plate with the given contents.
     pub fn plate_size(&self, actor: ActorId, contents: NamePlateContents) -> Vec2 {
-        let index = self.actors.iter().position(|other| *other == actor);
+        let index = self.sorted_actor_ids.iter().position(|other| *other == actor);
         let name = index.map_or(Vec2::ZERO, |index| {
             self.short_and_full_name_sizes[index][usize::from(contents.has_component_name)]
         });
@@ -88,7 +88,7 @@ impl<'a> MeasuredActors<'a> {
 
     /// Places the nodes on an ellipse, with the largest discs that leave space for the most complete name plates. Returns
     /// `None` if no disc size fits.
-    pub fn arrange_on_ellipse(&self, area: Rect) -> Option<ActorLayout> {
+    pub fn place_nodes_on_ellipse(&self, area: Rect) -> Option<ActorLayout> {
         let framed = if self.actor_descriptions.groups().is_empty() { 0.0 } else { 1.0 };
         let area = Rect::from_min_max(area.min + vec2(0.0, GROUP_TITLE_HEIGHT * framed), area.max)
             .shrink2(GROUP_FRAME_PADDING * framed);
@@ -107,7 +107,8 @@ impl<'a> MeasuredActors<'a> {
                     continue;
                 }
                 let inner = Rect::from_min_max(area.min + vec2(aside, 0.0), area.max - vec2(aside, below));
-                let Some(mut ring) = ActorLayout::try_on_flat_ellipse(self.actors, inner, radius) else {
+                let Some(mut ring) = ActorLayout::try_on_flat_ellipse(self.sorted_actor_ids, inner, radius)
+                else {
                     continue;
                 };
                 if !has_room_for_badges(&ring.spots) {
@@ -128,14 +129,15 @@ impl<'a> MeasuredActors<'a> {
     /// Adds a name plate for every actor that has space for one. Returns a score from 0 (no plates) to 1 (every plate has the
     /// part's name and a caption).
     pub fn add_and_score_plates(&self, layout: &mut ActorLayout, area: Rect) -> f32 {
-        const PLATE_CONTENTS_WITH_SCORES: [(NamePlateContents, f32); 3] = [
+        const PLATE_CONTENTS_WITH_PREFERENCE_SCORES: [(NamePlateContents, f32); 3] = [
             (NamePlateContents { has_component_name: true, has_caption: true }, 1.0),
             (NamePlateContents { has_component_name: true, has_caption: false }, 0.75),
             (NamePlateContents { has_component_name: false, has_caption: false }, 0.25),
         ];
         let mut best = 0.0;
         // Large plates that are placed early can take the room of later ones, so smaller forms are tried for all too.
-        for forms in [&PLATE_CONTENTS_WITH_SCORES[..], &PLATE_CONTENTS_WITH_SCORES[1..]] {
+        for forms in [&PLATE_CONTENTS_WITH_PREFERENCE_SCORES[..], &PLATE_CONTENTS_WITH_PREFERENCE_SCORES[1..]]
+        {
             let (mut plates, mut quality) = (Vec::new(), 0.0);
             for position in &layout.spots {
                 for (contents, worth) in forms {

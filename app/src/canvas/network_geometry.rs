@@ -23,7 +23,7 @@ use crate::within::Within;
 /// With more messages in flight than this, they are drawn as dots instead of labelled pills.
 pub const MAX_MESSAGE_PILLS: usize = 12;
 /// With more actors than this, links are not routed around obstacles, except in a column layout.
-const MAX_ACTORS_FOR_DETOURS: usize = 30;
+const MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE: usize = 30;
 /// With at most this many actors, there is space for links to curve widely.
 const MAX_ACTORS_FOR_WIDE_CURVES: usize = 4;
 /// With at most this many nodes, every link is drawn. Larger clusters show only the active links.
@@ -36,9 +36,9 @@ const IDLE_LINK_VISIBLE_DURATION: Span = Span::millis(60);
 /// A lost message's cross fades within this much virtual time.
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
 /// A client is shown linked to the last node that it sent to within this much virtual time.
-const CLIENT_LINK_LOOKBACK: Span = Span::millis(2_000);
+const CLIENT_LINK_DISPLAY_DURATION: Span = Span::millis(2_000);
 /// The maximum number of recent messages to scan. Only the newest are considered.
-const MAX_MESSAGES_SCANNED: usize = 4_000;
+const MAX_RECENT_MESSAGES_SCANNED: usize = 4_000;
 /// The minimum number of messages in a fan.
 const MIN_BROADCAST_MESSAGES: usize = 3;
 /// The gap between an actor's rim and the end of a link.
@@ -235,22 +235,22 @@ pub struct NetworkGeometryInputs<'a> {
 
 /// Tracks which pairs of actors have exchanged messages, updated incrementally from a story.
 #[derive(Debug, Clone, Default)]
-pub struct LinkFirstUseTimes {
+pub struct FirstMessageTimeByLink {
     /// The time of each pair's first message.
     pub since: SortedMap<ActorPair, Time>,
-    processed_message_count: usize,
+    scanned_message_count: usize,
 }
 
-impl LinkFirstUseTimes {
+impl FirstMessageTimeByLink {
     /// Processes the messages added since the last call. A story that has become shorter is treated as a new one.
     pub fn scan_new_messages(&mut self, story: &TimelineData) {
-        if story.arrows.len() < self.processed_message_count {
+        if story.arrows.len() < self.scanned_message_count {
             *self = Self::default();
         }
-        for arrow in story.arrows.range(self.processed_message_count..story.arrows.len()) {
+        for arrow in story.arrows.range(self.scanned_message_count..story.arrows.len()) {
             self.since.entry(ordered_pair(arrow.from, arrow.to)).or_insert(arrow.sent);
         }
-        self.processed_message_count = story.arrows.len();
+        self.scanned_message_count = story.arrows.len();
     }
 }
 
@@ -291,7 +291,7 @@ impl NetworkGeometryInputs<'_> {
             ports[0].unwrap_or(point_on_actor_rim(a, heading)),
             ports[1].unwrap_or(point_on_actor_rim(b, -heading)),
         ];
-        if self.arrangement.spots.len() > MAX_ACTORS_FOR_DETOURS && !self.arrangement.columns {
+        if self.arrangement.spots.len() > MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE && !self.arrangement.columns {
             return Some(LinkPath::straight(ends));
         }
         let others = || {
@@ -315,7 +315,7 @@ impl NetworkGeometryInputs<'_> {
     ) -> impl Iterator<Item = (MessageId, sim::timeline_data::MessageArrow)> {
         let now = self.now();
         let range = self.story.arrow_indices_between(Time(now.0.saturating_sub(window.0)), now);
-        let start = range.start.max(range.end.saturating_sub(MAX_MESSAGES_SCANNED));
+        let start = range.start.max(range.end.saturating_sub(MAX_RECENT_MESSAGES_SCANNED));
         let messages = (start..range.end).map(|index| MessageId(index as u64));
         messages.zip(self.story.arrows.range(start..range.end))
     }
@@ -351,7 +351,7 @@ impl NetworkGeometryInputs<'_> {
         };
         let cast = &self.arrangement.actor_descriptions;
         if self.arrangement.columns {
-            let talking = if cast.has_connections() {
+            let talking = if cast.declares_connection_topology() {
                 self.declared_or_active_links(&busy_links)
             } else {
                 self.communicating_pairs()
@@ -369,7 +369,7 @@ impl NetworkGeometryInputs<'_> {
             let between_nodes = talking.iter().filter(|pair| pair.1.is_node()).count();
             let is_roomy = self.arrangement.name_plates.len() == self.arrangement.spots.len();
             let has_backbone = is_roomy
-                && cast.has_connections()
+                && cast.declares_connection_topology()
                 && between_nodes <= MAX_ALWAYS_DRAWN_LINKS + MAX_FULL_MESH_NODES;
             for pair in talking {
                 let is_shown = busy_links.contains_key(&pair)
@@ -490,7 +490,7 @@ impl NetworkGeometryInputs<'_> {
             return links;
         }
         let mut newest: SortedMap<ActorId, ActorId> = SortedMap::new();
-        for (_, arrow) in self.recent_messages(CLIENT_LINK_LOOKBACK) {
+        for (_, arrow) in self.recent_messages(CLIENT_LINK_DISPLAY_DURATION) {
             if arrow.from.is_client() && arrow.sent <= self.now() {
                 newest.insert(arrow.from, arrow.to);
             }

@@ -18,12 +18,12 @@ use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, MessageId, Span, TimelineData};
 
 use super::actor_layout::{
-    ActorPosition, FramedActorRegion, MIN_RADIUS_FOR_RAISED_CROWN, radius_with_status_rings,
+    ActorPosition, FramedActorRegion, MIN_RADIUS_FOR_CROWN_ABOVE, radius_with_status_rings,
 };
 use super::decorations::{crown_rect, fault_badges, has_leader_crown};
 use super::labels::LabelCache;
 use super::primitives;
-use super::text_layout::{PlacedCanvasTexts, QUEUE_BAR_GEOMETRY, TextEmphasis};
+use super::text_layout::{PlacedCanvasTexts, QUEUE_BAR_SIZE_SPACING_LIMIT, TextEmphasis};
 use crate::icons::{self, Icon};
 use crate::theme::{Palette, blend_colours, spacing};
 use crate::within::Within;
@@ -153,7 +153,7 @@ impl<'a> CanvasPainter<'a> {
         let thick = if radius >= 30.0 {
             spacing::LARGE_RING_STROKE_WIDTH
         } else {
-            spacing::RING_STROKE_WIDTH.max(radius * 0.12).min(spacing::LARGE_RING_STROKE_WIDTH)
+            spacing::HIGHLIGHT_RING_STROKE_WIDTH.max(radius * 0.12).min(spacing::LARGE_RING_STROKE_WIDTH)
         };
         let thick = if radius < 14.0 { 2.0 } else { thick };
         match rank {
@@ -203,7 +203,7 @@ impl<'a> CanvasPainter<'a> {
     fn paint_crown(&mut self, position: &ActorPosition, is_stale: bool, has_selection_ring: bool) {
         let rect = crown_rect(position);
         // Move the crown down to the disc unless a selection ring is in between.
-        let down = if has_selection_ring || position.radius < MIN_RADIUS_FOR_RAISED_CROWN {
+        let down = if has_selection_ring || position.radius < MIN_RADIUS_FOR_CROWN_ABOVE {
             0.0
         } else {
             radius_with_status_rings(position.radius) - position.radius - 1.0
@@ -265,7 +265,7 @@ impl<'a> CanvasPainter<'a> {
             self.shapes.push(labels.galley_shape(text.rect.min, text.galley.clone(), colour));
         }
         for stack in &texts.stacks {
-            let (bar, apart, max_bars) = QUEUE_BAR_GEOMETRY;
+            let (bar, apart, max_bars) = QUEUE_BAR_SIZE_SPACING_LIMIT;
             for place in 0..stack.count.min(max_bars) {
                 let corner = stack.corner - vec2(0.0, apart * place as f32);
                 let rect = Rect::from_min_max(corner - bar, corner);
@@ -285,7 +285,7 @@ impl<'a> CanvasPainter<'a> {
 
     fn paint_highlight_rings(&mut self, position: &ActorPosition, highlights: ActorHighlights) {
         let at = position.at;
-        let out = radius_with_status_rings(position.radius) - spacing::RING_STROKE_WIDTH / 2.0;
+        let out = radius_with_status_rings(position.radius) - spacing::HIGHLIGHT_RING_STROKE_WIDTH / 2.0;
         if highlights.hovered && !highlights.selected {
             let colour = self.palette.faded_colour(self.palette.act);
             self.shapes.push(Shape::circle_stroke(at, out, Stroke::new(spacing::LINE_WIDTH, colour)));
@@ -294,7 +294,7 @@ impl<'a> CanvasPainter<'a> {
             self.shapes.push(Shape::circle_stroke(
                 at,
                 out,
-                Stroke::new(spacing::RING_STROKE_WIDTH, self.palette.act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.act),
             ));
         }
         if highlights.focused && highlights.selected {
@@ -361,7 +361,7 @@ impl<'a> CanvasPainter<'a> {
             self.shapes.push(Shape::rect_stroke(ring, round, stroke, StrokeKind::Middle));
         }
         if highlights.selected || highlights.focused {
-            let stroke = Stroke::new(spacing::RING_STROKE_WIDTH, self.palette.act);
+            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.act);
             self.shapes.push(Shape::rect_stroke(ring, round, stroke, StrokeKind::Middle));
         }
     }
@@ -375,7 +375,7 @@ pub(crate) fn role_with_article(names: DisplayNames, role: Role) -> String {
 
 /// Returns an actor's accessible name, such as `Node n1, leader, term 1`.
 pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
-    accessible_name_for_lab(actor, version_word, DisplayNames::COMMON_ONLY, "spare")
+    accessible_name_with_role_titles(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
 
 /// The status label for a node that is off: "not started" at time 0, when that includes nodes that are about to start, and
@@ -385,7 +385,7 @@ pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
 }
 
 /// Like [`accessible_name`], with a lab's titles for its roles.
-pub(super) fn accessible_name_for_lab(
+pub(super) fn accessible_name_with_role_titles(
     actor: &ActorView,
     version_word: &str,
     names: DisplayNames,
@@ -423,7 +423,7 @@ pub(super) fn accessible_name_for_lab(
 
 /// Returns the lines below the headline in an actor's tooltip.
 pub fn tooltip_details(actor: &ActorView) -> String {
-    tooltip_details_for_lab(actor, DisplayNames::COMMON_ONLY)
+    tooltip_details_for_lab(actor, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
 /// Like [`tooltip_details`], with a lab's titles for its Byzantine behaviours.

@@ -249,12 +249,16 @@ pub fn partition_boundary_curves(
     };
     let join = MAX_BOUNDARY_GAP_TO_JOIN.max(MAX_JOIN_GAP_FRACTION * area.size().length());
     let near_runs =
-        join_segments(segments).into_iter().flat_map(|chain| matching_polyline_runs(&chain, near, join));
+        join_segments(segments).into_iter().flat_map(|chain| polyline_sections_matching(&chain, near, join));
     near_runs.filter(|line| line.len() > 2).map(|line| smooth_polyline(&line)).collect()
 }
 
 /// Splits `line` into the runs of points that satisfy `is_near`, merging runs that are less than `max_gap` apart along the line.
-fn matching_polyline_runs(line: &[Pos2], is_near: impl Fn(&Pos2) -> bool, max_gap: f32) -> Vec<Vec<Pos2>> {
+fn polyline_sections_matching(
+    line: &[Pos2],
+    is_near: impl Fn(&Pos2) -> bool,
+    max_gap: f32,
+) -> Vec<Vec<Pos2>> {
     let mut parts: Vec<Vec<Pos2>> = Vec::new();
     let mut aside: Vec<Pos2> = Vec::new();
     let mut gap_length = 0.0;

@@ -26,7 +26,7 @@ pub fn role_colour(palette: &Palette, rank: RoleCategory) -> Color32 {
 }
 
 /// The colour for text on a background of [`role_colour`].
-pub fn text_colour_on_role(palette: &Palette, rank: RoleCategory) -> Color32 {
+pub fn text_colour_on_role_background(palette: &Palette, rank: RoleCategory) -> Color32 {
     match rank {
         RoleCategory::Leader => palette.on_leader,
         _ => palette.canvas,

@@ -7,7 +7,7 @@ use sim::roster::{ActorIcon, Roster, node_ids};
 use sim::{ClusterView, Time, TimelineData};
 
 use super::network_geometry::{
-    GeometryDebugDump, LinkFirstUseTimes, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary,
+    FirstMessageTimeByLink, GeometryDebugDump, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary,
 };
 use super::overlap::{ElementOutline, PaintedElementKind};
 use super::sample::{self, c, n};
@@ -23,7 +23,7 @@ fn describe(view: &ClusterView, story: &TimelineData, selection: &Selection) -> 
     let frontiers: Vec<PartitionBoundary> = cuts
         .map(|broken| PartitionBoundary::new(&arrangement, view, &broken.sides, broken.one_way))
         .collect();
-    let talked = LinkFirstUseTimes::default();
+    let talked = FirstMessageTimeByLink::default();
     let scene = NetworkGeometryInputs {
         under: &[],
         arrangement: &arrangement,
@@ -41,9 +41,9 @@ fn columns_link_only_actors_that_communicate() {
     let (mut view, story) = sample::services();
     let actors: Vec<_> = view.actors.iter().map(|actor| actor.id).collect();
     let arrangement = ActorLayout::in_columns(&actors, &sample::service_columns(), vec2(703.0, 348.0), 40.0);
-    let mut talked = LinkFirstUseTimes::default();
+    let mut talked = FirstMessageTimeByLink::default();
     talked.scan_new_messages(&story);
-    let describe = |view: &ClusterView, talked: &LinkFirstUseTimes| {
+    let describe = |view: &ClusterView, talked: &FirstMessageTimeByLink| {
         let scene = NetworkGeometryInputs {
             under: &[],
             arrangement: &arrangement,
@@ -439,7 +439,7 @@ fn canvas_picture(
     let selection = Selection::Actor(n(1));
     let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, ..ScreenshotOptions::default() };
     take_screenshot(shot, |ui| {
-        theme::canvas_frame(ui).show(ui, |ui| {
+        theme::canvas_background_frame(ui).show(ui, |ui| {
             let mut shown =
                 CanvasInputs { reserved: 40.0, columns, ..CanvasInputs::new(&view, &story, &selection) };
             adjust(&mut shown);
@@ -490,7 +490,7 @@ fn a_real_run() {
         let (view, story) = (playback.view(), playback.timeline());
         let shot = ScreenshotOptions { size: vec2(703.0, 756.0), ..ScreenshotOptions::default() };
         let painted = take_screenshot(shot, |ui| {
-            theme::canvas_frame(ui).show(ui, |ui| {
+            theme::canvas_background_frame(ui).show(ui, |ui| {
                 ui.spacing_mut().item_spacing = vec2(0.0, 0.0);
                 let part = |ui: &mut Ui, height: f32, paint: &mut dyn FnMut(&mut Ui)| {
                     ui.allocate_ui(vec2(703.0, height), |ui| paint(ui));

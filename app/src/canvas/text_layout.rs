@@ -29,9 +29,9 @@ use crate::theme::{FontWeight, TextSize};
 use crate::within::Within;
 
 /// The disc radius at which text has its nominal size.
-const NOMINAL_DISC_RADIUS: f32 = 28.0;
+const DISC_RADIUS_FOR_UNSCALED_TEXT: f32 = 28.0;
 /// The smallest radius at which a disc may hold a second line of text.
-const MIN_TWO_LINE_DISC_RADIUS: f32 = 21.0;
+const MIN_RADIUS_FOR_TWO_LINES: f32 = 21.0;
 /// Longer names are placed outside the disc.
 const MAX_NAME_CHARS_IN_DISC: usize = 4;
 /// With more actors than this, only leaders and selected actors get a name beside a small disc.
@@ -47,7 +47,7 @@ const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
 /// The maximum number of fan labels. More would only hide each other.
 const MAX_BROADCAST_LABELS: usize = 8;
 /// The geometry of the queue indicator: (size of one bar, distance between bars, maximum number of bars).
-pub const QUEUE_BAR_GEOMETRY: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
+pub const QUEUE_BAR_SIZE_SPACING_LIMIT: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
 
 /// The emphasis with which text is painted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +82,7 @@ pub struct MessageLabelPill {
 }
 
 /// An actor's queue indicator: a stack of bars beside the queue length.
-pub struct QueueIndicator {
+pub struct QueueLengthIndicator {
     /// The length of the queue.
     pub count: u32,
     /// The bottom right corner of the lowest bar.
@@ -97,7 +97,7 @@ pub struct PlacedCanvasTexts {
     /// The message pills, sorted by their index in [`NetworkGeometry::couriers`].
     pub pills: Vec<MessageLabelPill>,
     /// The queue indicators.
-    pub stacks: Vec<QueueIndicator>,
+    pub stacks: Vec<QueueLengthIndicator>,
     /// The outlines of all elements that must not overlap.
     pub things: Vec<PaintedElement>,
 }
@@ -294,8 +294,8 @@ impl TextPlacer<'_> {
             if outside && many && !is_prominent {
                 continue;
             }
-            let points =
-                TextSize::Subtitle.points() * (position.radius / NOMINAL_DISC_RADIUS).within(0.6, 3.0);
+            let points = TextSize::Subtitle.points()
+                * (position.radius / DISC_RADIUS_FOR_UNSCALED_TEXT).within(0.6, 3.0);
             let galley =
                 self.lay_out_text_buffer(LabelStyle::proportional_sized(points, FontWeight::Semibold));
             let of = Some(position.actor);
@@ -535,8 +535,9 @@ impl TextPlacer<'_> {
         if text.is_empty() {
             return;
         }
-        let style =
-            LabelStyle::monospace_sized(10.5 * (position.radius / NOMINAL_DISC_RADIUS).within(1.0, 2.0));
+        let style = LabelStyle::monospace_sized(
+            10.5 * (position.radius / DISC_RADIUS_FOR_UNSCALED_TEXT).within(1.0, 2.0),
+        );
         let mut galley = self.lay_out_text(style, &text);
         if self.name_plate_of(position.actor).is_some() {
             if text.chars().count() > TRUNCATED_TEXT_CHARS
@@ -549,7 +550,7 @@ impl TextPlacer<'_> {
         let is_selected = self.inputs.scene.selection.contains_actor(position.actor);
         let matters = !actor.badge.is_empty() || actor.status != ActorStatus::Up || is_selected;
         if !self.try_place_caption_inside(position, &galley)
-            && (matters || position.radius >= MIN_TWO_LINE_DISC_RADIUS)
+            && (matters || position.radius >= MIN_RADIUS_FOR_TWO_LINES)
         {
             self.place_caption(position, galley);
         }
@@ -562,7 +563,7 @@ impl TextPlacer<'_> {
         let name =
             self.placed_texts.texts.iter().position(|text| text.of == Some(position.actor) && !text.ground);
         let (Some(name), true) =
-            (name, position.radius >= MIN_TWO_LINE_DISC_RADIUS && corner.length() <= position.radius + 1.0)
+            (name, position.radius >= MIN_RADIUS_FOR_TWO_LINES && corner.length() <= position.radius + 1.0)
         else {
             return false;
         };
@@ -609,7 +610,7 @@ impl TextPlacer<'_> {
         self.text_buffer.clear();
         let _ = write!(self.text_buffer, "{queue_length}");
         let galley = self.lay_out_text_buffer(LabelStyle::monospace(TextSize::Small));
-        let (bar, apart, max_bars) = QUEUE_BAR_GEOMETRY;
+        let (bar, apart, max_bars) = QUEUE_BAR_SIZE_SPACING_LIMIT;
         let tall = (bar.y + apart * (queue_length.min(max_bars) - 1) as f32).max(galley.size().y);
         let size = vec2(bar.x + 4.0 + galley.size().x, tall);
         let far = radius_with_status_rings(position.radius) * 0.74 + MIN_TEXT_GAP;
@@ -630,7 +631,9 @@ impl TextPlacer<'_> {
             ink: TextEmphasis::Normal,
             ground: true,
         });
-        self.placed_texts.stacks.push(QueueIndicator { count: queue_length, corner: rect.right_bottom() });
+        self.placed_texts
+            .stacks
+            .push(QueueLengthIndicator { count: queue_length, corner: rect.right_bottom() });
     }
 
     /// Whether a message concerns a client's request rather than the protocol's internal coordination.

@@ -11,12 +11,12 @@ use sim::roster::Roster;
 use super::actor_layout::{ActorLayout, ActorPosition, client_icon_half_side};
 use super::name_plate::{NamePlateContents, NamePlateSide};
 use super::name_plates::{
-    self, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT, MeasuredActors,
+    self, ActorsWithTextSizes, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT,
 };
 use crate::within::Within;
 
 /// The smallest and the largest gap between two stacks.
-const HORIZONTAL_STACK_GAP_RANGE: [f32; 2] = [5.0, 170.0];
+const GAP_RANGE_BETWEEN_STACKS: [f32; 2] = [5.0, 170.0];
 /// The smallest and the largest gap between two actors in a stack.
 const ROW_GAP_RANGE: [f32; 2] = [1.0, 44.0];
 
@@ -28,14 +28,14 @@ type ActorWithGroupIndex = (ActorId, Option<usize>);
 struct TierLayoutOptions {
     disc_radius: f32,
     /// The maximum number of actors in a stack.
-    max_stack_rows: usize,
+    max_actors_per_stack: usize,
     /// A tier with at least this many actors shows only their IDs, without the name of their part. With any limit below
     /// `usize::MAX`, so does every tier of clients.
-    ids_only_min_tier_size: usize,
+    min_tier_size_hiding_names: usize,
     /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
     ids_inside_discs: bool,
     /// Whether plates go below their actors even if that leaves no room for captions.
-    prefers_plates_below: bool,
+    prefers_name_plates_below: bool,
 }
 
 /// A vertical stack of actors from one tier. Positions are relative to the stack's own origin.
@@ -49,14 +49,14 @@ struct VerticalActorStack {
 /// Lays out the actors with one tier per entry of `columns`, or returns `None` if they do not fit. Actors that are in no
 /// column form a last tier.
 pub(super) fn arrange_in_tiers(
-    measured: &MeasuredActors<'_>,
+    measured: &ActorsWithTextSizes<'_>,
     columns: &[Vec<ActorId>],
     area: Rect,
 ) -> Option<ActorLayout> {
     let mut tiers: Vec<Vec<ActorWithGroupIndex>> = Vec::new();
-    for column in columns.iter().map(Vec::as_slice).chain([measured.actors]) {
+    for column in columns.iter().map(Vec::as_slice).chain([measured.sorted_actor_ids]) {
         let mut tier = Vec::new();
-        for actor in column.iter().filter(|actor| measured.actors.contains(actor)) {
+        for actor in column.iter().filter(|actor| measured.sorted_actor_ids.contains(actor)) {
             if !tiers.iter().flatten().chain(&tier).any(|(placed, _)| placed == actor) {
                 tier.push((
                     *actor,
@@ -72,15 +72,17 @@ pub(super) fn arrange_in_tiers(
     }
     let tallest = tiers.iter().map(Vec::len).max()?;
     let mut best: Option<(f32, Vec<VerticalActorStack>)> = None;
-    for (ids_only_min_tier_size, ids_inside_discs) in
+    for (min_tier_size_hiding_names, ids_inside_discs) in
         [(usize::MAX, false), (99, false), (5, false), (5, true), (3, true), (2, true), (1, false), (1, true)]
     {
         for disc_radius in CANDIDATE_DISC_RADII
             .into_iter()
             .filter(|disc_radius| *disc_radius <= (area.height() / 9.0).max(14.0))
         {
-            for (max_stack_rows, prefers_plates_below) in
-                (1..=tallest).flat_map(|max_stack_rows| [(max_stack_rows, false), (max_stack_rows, true)])
+            for (max_actors_per_stack, prefers_name_plates_below) in
+                (1..=tallest).flat_map(|max_actors_per_stack| {
+                    [(max_actors_per_stack, false), (max_actors_per_stack, true)]
+                })
             {
                 let Some(stacks) = split_into_stacks(
                     measured,
@@ -88,16 +90,16 @@ pub(super) fn arrange_in_tiers(
                     area,
                     TierLayoutOptions {
                         disc_radius,
-                        max_stack_rows,
-                        ids_only_min_tier_size,
+                        max_actors_per_stack,
+                        min_tier_size_hiding_names,
                         ids_inside_discs,
-                        prefers_plates_below,
+                        prefers_name_plates_below,
                     },
                 ) else {
                     continue;
                 };
                 let score = legibility_score(&stacks, disc_radius, area);
-                if gap_between_stacks(&stacks, area) >= HORIZONTAL_STACK_GAP_RANGE[0]
+                if gap_between_stacks(&stacks, area) >= GAP_RANGE_BETWEEN_STACKS[0]
                     && best.as_ref().is_none_or(|(best, _)| score > *best)
                 {
                     best = Some((score, stacks));
@@ -135,7 +137,7 @@ pub(super) fn roster_with_tier_groups(
 
 /// Splits the tiers into stacks. A stack holds either whole groups or a slice of one group.
 fn split_into_stacks(
-    measured: &MeasuredActors<'_>,
+    measured: &ActorsWithTextSizes<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
     area: Rect,
     options: TierLayoutOptions,
@@ -146,11 +148,11 @@ fn split_into_stacks(
         let mut is_open = false;
         for block in tier.chunk_by(|a, b| a.1 == b.1) {
             match slices.last_mut() {
-                Some(last) if is_open && last.len() + block.len() <= options.max_stack_rows => {
+                Some(last) if is_open && last.len() + block.len() <= options.max_actors_per_stack => {
                     last.extend(block)
                 }
                 _ => {
-                    let count = block.len().div_ceil(options.max_stack_rows);
+                    let count = block.len().div_ceil(options.max_actors_per_stack);
                     slices.extend(
                         block.chunks(block.len().div_ceil(count)).map(<[ActorWithGroupIndex]>::to_vec),
                     );
@@ -158,15 +160,15 @@ fn split_into_stacks(
                 }
             }
         }
-        let crowded = if tier[0].0.is_client() && options.ids_only_min_tier_size != usize::MAX {
+        let crowded = if tier[0].0.is_client() && options.min_tier_size_hiding_names != usize::MAX {
             1
         } else {
-            options.ids_only_min_tier_size
+            options.min_tier_size_hiding_names
         };
         let has_component_name = tier.len() < crowded;
         let beside =
             (if index == 0 && slices.len() == 1 { NamePlateSide::Left } else { NamePlateSide::Right }, true);
-        let (second, third) = if options.prefers_plates_below {
+        let (second, third) = if options.prefers_name_plates_below {
             ((NamePlateSide::Below, false), beside)
         } else {
             (beside, (NamePlateSide::Below, false))
@@ -177,7 +179,7 @@ fn split_into_stacks(
                 let plate = (has_component_name || !options.ids_inside_discs)
                     .then_some((side, NamePlateContents { has_component_name, has_caption }));
                 let stack = |slice: &Vec<ActorWithGroupIndex>| {
-                    try_build_stack(measured, index, slice, plate, options.disc_radius, area)
+                    try_stack_actors_vertically(measured, index, slice, plate, options.disc_radius, area)
                 };
                 slices.iter().map(stack).collect::<Option<Vec<VerticalActorStack>>>()
             });
@@ -187,8 +189,8 @@ fn split_into_stacks(
 }
 
 /// Stacks the actors vertically and spreads them over the available height. Returns `None` if they do not fit.
-fn try_build_stack(
-    measured: &MeasuredActors<'_>,
+fn try_stack_actors_vertically(
+    measured: &ActorsWithTextSizes<'_>,
     tier_index: usize,
     members: &[ActorWithGroupIndex],
     plate_side_and_contents: Option<(NamePlateSide, NamePlateContents)>,
@@ -239,7 +241,7 @@ fn try_build_stack(
 /// The horizontal gap that spreads the stacks over the available width.
 fn gap_between_stacks(stacks: &[VerticalActorStack], area: Rect) -> f32 {
     let width: f32 = stacks.iter().map(|stack| stack.bounds.width()).sum();
-    ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(HORIZONTAL_STACK_GAP_RANGE[1])
+    ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(GAP_RANGE_BETWEEN_STACKS[1])
 }
 
 /// Scores a candidate layout; higher is better. The score favours large discs, long links, captions, plates that leave the
@@ -255,7 +257,7 @@ fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f
 }
 
 fn layout_from_stacks(
-    measured: &MeasuredActors<'_>,
+    measured: &ActorsWithTextSizes<'_>,
     stacks: &[VerticalActorStack],
     area: Rect,
 ) -> ActorLayout {

@@ -107,7 +107,7 @@ impl CheckOptions {
         let nil_reads = match args.nil.as_deref() {
             None => None,
             Some("absent") => Some(NilReadMeaning::Absent),
-            Some(_) => Some(NilReadMeaning::Unknown),
+            Some(_) => Some(NilReadMeaning::UnknownResult),
         };
         // A guarantee that applies to only one model implies that model.
         let model = model
@@ -401,7 +401,7 @@ impl HistoryReport {
             required_guarantees: imported.asked.clone(),
             guarantee_results: claims
                 .into_iter()
-                .map(|claim| claim.without_synthetic_operations(imported.made_up))
+                .map(|claim| claim.renumbered_without_synthetic_operations(imported.made_up))
                 .collect(),
             consistency_models: ConsistencyModelSummary::from_model_map(
                 &checking.consistency_model_statuses(),

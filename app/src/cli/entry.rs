@@ -42,7 +42,7 @@ pub fn main_with_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> E
 fn register_labs_and_lessons(labs: &LabList, lessons: &[(&str, &str)]) -> Result<(), Box<dyn Error>> {
     catalog::register_labs(labs)?;
     labs.iter().try_for_each(|lab| check_guarantee_ids(*lab))?;
-    labs.iter().for_each(|lab| ::run::mark_lab_as_external(*lab));
+    labs.iter().for_each(|lab| ::run::mark_lab_as_third_party(*lab));
     Ok(::lessons::register_lessons(lessons)?)
 }
 

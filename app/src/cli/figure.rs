@@ -48,7 +48,8 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
     if let (Some(path), Some(ending)) = (&args.output, ending) {
         let (titles, sources) =
             (CurveTitles::new(lab, figure, &curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) = titles.apply_to_chart(figure_chart(figure, &curves), &sources);
+        let (chart, sources) =
+            titles.replace_curve_names_with_titles(figure_chart(figure, &curves), &sources);
         let file = match ending {
             ImageFormat::Svg => {
                 svg_with_provenance(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
@@ -61,7 +62,7 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
                 let shot = ScreenshotOptions { size, scale: 2.0, theme, ..ScreenshotOptions::default() };
                 let image = raster::take_screenshot(shot, |ui| {
                     labels.begin_frame(ui.ctx());
-                    theme::canvas_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
+                    theme::canvas_background_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
                         ui.set_min_size(ui.available_size());
                         chart.show_with_provenance(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
                     });
@@ -159,7 +160,7 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
             "published": published.map(|curve| points(curve.points)),
             "provenance": provenance::provenance_label(provenance::curve_provenance(lab, figure, name)),
             "here": ours.map(|curve| points(&curve.points)),
-            "without_value": ours.and_then(|curve| curve.spread.as_ref()).map(|spread| spread.missing_value_count()),
+            "without_value": ours.and_then(|curve| curve.spread.as_ref()).map(|spread| spread.runs_without_value_count()),
         })
     };
     let value = |pair: &SimulatedVsReferenceValue| {

@@ -3,7 +3,7 @@
 mod text;
 
 use ::run::{Run, api};
-use lessons::condition::{NamesInSampleRuns, collect_sample_run_names};
+use lessons::condition::{NamesSeenInSampleRuns, collect_names_from_sample_runs};
 use serde_json::{Value, json};
 use sim::names::{Name, NameKind};
 use sim::rules::{PseudocodeLine, Rule, RuleCard};
@@ -44,16 +44,16 @@ pub(crate) fn list_labs(json: bool, out: &mut Console<'_, '_>) -> Result<u8, Cli
 
 /// Collects the IDs of the facts, messages and fields that occur in sample runs, with the default settings of each of the lab's
 /// revisions. An ID that occurs only with an old default is still valid in conditions.
-fn names_from_sample_runs(lab: &'static dyn Lab) -> NamesInSampleRuns {
+fn names_from_sample_runs(lab: &'static dyn Lab) -> NamesSeenInSampleRuns {
     let mut defaults: Vec<Parameters> = (1..=lab.about().revision.max(1))
         .map(|revision| Parameters::defaults_at_revision(lab.parameters(), revision))
         .collect();
     defaults.dedup();
-    let mut all = NamesInSampleRuns::default();
+    let mut all = NamesSeenInSampleRuns::default();
     for parameters in defaults {
         let mut run = Run::new(lab);
         run.parameters = parameters;
-        let NamesInSampleRuns { facts, messages, fields } = collect_sample_run_names(&run);
+        let NamesSeenInSampleRuns { facts, messages, fields } = collect_names_from_sample_runs(&run);
         all.facts.extend(facts);
         all.messages.extend(messages);
         all.fields.extend(fields);
@@ -73,7 +73,7 @@ pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_, '_>) -> R
     Ok(EXIT_OK)
 }
 
-fn lab_json(lab: &dyn Lab, observed: &NamesInSampleRuns) -> Value {
+fn lab_json(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Value {
     let mut document = api::lab_to_json(lab);
     for (key, ids) in
         [("facts", &observed.facts), ("messages", &observed.messages), ("fields", &observed.fields)]
@@ -113,7 +113,7 @@ fn rule_json(rule: &Rule) -> Value {
 }
 
 /// The sorted IDs of one kind: those that the lab declares or names, and those seen in its sample runs.
-fn sorted_ids_of_kind(lab: &dyn Lab, observed: &NamesInSampleRuns, kind: NameKind) -> Vec<&'static str> {
+fn sorted_ids_of_kind(lab: &dyn Lab, observed: &NamesSeenInSampleRuns, kind: NameKind) -> Vec<&'static str> {
     let mut ids: Vec<&'static str> = match kind {
         NameKind::Fact => observed.facts.iter().copied().collect(),
         NameKind::Field => observed.fields.iter().copied().collect(),

@@ -27,7 +27,7 @@ const PREVIEW_WORKER_LIMITS: ResourceLimits = ResourceLimits { cpu_seconds: 5, m
 struct PreviewCache {
     results_by_link: Mutex<Vec<(String, Vec<u8>)>>,
     /// Held while a job runs, so that a class which opens links at once does not overload the machine.
-    job_lock: Mutex<()>,
+    one_job_at_a_time: Mutex<()>,
 }
 
 impl PreviewCache {
@@ -40,8 +40,11 @@ impl PreviewCache {
     /// returns `None`, as the caller chooses.
     fn get_or_run_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
         let result = self.cached_result(link).or_else(|| {
-            let _running =
-                if should_wait { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
+            let _running = if should_wait {
+                self.one_job_at_a_time.lock().ok()?
+            } else {
+                self.one_job_at_a_time.try_lock().ok()?
+            };
             self.cached_result(link).or_else(|| {
                 let bytes = worker::run_job_with_limits(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
                 let mut results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);

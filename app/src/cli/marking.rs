@@ -11,7 +11,7 @@ use crate::state::link_params::ParsedLinkParams;
 
 /// A parsed submission: its run, the moment shown, and the task in its link or the error from parsing that task.
 struct ParsedSubmission {
-    opened_run: ParsedRun,
+    submitted_run: ParsedRun,
     embedded_assignment: Result<Option<Assignment>, String>,
 }
 
@@ -24,13 +24,16 @@ pub(super) struct AssignmentFile {
 
 /// The assignment's title, the submission's grade, and its fingerprint for detecting copies. The error says why the submission
 /// cannot be read.
-pub(super) type GradingResult = Result<(String, Grade, SubmissionFingerprint), String>;
+pub(super) type GradedSubmissionOrReadError = Result<(String, Grade, SubmissionFingerprint), String>;
 
 /// Grades the text of a submission. This runs the submitted program, so it is called in a child process.
-pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&AssignmentFile>) -> GradingResult {
+pub(super) fn grade_submission_text(
+    text: &str,
+    assignment_file: Option<&AssignmentFile>,
+) -> GradedSubmissionOrReadError {
     let assignment_file = assignment_file.map(|file| Assignment::parse(&file.name, &file.text)).transpose();
     let assignment_file = assignment_file.map_err(|wrong| wrong.to_string())?;
-    let ParsedSubmission { opened_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =
+    let ParsedSubmission { submitted_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =
         parse_submission(text)?;
     if run.has_external_program() {
         return Err("this run holds only the recorded output of a program, which can be forged. Grade the program with --bin".to_owned());
@@ -44,15 +47,15 @@ pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&Assignm
     if let Some(goal) =
         embedded_assignment.as_ref().and_then(|embedded_assignment| embedded_assignment.goal.as_ref())
     {
-        mark.remarks.extend(::lessons::warnings::condition_warnings(goal, &run));
+        mark.remarks.extend(::lessons::warnings::condition_unknown_name_warnings(goal, &run));
     }
     Ok((assignment.title.clone(), mark, SubmissionFingerprint::new(assignment, &run)))
 }
 
 fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {
     let link = match run_spec::parse_run_or_link(text)? {
-        RunOrLink::Run(opened_run) => {
-            return Ok(ParsedSubmission { opened_run: *opened_run, embedded_assignment: Ok(None) });
+        RunOrLink::Run(submitted_run) => {
+            return Ok(ParsedSubmission { submitted_run: *submitted_run, embedded_assignment: Ok(None) });
         }
         RunOrLink::Link(link) => link,
     };
@@ -63,6 +66,9 @@ fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {
                 .to_owned(),
         );
     }
-    let opened_run = Run::from_link(&link, catalog::labs()).map_err(|wrong| wrong.to_string())?;
-    Ok(ParsedSubmission { opened_run, embedded_assignment: linked.wrong.map_or(Ok(linked.assignment), Err) })
+    let submitted_run = Run::from_link(&link, catalog::labs()).map_err(|wrong| wrong.to_string())?;
+    Ok(ParsedSubmission {
+        submitted_run,
+        embedded_assignment: linked.wrong.map_or(Ok(linked.assignment), Err),
+    })
 }

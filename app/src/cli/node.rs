@@ -12,7 +12,7 @@ use ::node::{
     MisbehaviourFinding, OverallVerdict, RunConfig, RunProgressEvent,
 };
 use ::run::export::{ExportFormat, TimeRange};
-use check::check::CitedOperation;
+use check::check::CounterexampleOperation;
 use check::names::Guarantee;
 use sim::kit::{capitalized, pluralize};
 
@@ -103,7 +103,7 @@ fn run_real_time_test(
     };
     let mut finished_run =
         ::node::run_cluster(plan, &interrupted, &mut on_event).map_err(CliError::from_display)?;
-    finished_run.check_models(&args.consistency_models, &interrupted);
+    finished_run.check_remaining_isolation_models(&args.consistency_models, &interrupted);
     Ok(finished_run)
 }
 
@@ -256,9 +256,9 @@ fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
 }
 
 /// Names an operation's client, its node and the fault at the time, such as `c0 → n2, during the partition at 1.204 s`.
-fn describe_operation_context(finished_run: &FinishedRun, operation: &CitedOperation) -> String {
+fn describe_operation_context(finished_run: &FinishedRun, operation: &CounterexampleOperation) -> String {
     let node = finished_run.node_of(operation).map(|node| format!(" → {node}"));
-    let fault = finished_run.fault_during(operation);
+    let fault = finished_run.first_fault_active_during(operation);
     let fault = fault.map(|fault| format!(", during the {} at {:.3} s", fault.kind, fault.started_at));
     format!("{}{}{}", operation.client, node.unwrap_or_default(), fault.unwrap_or_default())
 }

@@ -29,20 +29,20 @@ fn canonical_file_path(path: &Path) -> Option<PathBuf> {
 fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
     match command {
         CliCommand::Run { what, to: output_options } => {
-            (run_input_paths(Some(&what.lab), &what.how), run_output_paths(output_options))
+            (files_read_by_run(Some(&what.lab), &what.how), run_output_paths(output_options))
         }
         CliCommand::Sweep(sweep) => {
-            (run_input_paths(Some(&sweep.what.lab), &sweep.what.how), run_output_paths(&sweep.to))
+            (files_read_by_run(Some(&sweep.what.lab), &sweep.what.how), run_output_paths(&sweep.to))
         }
         CliCommand::Break(search) => (
-            run_input_paths(Some(&search.what.lab), &search.what.how),
+            files_read_by_run(Some(&search.what.lab), &search.what.how),
             Vec::from_iter(search.save.as_deref()),
         ),
         CliCommand::Replay { from, to: output_options } => {
             (vec![Path::new(from)], run_output_paths(output_options))
         }
         CliCommand::Picture(picture) => {
-            let mut inputs = run_input_paths(picture.lab.as_deref(), &picture.how);
+            let mut inputs = files_read_by_run(picture.lab.as_deref(), &picture.how);
             inputs.extend(picture.open.iter().chain(&picture.lesson).map(Path::new));
             (inputs, vec![&picture.output])
         }
@@ -69,7 +69,7 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
 }
 
 /// `source` is a lab's ID, a file or a link. A lab's ID takes precedence over a file of the same name.
-fn run_input_paths<'a>(source: Option<&'a str>, options: &'a RunOptions) -> Vec<&'a Path> {
+fn files_read_by_run<'a>(source: Option<&'a str>, options: &'a RunOptions) -> Vec<&'a Path> {
     let file = source.filter(|source| catalog::lab(source).is_none()).map(Path::new);
     let program = options.program.arguments.iter().map(Path::new).chain(options.program.bin.as_deref());
     file.into_iter().chain(program).chain(options.code.as_deref()).chain(options.script.as_deref()).collect()

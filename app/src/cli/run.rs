@@ -77,7 +77,7 @@ pub(super) fn simulate_and_check(run: &Run, out: &mut Console<'_, '_>) -> RunExe
     while !execution.advance_and_check_ended(SIMULATED_EVENTS_PER_SLICE) {
         out.show_progress(&format!(
             "Running: {:.0} %, {} events",
-            execution.fraction_elapsed() * 100.0,
+            execution.fraction_of_virtual_time_elapsed() * 100.0,
             execution.event_count()
         ));
     }

@@ -227,6 +227,6 @@ fn build_lesson_state(args: &ScreenshotArgs, name: &str) -> Result<State, CliErr
     saved.layout.first = false;
     let mut state = State::new(playback, saved);
     state.lesson = Some(course);
-    state.reveal_lesson_panels();
+    state.reveal_panels_for_lesson_step();
     Ok(state)
 }

@@ -44,7 +44,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> 
     let collector =
         args.collect.as_deref().map(|folder| SubmissionCollector::new(folder, outcome_sender)).transpose()?;
     let site = Website {
-        maker: generated_response_handler(files.clone(), extra_file_names_and_texts, collector.is_some()),
+        maker: handler_for_generated_pages(files.clone(), extra_file_names_and_texts, collector.is_some()),
         taker: collector.map(|collector| -> Box<server::SubmissionHandler> {
             Box::new(move |request| collector.accept_submission(request))
         }),
@@ -145,7 +145,7 @@ fn load_landing_content(
 }
 
 /// Returns the handler for generated responses: link previews, lesson files and the page that accepts submissions.
-fn generated_response_handler(
+fn handler_for_generated_pages(
     files: StaticFiles,
     extra_files: Vec<(String, String)>,
     accepts_submissions: bool,

@@ -22,7 +22,7 @@ use args::{RunOutputOptions, SweepArgs};
 const DETERMINISM_INVARIANT_ID: &str = "the same run twice is the same";
 const NO_PANIC_INVARIANT_ID: &str = "the program does not panic";
 /// One seed in this many is run twice and compared event by event, as a cheap check of determinism.
-const SEEDS_PER_DETERMINISM_CHECK: u64 = 64;
+const DETERMINISM_CHECK_SEED_INTERVAL: u64 = 64;
 /// The limit on `--jobs`. A larger number of threads is probably a typo.
 const MAX_PARALLEL_JOBS: usize = 1_024;
 /// How often the sweep checks for Ctrl-C.
@@ -192,10 +192,10 @@ impl SweepWorkerPool {
 
 /// Runs one seed. A panic is a bug in the lab or in Potholes; it is reported with its seed, and the sweep continues.
 fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
-    let was_rerun_to_check_determinism = index.is_multiple_of(SEEDS_PER_DETERMINISM_CHECK);
+    let was_rerun_to_check_determinism = index.is_multiple_of(DETERMINISM_CHECK_SEED_INTERVAL);
     let worked = catch_unwind(AssertUnwindSafe(|| {
         let run = plan.run_for_seed(seed);
-        let mut result = sweep::execute_with_own_seed(&run);
+        let mut result = sweep::execute_run_for_sweep(&run);
         if was_rerun_to_check_determinism && let Err(difference) = sweep::check_run_determinism(&run) {
             let sentence = difference.to_string();
             result.violations.push(internal_bug_violation(plan, seed, DETERMINISM_INVARIANT_ID, sentence));
@@ -366,7 +366,7 @@ fn violation_json(lab: &dyn Lab, violation: &SweepViolationRecord) -> Result<ser
     let mut document = serde_json::to_value(violation)?;
     match internal_bug_title_and_headline(lab, violated_property_id(violation)) {
         Some((title, _)) => document["title"] = title.into(),
-        None => wording::add_guarantee_title(&mut document, lab, violated_property_id(violation)),
+        None => wording::add_guarantee_title_to_json(&mut document, lab, violated_property_id(violation)),
     }
     Ok(document)
 }

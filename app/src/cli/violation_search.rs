@@ -22,7 +22,7 @@ use args::ViolationSearchArgs;
 /// The released JSON value for `--guarantee any`, which scripts may compare against.
 const ANY_GUARANTEE_JSON_VALUE: &str = "any promise";
 /// The default length of a run with `--bin`. Shorter runs let the search try more of them.
-const EXTERNAL_PROGRAM_RUN_LENGTH: sim::Time = sim::Time::millis(15_000);
+const DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION: sim::Time = sim::Time::millis(15_000);
 /// How often the search's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -37,7 +37,7 @@ pub(crate) fn run_violation_search(
         && args.what.how.length.is_none()
         && args.what.lab == base_run.lab_id()
     {
-        base_run.end = EXTERNAL_PROGRAM_RUN_LENGTH;
+        base_run.end = DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION;
     }
     let guarantee = base_run.lab().names().id_for_alias(NameKind::Guarantee, &args.guarantee);
     let goal = SearchGoal::parse(&base_run, guarantee).map_err(CliError::from_display)?;
@@ -135,7 +135,7 @@ fn json_report(
             "headline": guarantees::violation_headline(lab, id, &violation.sentence),
             "at_ns": violation.at.0,
             "sentence": violation.sentence,
-            "blame": violation.blame.sentence_for_lab(lab),
+            "blame": violation.blame.describe_for_lab(lab),
             "seed": run.seed,
             "set": run.parameters.non_default_assignments(),
             "commands": run.commands.iter().map(ToString::to_string).collect::<Vec<_>>(),
@@ -145,7 +145,7 @@ fn json_report(
             "replay": sweep::replay_command_line(run),
             "link": link_to_failing_run(run, violation),
         });
-        wording::add_guarantee_title(&mut found, lab, id);
+        wording::add_guarantee_title_to_json(&mut found, lab, id);
         found
     });
     let mut document = json!({
@@ -162,7 +162,7 @@ fn json_report(
             document["guarantee"] = ANY_GUARANTEE_JSON_VALUE.into();
             document["title"] = "Any guarantee".into();
         }
-        _ => wording::add_guarantee_title(&mut document, lab, goal.guarantee_id(lab)),
+        _ => wording::add_guarantee_title_to_json(&mut document, lab, goal.guarantee_id(lab)),
     }
     document
 }
@@ -200,14 +200,14 @@ fn format_report(
     };
     let mut lines =
         vec![verdict, format!("The search tried {effort}, using both random and targeted faults.")];
-    suggested_bugs_table(base_run, goal)
+    table_of_potholes_causing_violation(base_run, goal)
         .append_to(&mut lines, "To see a violation, enable one of these potholes (planted bugs)");
     lines.join("\n")
 }
 
 /// The potholes that cause the violation. Empty if one of them is already enabled.
-fn suggested_bugs_table(base_run: &Run, goal: SearchGoal) -> Table {
-    let known: Vec<_> = relevant_potholes::potholes_violating(base_run, goal).collect();
+fn table_of_potholes_causing_violation(base_run: &Run, goal: SearchGoal) -> Table {
+    let known: Vec<_> = relevant_potholes::potholes_able_to_violate(base_run, goal).collect();
     let mut table = Table::new();
     if !known.iter().any(|pothole| relevant_potholes::is_pothole_enabled(base_run, pothole)) {
         for pothole in known {
@@ -236,7 +236,7 @@ fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkSta
             wording::guarantee_cli_name(lab, id)
         ),
         format!("  {}", to_sentence(&violation.sentence)),
-        format!("  {}", to_sentence(&violation.blame.sentence_for_lab(lab))),
+        format!("  {}", to_sentence(&violation.blame.describe_for_lab(lab))),
     ];
     let mut steps = Table::new();
     for timed in run.commands.iter().filter(|timed| !timed.disabled) {

@@ -78,7 +78,7 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
         return Ok(LaunchTarget::Own(Box::new(own), path.to_owned()));
     }
     if !path.exists()
-        && let Some(link) = lab_or_lesson_link(file_or_link)
+        && let Some(link) = link_to_lab_or_lesson(file_or_link)
     {
         return Ok(LaunchTarget::Run(link));
     }
@@ -109,7 +109,7 @@ pub(super) fn resolve_launch_target(file_or_link: &str) -> Result<LaunchTarget, 
 }
 
 /// The link to the default run of the lab with this ID, or to the first step of the lesson with this ID.
-fn lab_or_lesson_link(id: &str) -> Option<String> {
+fn link_to_lab_or_lesson(id: &str) -> Option<String> {
     let lab = catalog::lab(id).map(|lab| ::run::Run::new(lab).to_link(sim::RunPosition::START, None));
     lab.or_else(|| ::lessons::lesson_exists(id).then(|| format!("lesson={id}.1")))
 }
@@ -147,7 +147,7 @@ pub(crate) fn open_native_window(target: Option<LaunchTarget>) -> Result<(), Str
             app.state_mut().show_history(history);
         }
         if let Some((own, path)) = written {
-            app.open_and_watch(own, path);
+            app.open_lesson_and_watch_file(own, path);
         }
         Ok(Box::new(app))
     });

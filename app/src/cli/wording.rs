@@ -32,7 +32,7 @@ pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
 }
 
 /// Adds a guarantee's `title` and `alias` (null if it has none) to a JSON object.
-pub(super) fn add_guarantee_title(object: &mut Value, lab: &dyn Lab, id: &str) {
+pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, id: &str) {
     object["title"] = guarantees::describe_guarantee(lab, id).title.into();
     object["alias"] = lab.names().get(NameKind::Guarantee, id).and_then(Name::alias_word).into();
 }
@@ -66,10 +66,12 @@ pub(super) fn unit_label(unit: &str) -> &str {
 
 /// The footnote for a table of measures whose latencies leave out some operations.
 pub(super) fn latency_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
-    lab.measures().iter().any(|measure| operations.latency_caveat(measure.id).is_some()).then(|| {
-        format!(
-            "  Latencies exclude {} that never received a response.",
-            pluralize(operations.unanswered, "operation")
-        )
-    })
+    lab.measures().iter().any(|measure| operations.unanswered_requests_caveat(measure.id).is_some()).then(
+        || {
+            format!(
+                "  Latencies exclude {} that never received a response.",
+                pluralize(operations.unanswered, "operation")
+            )
+        },
+    )
 }

@@ -19,7 +19,7 @@ use super::{card_content, marking};
 /// The only argument of a child process.
 pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
 /// A child that gets little CPU time, or is blocked, is killed after this multiple of its time limit.
-const WALL_TIME_LIMIT_FACTOR: u32 = if cfg!(unix) { 5 } else { 1 };
+const WALL_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
 /// The longest result that is read from a child.
 const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
 
@@ -85,7 +85,7 @@ pub(super) fn run_job_with_limits(job: WorkerJob, limits: ResourceLimits) -> Res
         Some(Ok(program)) => {
             let request =
                 serde_json::to_vec(&WorkerRequest { job, limits }).map_err(|error| other(&error))?;
-            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * WALL_TIME_LIMIT_FACTOR;
+            let timeout = Duration::from_secs(limits.cpu_seconds.into()) * WALL_TO_CPU_LIMIT_RATIO;
             run_child_with_timeout(Command::new(program).arg(WORKER_MODE_FLAG), &request, timeout)
                 .map_err(|error| other(&error))?
         }

@@ -236,7 +236,7 @@ fn draw_logo_or_crown_icon(icon: Icon, pen: &IconPen<'_>) {
 
 fn draw_playback_icon(icon: Icon, pen: &IconPen<'_>) {
     const PLAY_TRIANGLE_POINTS: [[f32; 2]; 3] = [[7.0, 4.5], [18.5, 12.0], [7.0, 19.5]];
-    const SHORT_TRIANGLE_POINTS: [[f32; 2]; 3] = [[6.0, 5.0], [15.5, 12.0], [6.0, 19.0]];
+    const NARROW_PLAY_TRIANGLE_POINTS: [[f32; 2]; 3] = [[6.0, 5.0], [15.5, 12.0], [6.0, 19.0]];
     match icon {
         Icon::Play => pen.fill_rounded_polygon(&[[7.5, 4.0], [19.5, 12.0], [7.5, 20.0]]),
         Icon::Pause => {
@@ -254,11 +254,11 @@ fn draw_playback_icon(icon: Icon, pen: &IconPen<'_>) {
             pen.draw_closed_polyline(&[[4.5, 4.5], [15.5, 12.0], [4.5, 19.5]]);
         }
         Icon::NextEvent => {
-            pen.draw_closed_polyline(&SHORT_TRIANGLE_POINTS);
+            pen.draw_closed_polyline(&NARROW_PLAY_TRIANGLE_POINTS);
             pen.fill_circle([20.5, 12.0], 2.2);
         }
         _ => {
-            pen.draw_closed_polyline(&mirror_horizontally(SHORT_TRIANGLE_POINTS));
+            pen.draw_closed_polyline(&mirror_horizontally(NARROW_PLAY_TRIANGLE_POINTS));
             pen.fill_circle([3.5, 12.0], 2.2);
         }
     }

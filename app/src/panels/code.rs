@@ -77,7 +77,7 @@ impl ProgramPanel {
     /// Defers key presses that follow a click in the editor to the next frame, so that they apply at the new cursor position.
     /// Call it before anything else reads the frame's input.
     pub(crate) fn defer_keys_after_click(&mut self, context: &Context) {
-        self.deferred_keys.defer_keys_after_click(context);
+        self.deferred_keys.delay_keys_typed_after_click(context);
     }
 
     /// Shows the panel in a phone's sheet, with a button that opens the log below the editor.
@@ -154,7 +154,7 @@ impl ProgramPanel {
         {
             request = Some(EditorButtonAction::RunProgram);
         }
-        self.show_editor_and_status(ui, state, &mut buffer, has_title);
+        self.show_editor_and_status_line(ui, state, &mut buffer, has_title);
         match request {
             Some(EditorButtonAction::RunProgram) if buffer.can_run() => {
                 actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
@@ -178,7 +178,7 @@ impl ProgramPanel {
         state: &State,
         running_program: &str,
     ) -> EditorBuffer {
-        let draft_storage_key = state.draft_key();
+        let draft_storage_key = state.editor_draft_storage_key();
         match self.buffer.take() {
             Some(buffer)
                 if buffer.base_program_text == running_program
@@ -225,7 +225,7 @@ impl ProgramPanel {
 
     /// Shows the program's text and, below it, the status line: an error, the event whose lines are highlighted, or a
     /// reminder.
-    fn show_editor_and_status(
+    fn show_editor_and_status_line(
         &mut self,
         ui: &mut Ui,
         state: &State,
@@ -234,7 +234,7 @@ impl ProgramPanel {
     ) {
         let is_running = !buffer.is_modified();
         let stopped = state.program_error().filter(|_| is_running);
-        let first_line = self.executed_lines.follow_selection(state, is_running);
+        let first_line = self.executed_lines.highlight_lines_of_selected_event(state, is_running);
         let stopped_at = stopped.as_ref().map(|error| error.line);
         let has_stopped = std::mem::replace(&mut self.line_where_node_stopped, stopped_at) != stopped_at;
         let reveal = self.line_to_scroll_to.take().or(stopped_at.filter(|_| has_stopped)).or(first_line);
@@ -322,7 +322,7 @@ fn show_program_menu(
     actions: &mut Vec<UiAction>,
 ) -> Option<EditorButtonAction> {
     if let Some(default) = state
-        .built_in_program()
+        .built_in_program_source()
         .filter(|default| !buffer.is_modified() && *default != buffer.base_program_text)
     {
         let restore = ui.button("Restore the default program");

@@ -111,7 +111,7 @@ impl CommandSearch {
     }
 
     /// Shows the results. Returns true if the user activated one, which ends the search.
-    pub fn show_results(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool {
+    pub fn show_results_and_check_activated(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool {
         if self.search_index.is_none() {
             // The query was set in this frame, so the results arrive in the next one.
             ui.ctx().request_repaint();
@@ -119,7 +119,8 @@ impl CommandSearch {
         }
         let entered = std::mem::take(&mut self.has_unhandled_enter_press);
         let mut chosen = self.results.get(self.highlighted_index).filter(|_| entered).cloned();
-        let complete = super::loading::require_download(ui, "the lessons, failures and definitions");
+        let complete =
+            super::loading::show_notice_unless_downloaded(ui, "the lessons, failures and definitions");
         for (index, entry) in self.results.iter().enumerate() {
             let row = show_result_row(ui, entry, index == self.highlighted_index);
             if index == self.highlighted_index && std::mem::take(&mut self.should_scroll_to_highlight) {
@@ -204,7 +205,7 @@ impl CommandPalette {
             let tall = (room.y * 0.84 - 90.0).within(80.0, 480.0);
             // Use the full available height, even if the previous search had fewer results.
             let list = ScrollArea::vertical().max_height(tall).min_scrolled_height(tall);
-            let list = list.show(ui, |ui| self.search_field.show_results(ui, actions));
+            let list = list.show(ui, |ui| self.search_field.show_results_and_check_activated(ui, actions));
             list.inner
         });
         if modal.should_close() || modal.inner {

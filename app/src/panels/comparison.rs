@@ -5,10 +5,10 @@ use run::Playback;
 use sim::Lab;
 
 use super::guarantees;
-use crate::action::{self, RunVariation, SidePanelTab, UiAction};
+use crate::action::{self, ComparedRunDifference, SidePanelTab, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
-use crate::state::comparison::{RunDifference, SideBySideComparison};
+use crate::state::comparison::{FirstDifferenceBetweenRuns, SideBySideComparison};
 use crate::state::headline::VerdictHeadline;
 use crate::state::palette_search;
 use crate::theme::{self, spacing};
@@ -20,7 +20,7 @@ pub struct ComparisonPanel {
     setting_assignment_text: String,
     lab_search_query: String,
     /// The labs that match the query, cached until the query changes.
-    matching_labs: Option<Vec<&'static dyn Lab>>,
+    labs_matching_query: Option<Vec<&'static dyn Lab>>,
 }
 
 impl ComparisonPanel {
@@ -47,7 +47,10 @@ impl ComparisonPanel {
         Popup::menu(&picker).show(|ui| {
             for pothole in state.lab().potholes() {
                 if ui.button(pothole.title).clicked() {
-                    compare(RunVariation::Setting(pothole_toggle_assignment(state, pothole.set)));
+                    compare(ComparedRunDifference::Setting(assignment_that_toggles_pothole(
+                        state,
+                        pothole.set,
+                    )));
                     ui.close();
                 }
             }
@@ -61,18 +64,19 @@ impl ComparisonPanel {
         );
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
         if entered && self.setting_assignment_text.contains('=') {
-            compare(RunVariation::Setting(self.setting_assignment_text.trim().to_owned()));
+            compare(ComparedRunDifference::Setting(self.setting_assignment_text.trim().to_owned()));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::heading_text("Compare with another lab"));
         let field = widgets::text_field(ui, &mut self.lab_search_query, "Find a lab", "Find a lab");
         let entered = field.lost_focus() && ui.input(|input| input.key_pressed(egui::Key::Enter));
         if field.changed() {
-            self.matching_labs = None;
+            self.labs_matching_query = None;
         }
         let here = state.lab().about().id;
-        let labs =
-            self.matching_labs.get_or_insert_with(|| palette_search::matching_labs(&self.lab_search_query));
+        let labs = self
+            .labs_matching_query
+            .get_or_insert_with(|| palette_search::matching_labs(&self.lab_search_query));
         let labs: Vec<_> = labs.iter().filter(|lab| lab.about().id != here).collect();
         if labs.is_empty() {
             ui.label(theme::secondary_text(ui, "No other lab matches your search."));
@@ -81,18 +85,18 @@ impl ComparisonPanel {
             && !self.lab_search_query.trim().is_empty()
             && let Some(first) = labs.first()
         {
-            compare(RunVariation::Lab(first.about().id));
+            compare(ComparedRunDifference::Lab(first.about().id));
         }
         for lab in labs {
             if Button::secondary(lab.about().title).full_width().show(ui).clicked() {
-                compare(RunVariation::Lab(lab.about().id));
+                compare(ComparedRunDifference::Lab(lab.about().id));
             }
         }
     }
 }
 
 /// Returns the `name=value` assignment that toggles a pothole.
-fn pothole_toggle_assignment(state: &State, pothole_setting: &str) -> String {
+fn assignment_that_toggles_pothole(state: &State, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
     let parameters = &state.playback.run().parameters;
     let Some(parameter) = state.lab().parameters().iter().find(|parameter| parameter.id == id) else {
@@ -112,7 +116,7 @@ fn show_active_comparison(
     comparison: &SideBySideComparison,
     actions: &mut Vec<UiAction>,
 ) {
-    let same_lab = matches!(comparison.variation(), RunVariation::Setting(_));
+    let same_lab = matches!(comparison.variation(), ComparedRunDifference::Setting(_));
     if same_lab {
         show_first_difference(
             ui,
@@ -129,9 +133,11 @@ fn show_active_comparison(
         comparison.first_client_difference(),
         actions,
     );
-    if comparison.omitted_command_count() > 0 {
-        let commands =
-            crate::text_format::format_count_with_noun(comparison.omitted_command_count() as u64, "command");
+    if comparison.unsupported_command_count() > 0 {
+        let commands = crate::text_format::format_count_with_noun(
+            comparison.unsupported_command_count() as u64,
+            "command",
+        );
         let text = format!("The second run skips {commands} that its lab does not support.");
         ui.label(theme::secondary_text(ui, text));
     }
@@ -166,7 +172,7 @@ fn show_first_difference(
     ui: &mut Ui,
     heading: &str,
     comparison: &SideBySideComparison,
-    difference: Option<&RunDifference>,
+    difference: Option<&FirstDifferenceBetweenRuns>,
     actions: &mut Vec<UiAction>,
 ) {
     ui.label(theme::heading_text(heading));
@@ -176,10 +182,10 @@ fn show_first_difference(
     };
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
         let event = match comparison.variation() {
-            RunVariation::Setting(_) => {
+            ComparedRunDifference::Setting(_) => {
                 comparison.variant_playback().actor_roles().prefix_ids_with_kinds(event)
             }
-            RunVariation::Lab(_) => event.clone(),
+            ComparedRunDifference::Lab(_) => event.clone(),
         };
         if widgets::timed_event_row(ui, &difference.at.to_string(), &format!("{title}: {event}")).clicked() {
             actions.push(UiAction::Beside(action::ComparisonAction::ToDifference(difference.at)));

@@ -3,7 +3,7 @@
 //! Stronger models are above weaker ones, and lines connect each model to those it implies. A model's colour and icon give the
 //! checker's result. The disc beside its name shows whether the model can stay available during a network partition.
 
-use check::check::model_map::{ModelStatus, ModelStatusEntry, ModelStatusMap};
+use check::check::model_map::{ConsistencyModelWithStatus, ModelStatus, ModelStatusMap};
 use check::isolation::lattice::{
     Model, ModelHierarchyDiagram, ModelHistoryKind, ModelSet, PartitionAvailability,
 };
@@ -58,7 +58,7 @@ impl ConsistencyModelsPage {
         show_summary_and_legend(ui, state, map, actions);
         ui.add_space(spacing::STANDARD_GAP);
         let available_width = ui.available_width();
-        let scope = state.model_map_history_kind();
+        let scope = state.history_kind_of_model_map();
         let selected = state.selected_model_entry();
         if available_width < MIN_MAP_WIDTH {
             show_model_explanation(ui, state, selected);
@@ -92,7 +92,7 @@ impl ConsistencyModelsPage {
         ui: &mut Ui,
         map: &ModelStatusMap,
         scope: ModelHistoryKind,
-        selected: Option<&ModelStatusEntry>,
+        selected: Option<&ConsistencyModelWithStatus>,
         actions: &mut Vec<UiAction>,
     ) {
         if self.cached_layout.as_ref().is_none_or(|(of, _)| *of != scope) {
@@ -133,7 +133,7 @@ impl ConsistencyModelsPage {
             None => state.playback.shown_moment(),
         };
         self.counterexample_timeline.set_lab_names(if state.history.is_some() {
-            DisplayNames::COMMON_ONLY
+            DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES
         } else {
             state.lab().names()
         });
@@ -210,8 +210,8 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
     ui.label(theme::body_text(told));
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
-        let scopes = [ModelHistoryKind::Operations, ModelHistoryKind::Transactions];
-        let at = scopes.iter().position(|scope| *scope == state.model_map_history_kind()).unwrap_or(0);
+        let scopes = [ModelHistoryKind::SingleObjectOperations, ModelHistoryKind::Transactions];
+        let at = scopes.iter().position(|scope| *scope == state.history_kind_of_model_map()).unwrap_or(0);
         if let Some(at) = widgets::segmented_control(ui, &["single-object", "transactional"], at) {
             actions.push(UiAction::Models(action::ConsistencyMapAction::Show(scopes[at])));
         }
@@ -253,7 +253,7 @@ const fn availability_label(availability: PartitionAvailability) -> &'static str
         PartitionAvailability::TotallyAvailable => "totally available",
         PartitionAvailability::StickyAvailable => "sticky available",
         PartitionAvailability::Unavailable => "unavailable",
-        PartitionAvailability::NotStated => "availability unknown",
+        PartitionAvailability::NotStatedInLiterature => "availability unknown",
     }
 }
 
@@ -270,7 +270,7 @@ const fn availability_description(availability: PartitionAvailability) -> &'stat
         PartitionAvailability::Unavailable => {
             "This model is unavailable under partitions: to preserve it, some nodes must stop serving requests."
         }
-        PartitionAvailability::NotStated => {
+        PartitionAvailability::NotStatedInLiterature => {
             "The cited sources do not say whether this model can stay available during a network partition."
         }
     }
@@ -301,7 +301,7 @@ fn paint_availability_disc(
 ) {
     const AVAILABILITY_DISC_RADIUS: f32 = 4.0;
     match availability {
-        PartitionAvailability::NotStated => return,
+        PartitionAvailability::NotStatedInLiterature => return,
         PartitionAvailability::TotallyAvailable => {
             painter.circle_filled(centre, AVAILABILITY_DISC_RADIUS, colour);
         }
@@ -321,7 +321,7 @@ fn paint_availability_disc(
 fn paint_implication_lines(
     ui: &Ui,
     layout: &ModelHierarchyDiagram,
-    selected: Option<&ModelStatusEntry>,
+    selected: Option<&ConsistencyModelWithStatus>,
     to_screen: &dyn Fn((u32, u32)) -> Pos2,
 ) {
     let palette = theme::palette(ui);
@@ -344,7 +344,7 @@ fn paint_implication_lines(
 }
 
 /// Shows a model's box. Returns whether it was clicked.
-fn show_model_box(ui: &mut Ui, node: &ModelStatusEntry, rect: Rect, is_selected: bool) -> bool {
+fn show_model_box(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is_selected: bool) -> bool {
     let palette = theme::palette(ui);
     let verdict = verdict_for_model_status(node.standing);
     let id = ui.scope_id().with(("model", node.model.name()));
@@ -356,7 +356,7 @@ fn show_model_box(ui: &mut Ui, node: &ModelStatusEntry, rect: Rect, is_selected:
     let ground = if response.hovered() { palette.hovered_colour(ground) } else { ground };
     let colour = if verdict == Verdict::Undecided { palette.faint } else { palette.verdict_colour(verdict) };
     let edge = match (is_selected, response.has_focus()) {
-        (true, _) => Stroke::new(spacing::RING_STROKE_WIDTH, palette.act),
+        (true, _) => Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
         (false, true) => theme::focus_ring_stroke(ui),
         (false, false) if node.judged => Stroke::new(spacing::LINE_WIDTH, colour),
         (false, false) => Stroke::new(spacing::HAIRLINE_WIDTH, colour),
@@ -400,7 +400,7 @@ fn show_model_list(
     ui: &mut Ui,
     map: &ModelStatusMap,
     scope: ModelHistoryKind,
-    selected: Option<&ModelStatusEntry>,
+    selected: Option<&ConsistencyModelWithStatus>,
     actions: &mut Vec<UiAction>,
 ) {
     let shown = models_in_scope(scope);
@@ -427,7 +427,7 @@ fn show_model_list(
 }
 
 /// Shows the selected model's definition, whether it holds and why.
-fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&ModelStatusEntry>) {
+fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&ConsistencyModelWithStatus>) {
     let Some(node) = selected else {
         ui.label(theme::muted_text(
             ui,
@@ -467,19 +467,19 @@ fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&ModelSta
 /// Shows a proof as text: the anomaly, the operations involved and why they violate the model.
 pub fn show_counterexample_text(ui: &mut Ui, evidence: &check::check::Counterexample) {
     /// The maximum number of operations listed as text. Any further ones appear only on the timeline.
-    const MAX_LISTED_OPERATIONS: usize = 12;
+    const MAX_OPERATIONS_LISTED_AS_TEXT: usize = 12;
     theme::verdict_frame(ui, Verdict::Violated).show(ui, |ui| {
         ui.set_width(ui.available_width());
         ui.label(theme::body_text(sim::kit::capitalized(&evidence.sentence)));
-        for shown in evidence.operations.iter().take(MAX_LISTED_OPERATIONS) {
+        for shown in evidence.operations.iter().take(MAX_OPERATIONS_LISTED_AS_TEXT) {
             ui.horizontal_wrapped(|ui| {
                 let name = shown.name.as_deref().unwrap_or(&shown.client);
                 ui.label(theme::secondary_text(ui, name));
                 ui.label(theme::mono_text(shown.label.as_str()));
             });
         }
-        if evidence.operations.len() > MAX_LISTED_OPERATIONS {
-            let more = evidence.operations.len() - MAX_LISTED_OPERATIONS;
+        if evidence.operations.len() > MAX_OPERATIONS_LISTED_AS_TEXT {
+            let more = evidence.operations.len() - MAX_OPERATIONS_LISTED_AS_TEXT;
             ui.label(theme::secondary_text(ui, format!("and {more} more on the timeline")));
         }
         for line in &evidence.because {

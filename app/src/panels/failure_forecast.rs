@@ -47,7 +47,7 @@ pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiA
         crate::text_format::format_count_with_noun(steps as u64, "point")
     );
     ui.label(theme::secondary_text(ui, text));
-    let decided = analysis.point_of_no_return();
+    let decided = analysis.estimate_when_violation_became_likely();
     let jump = if let PointOfNoReturn::At(jump) = decided { Some(jump) } else { None };
     show_failure_rate_chart(ui, state, analysis, jump, actions);
     show_forecast_conclusion(ui, analysis, decided, futures.is_running(), actions);
@@ -95,12 +95,12 @@ fn show_forecast_conclusion(
                  run.",
                 counted(0)
             ),
-            (false, PointOfNoReturn::AtViolation) => format!(
+            (false, PointOfNoReturn::AvoidableUntilViolation) => format!(
                 "The outcome was open until the very end. The failure occurred in only {} replays from the last \
                  point before the violation.",
                 counted(last)
             ),
-            (false, PointOfNoReturn::At(_) | PointOfNoReturn::GradualRise) => {
+            (false, PointOfNoReturn::At(_) | PointOfNoReturn::ProbabilityRisesGradually) => {
                 "The failure became more likely gradually. No single event was decisive.".to_owned()
             }
         };

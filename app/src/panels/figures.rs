@@ -6,7 +6,7 @@ use run::figure::compare::{self, SimulatedVsReferenceValue};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::provenance;
 use sim::Lab;
-use sim::figure::{Figure, FigureMethod, Provenance};
+use sim::figure::{CurveDataSource, Figure, FigureMethod};
 use sim::names;
 
 use crate::action::{CustomFigureForm, FigureChoice, FiguresAction, UiAction};
@@ -15,7 +15,7 @@ use crate::number_format::format_number;
 use crate::plot::chart::{Chart, ChartAxis, Series, SeriesInterpolation};
 use crate::plot::titles::CurveTitles;
 use crate::state::State;
-use crate::state::figures::{self, FigureResult, RUN_COUNT_OPTIONS};
+use crate::state::figures::{self, FigureResult, SELECTABLE_RUN_COUNTS};
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 
@@ -66,7 +66,8 @@ impl FiguresPage {
         let simulated_curves = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
         let (titles, sources) =
             (CurveTitles::new(lab, figure, simulated_curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) = titles.apply_to_chart(figure_chart(figure, simulated_curves), &sources);
+        let (chart, sources) =
+            titles.replace_curve_names_with_titles(figure_chart(figure, simulated_curves), &sources);
         chart.show_with_provenance(ui, &mut self.label_cache, CHART_HEIGHT, &sources);
         ui.add_space(spacing::WIDE_GAP);
         show_comparison_table(
@@ -140,7 +141,7 @@ impl FiguresPage {
             name: title,
             number: 0,
             published: false,
-            kind: SeriesInterpolation::CumulativeSteps,
+            kind: SeriesInterpolation::EmpiricalCdf,
             points: &steps,
         };
         let chart = Chart {
@@ -228,7 +229,7 @@ fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure>
 }
 
 /// Returns the provenance of each of a figure's reference curves.
-pub fn reference_curve_provenance(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, Provenance)> {
+pub fn reference_curve_provenance(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, CurveDataSource)> {
     figure
         .published
         .iter()
@@ -242,7 +243,7 @@ pub fn figure_chart<'a>(
     simulated_curves: &'a [run::figure::SimulatedCurve],
 ) -> Chart<'a> {
     let shares = matches!(figure.ours, FigureMethod::Distribution { .. });
-    let kind = if shares { SeriesInterpolation::CumulativeSteps } else { SeriesInterpolation::Linear };
+    let kind = if shares { SeriesInterpolation::EmpiricalCdf } else { SeriesInterpolation::Linear };
     let names = compare::curve_names(figure, simulated_curves);
     let number = |name: &str| names.iter().position(|known| known == name).unwrap_or(0);
     let published = figure.published.iter().map(|curve| Series {
@@ -395,12 +396,14 @@ fn show_sweep_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, actions:
                 }
             });
         });
-        let names: Vec<String> =
-            RUN_COUNT_OPTIONS.iter().map(|runs| format!("{} runs", format_number(*runs as f64))).collect();
+        let names: Vec<String> = SELECTABLE_RUN_COUNTS
+            .iter()
+            .map(|runs| format!("{} runs", format_number(*runs as f64)))
+            .collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let index = RUN_COUNT_OPTIONS.iter().position(|runs| *runs == form.runs).unwrap_or(usize::MAX);
+        let index = SELECTABLE_RUN_COUNTS.iter().position(|runs| *runs == form.runs).unwrap_or(usize::MAX);
         if let Some(index) = widgets::segmented_control(ui, &names, index) {
-            filled.runs = RUN_COUNT_OPTIONS[index];
+            filled.runs = SELECTABLE_RUN_COUNTS[index];
         }
         if form.along.is_none()
             && let Some(index) =
@@ -426,7 +429,7 @@ fn distribution_summary(distribution: &EmpiricalDistribution, unit: &str) -> Str
         value
             .map_or_else(|| "unknown".to_owned(), |value| crate::number_format::format_with_unit(value, unit))
     };
-    let beyond = match distribution.missing_value_count() {
+    let beyond = match distribution.runs_without_value_count() {
         0 => String::new(),
         count => format!("; no measurement in {count} of the runs"),
     };
@@ -558,7 +561,8 @@ mod tests {
             let figure = &lab.figures()[0];
             let (titles, sources) =
                 (CurveTitles::new(lab, figure, &[]), reference_curve_provenance(lab, figure));
-            let (chart, sources) = titles.apply_to_chart(figure_chart(figure, &[]), &sources);
+            let (chart, sources) =
+                titles.replace_curve_names_with_titles(figure_chart(figure, &[]), &sources);
             chart.reference_legend_entries(&sources)
         };
         assert_eq!(entries("raft"), ["reference (published)"]);

@@ -11,7 +11,7 @@ use sim::{EventId, Lab, Time};
 
 use crate::action::UiAction;
 use crate::state::stale_read;
-use crate::text_format::truncate_decimals;
+use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets;
 
@@ -85,7 +85,7 @@ impl GuaranteeRow {
                 InvariantApplicability::AppliesNow => {
                     (GuaranteeApplicability::Guaranteed, Some(true), String::new())
                 }
-                InvariantApplicability::AppliesAfterHealing => {
+                InvariantApplicability::SuspendedUntilFaultsHeal => {
                     (GuaranteeApplicability::GuaranteedAfterHealing, None, String::new())
                 }
                 InvariantApplicability::NotGuaranteed => {
@@ -140,7 +140,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         let mut name = guarantees::describe_guarantee(playback.lab(), status.guarantee);
         let proof = status.broken.as_ref().map_or(&[][..], |breach| &breach.operations);
         if let Some(anomaly) =
-            stale_read::anomaly_name_override(status.guarantee, &playback.timeline().operations, proof)
+            stale_read::more_accurate_anomaly_name(status.guarantee, &playback.timeline().operations, proof)
         {
             name.violation_name = anomaly.into();
         }
@@ -296,7 +296,7 @@ pub(super) fn describe_broken_guarantees(lab: &dyn Lab, pothole: &Pothole) -> St
 /// Turns a monitor's clause into a sentence with a capital letter, rounded numbers and a full stop.
 pub(super) fn clause_to_sentence(clause: &str) -> String {
     let stop = if clause.is_empty() || clause.ends_with(['.', '?', '!']) { "" } else { "." };
-    format!("{}{stop}", capitalized(&truncate_decimals(clause)))
+    format!("{}{stop}", capitalized(&truncate_numbers_to_three_decimals(clause)))
 }
 
 #[cfg(test)]

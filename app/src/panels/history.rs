@@ -60,7 +60,7 @@ impl HistoryViewer {
             });
         }
         CentralPanel::default()
-            .frame(theme::canvas_frame(ui))
+            .frame(theme::canvas_background_frame(ui))
             .show(ui, |ui| self.show_timeline(ui, history, actions));
     }
 

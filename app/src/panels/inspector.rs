@@ -221,7 +221,7 @@ fn show_actor_header(
     let palette = theme::palette(ui);
     ui.horizontal(|ui| {
         let (rect, _) = ui.allocate_exact_size(vec2(32.0, 36.0), Sense::hover());
-        let ring = Stroke::new(spacing::RING_STROKE_WIDTH, palette.role_colour(role));
+        let ring = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.role_colour(role));
         if is_client {
             let corner = eframe::egui::CornerRadius::same(8);
             let face = Rect::from_center_size(rect.center(), vec2(30.0, 30.0));
@@ -318,7 +318,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
     let keys: Vec<Key> = FAULT_BUTTON_COMMANDS
         .iter()
         .copied()
-        .filter(|key| fault_command_for(*key, state, actor).is_some())
+        .filter(|key| fault_command_for_shortcut(*key, state, actor).is_some())
         .collect();
     let columns = if ui.available_width() < MIN_THREE_COLUMN_WIDTH { 2 } else { 3 };
     let width = ((ui.available_width() - gap * (columns - 1) as f32) / columns as f32).floor();
@@ -348,7 +348,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
     attach_fault_menu(&more, faults::other_faults_menu(actor.id, lab), state, actions);
 }
 
-fn fault_command_for(key: Key, state: &State, actor: &ActorView) -> Option<Command> {
+fn fault_command_for_shortcut(key: Key, state: &State, actor: &ActorView) -> Option<Command> {
     match key {
         Key::PartitionNodes => Some(faults::toggle_partition_command(&[actor.id], state.playback.view())),
         _ => toggle_fault_command(key, actor, state.lab()),
@@ -362,7 +362,7 @@ fn show_fault_button(
     key: Key,
     actions: &mut Vec<UiAction>,
 ) -> Response {
-    let command = fault_command_for(key, state, actor);
+    let command = fault_command_for_shortcut(key, state, actor);
     let mends = matches!(&command, Some(Command::Mend(_)));
     let label = if mends { "Reconnect" } else { faults::fault_button_label(key, actor) };
     let shown_key =

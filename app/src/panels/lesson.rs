@@ -6,7 +6,7 @@ use eframe::egui::accesskit::Live;
 use eframe::egui::{
     Align, FontId, Id, Key, Layout, Response, ScrollArea, Ui, text::LayoutJob, text::TextFormat, vec2,
 };
-use lessons::condition::ConditionEventScope;
+use lessons::condition::EventsVisibleToCondition;
 use lessons::prose::{Paragraph, RenderedProseSpan};
 use lessons::session::LearnerAnswer;
 use lessons::{HintKind, StepPhase};
@@ -170,7 +170,7 @@ impl LessonStepRenderer<'_> {
 
     fn show_step_text(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, is_compact } = *self;
-        if recap::is_summary_open(ui, active_lesson) {
+        if recap::is_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary(ui, active_lesson.lesson(), actions);
         }
         let phase = active_lesson.phase();
@@ -179,8 +179,7 @@ impl LessonStepRenderer<'_> {
             || phase == StepPhase::Done && !is_compact && !state.is_beginner_mode();
         // While the run plays towards an outcome, hide the text that describes that outcome.
         let told = told
-            || phase == StepPhase::AutoPlaying
-                && active_lesson.session().awaited_event_description().is_none();
+            || phase == StepPhase::AutoPlaying && active_lesson.session().step_waiting_message().is_none();
         // When space is short, the question matters more than the title.
         if !(is_compact && phase == StepPhase::AwaitingPrediction) {
             ui.label(theme::heading_text(active_lesson.current_step().title.as_str()));
@@ -217,12 +216,12 @@ impl LessonStepRenderer<'_> {
                 let text = prediction.choices.get(at).map_or("I am not sure", |choice| &choice.text);
                 let row = widgets::radio_row(ui, active_lesson.selected_answer_index() == Some(at), text);
                 if position == 0 && active_lesson.selected_answer_index().is_none() {
-                    make_first_tab_stop(ui, &row);
+                    focus_on_first_tab_press(ui, &row);
                 }
                 if row.clicked() {
                     actions.push(UiAction::Lesson(LessonAction::Choose(at)));
                     // After a choice made with the keyboard, move the focus to the primary button.
-                    transfer_keyboard_focus(ui, &row);
+                    pass_focus_if_keyboard_activated(ui, &row);
                 }
             }
         };
@@ -245,7 +244,7 @@ impl LessonStepRenderer<'_> {
         let has_button = !active_lesson.current_step().button.is_empty();
         self.show_program_restore_options(ui, actions);
         let mut lists = Vec::new();
-        for hint in active_lesson.due_hints() {
+        for hint in active_lesson.hints_due_after_idle_time() {
             match hint {
                 HintKind::Words(words) => match words.split_once('\n') {
                     Some(list) => lists.push(list),
@@ -262,9 +261,9 @@ impl LessonStepRenderer<'_> {
                 }
             }
         }
-        let has_begun = !active_lesson.session().is_run_unchanged(&self.state.playback);
+        let has_begun = !active_lesson.session().is_run_unchanged_this_step(&self.state.playback);
         let is_challenge =
-            active_lesson.session().fault_search_starting_run(self.state.playback.run()).is_some();
+            active_lesson.session().base_run_for_program_search(self.state.playback.run()).is_some();
         if !has_button
             && !is_challenge
             && has_begun
@@ -278,7 +277,7 @@ impl LessonStepRenderer<'_> {
         }
         let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
         if !self.state.is_beginner_mode()
-            && !active_lesson.session().is_performing_solution()
+            && !active_lesson.session().is_solution_playback_in_progress()
             && has_begun
             && widgets::text_link(ui, "Restart this step").on_hover_text(tip).clicked()
         {
@@ -296,7 +295,7 @@ impl LessonStepRenderer<'_> {
     fn show_hint_paragraph(&self, ui: &mut Ui, text: &str, prominence: TextProminence) {
         let spans = Paragraph::parse(text).map_or_else(
             |_| vec![RenderedProseSpan::Plain(text.to_owned())],
-            |paragraph| paragraph.render(&self.state.playback, ConditionEventScope::default()),
+            |paragraph| paragraph.render(&self.state.playback, EventsVisibleToCondition::default()),
         );
         show_styled_spans(ui, &spans, prominence);
     }
@@ -310,7 +309,7 @@ impl LessonStepRenderer<'_> {
                 actions.push(UiAction::Edit(RunEdit::Code(program.to_owned())));
             }
         };
-        if active_lesson.current_step().program_source_step(active_lesson.lesson()).is_some() {
+        if active_lesson.current_step().continued_lesson_and_step_ids(active_lesson.lesson()).is_some() {
             let starter = active_lesson.session().run_at_step_start().and_then(|run| run.parameters.code());
             match (state.program_from_previous_step(), state.saved_draft()) {
                 (Some(own), None) if state.program_text() == Some(own) => {
@@ -366,8 +365,9 @@ impl LessonStepRenderer<'_> {
                 recap::show_link_to_teaching_step(ui, active_lesson, actions);
             }
         }
-        let survived = state.playback.violation_free_run_count();
-        if survived > 0 && active_lesson.session().fault_search_starting_run(state.playback.run()).is_some() {
+        let survived = state.playback.other_runs_without_violation_count();
+        if survived > 0 && active_lesson.session().base_run_for_program_search(state.playback.run()).is_some()
+        {
             widgets::verdict_heading(
                 ui,
                 theme::Verdict::Holds,
@@ -388,13 +388,13 @@ impl LessonStepRenderer<'_> {
     /// Shows the primary button or, if there is none, what the step is waiting for.
     fn show_primary_action(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
-        if recap::is_summary_open(ui, active_lesson) {
+        if recap::is_path_summary_shown(ui, active_lesson) {
             return recap::show_summary_toggle(ui, active_lesson);
         }
         let Some(main) = active_lesson.main(&state.saved) else {
             let session = active_lesson.session();
             let is_under_way =
-                active_lesson.phase() == StepPhase::AutoPlaying || session.is_performing_solution();
+                active_lesson.phase() == StepPhase::AutoPlaying || session.is_solution_playback_in_progress();
             if is_under_way && !state.pace.is_playing() && !state.is_playback_at_end() {
                 // The learner paused the run.
                 if Button::primary("Resume").show(ui).clicked() {
@@ -402,7 +402,7 @@ impl LessonStepRenderer<'_> {
                 }
                 return;
             }
-            let words = match (active_lesson.phase(), session.awaited_event_description()) {
+            let words = match (active_lesson.phase(), session.step_waiting_message()) {
                 (StepPhase::AutoPlaying, Some(meanwhile)) => meanwhile.to_owned(),
                 (StepPhase::AutoPlaying, None) => "The simulation is running".to_owned(),
                 (_, Some(waiting)) => format!("Waiting for: {waiting}"),
@@ -418,10 +418,10 @@ impl LessonStepRenderer<'_> {
         });
         let button = button.inner;
         if main.ready {
-            make_first_tab_stop(ui, &button);
+            focus_on_first_tab_press(ui, &button);
         }
         if button.clicked() {
-            transfer_keyboard_focus(ui, &button);
+            pass_focus_if_keyboard_activated(ui, &button);
             actions.push(UiAction::Lesson(main.ask));
         }
         // The learner can also act manually, so show what the step is waiting for. The compact layout has no room for this.
@@ -429,7 +429,7 @@ impl LessonStepRenderer<'_> {
             self.is_compact,
             state.pace.is_playing(),
             active_lesson.phase(),
-            active_lesson.session().awaited_event_description(),
+            active_lesson.session().step_waiting_message(),
         ) {
             widgets::lesson_waiting_for_row(ui, &format!("Waiting for: {waiting}"));
         }
@@ -441,14 +441,14 @@ fn focus_request_id() -> Id {
 }
 
 /// If `pressed` was activated with the keyboard, passes the focus on to the next primary control.
-fn transfer_keyboard_focus(ui: &Ui, pressed: &Response) {
+fn pass_focus_if_keyboard_activated(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
     ui.data_mut(|data| data.insert_temp(focus_request_id(), by_key));
 }
 
 /// Makes `response` the first tab stop when nothing has the focus. It also takes the focus if the previous primary control was
 /// activated with the keyboard.
-fn make_first_tab_stop(ui: &Ui, response: &Response) {
+fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     let had_focus = Id::unique("lesson had focus");
     let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
     let before: bool = ui.data(|data| data.get_temp(had_focus)).unwrap_or(false);
@@ -482,7 +482,7 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
         ui.label(theme::secondary_text(ui, lesson.source.as_str()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    super::loading::require_download(ui, "the other lessons");
+    super::loading::show_notice_unless_downloaded(ui, "the other lessons");
     // Leave out the next lesson, which already has the primary button.
     let next = active_lesson.main(&state.saved).map(|main| UiAction::Lesson(main.ask));
     let links = lesson.next.iter().filter_map(|place| resolve_whats_next_entry(place));
@@ -511,7 +511,8 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
 /// alias of a gallery failure, or a lab ID with settings.
 fn resolve_whats_next_entry(entry: &str) -> Option<(String, UiAction)> {
     if let Some(asked) = entry.strip_prefix("failure ") {
-        let failure = gallery::all_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
+        let failure =
+            gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
         // A failure's title ends with the name of the affected system.
         let whom = failure.title.rsplit(": ").next()?;
         return Some((whom.to_owned(), UiAction::PlayFailure(failure.title)));
@@ -643,7 +644,7 @@ fn show_glossary_terms(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson)
     let informal: Vec<&str> = informal.map(glossary::Term::name).collect();
     let is_used = |word: &str| on_page(word) || informal.contains(&word);
     let words: Vec<_> = state.lab().glossary().iter().filter(|(word, _)| is_used(word)).collect();
-    if words.is_empty() || !downloads::are_texts_available() {
+    if words.is_empty() || !downloads::are_downloaded_texts_ready() {
         return;
     }
     ui.add_space(spacing::WIDE_GAP);

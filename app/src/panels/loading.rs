@@ -7,7 +7,7 @@ use crate::theme;
 use crate::widgets::Button;
 
 /// Shows the notice unless the text is ready, and returns whether it is ready. `content_name` names the text: "the lessons".
-pub fn require_download(ui: &mut Ui, content_name: &str) -> bool {
+pub fn show_notice_unless_downloaded(ui: &mut Ui, content_name: &str) -> bool {
     match downloads::download_status() {
         LoadState::Ready(()) => return true,
         LoadState::Loading => {

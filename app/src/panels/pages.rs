@@ -60,7 +60,7 @@ pub fn show_open_page(
             match page {
                 // These are sections of the home page, which is not a modal.
                 AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => {}
-                AppPage::CausedFailures => show_user_caused_failures(ui, state, actions),
+                AppPage::ViolationsCausedByLearner => show_violations_caused_by_user(ui, state, actions),
                 AppPage::Glossary => pages.glossary.show(ui, state.lab()),
                 AppPage::Settings => {
                     show_session_backup(ui, state, actions);
@@ -96,7 +96,7 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
 fn page_title(page: AppPage) -> &'static str {
     match page {
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
-        AppPage::CausedFailures => Key::ShowCausedFailures.entry().label,
+        AppPage::ViolationsCausedByLearner => Key::ShowCausedFailures.entry().label,
         AppPage::Glossary => Key::ShowGlossary.entry().label,
         AppPage::Settings => Key::ShowPreferences.entry().label,
         AppPage::Figures => Key::ShowFigures.entry().label,
@@ -107,7 +107,7 @@ fn page_title(page: AppPage) -> &'static str {
     }
 }
 
-fn show_user_caused_failures(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_violations_caused_by_user(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     if state.saved.field_guide.is_empty() {
         ui.label(theme::muted_text(
             ui,
@@ -141,7 +141,7 @@ fn show_session_backup(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) 
     ));
     ui.horizontal_wrapped(|ui| {
         let ways = [
-            ("Reopen the run", RecoveryBackupAction::Open),
+            ("Reopen the run", RecoveryBackupAction::OpenBackedUpRun),
             ("Save as a file", RecoveryBackupAction::SaveToFile),
             ("Discard", RecoveryBackupAction::Delete),
         ];

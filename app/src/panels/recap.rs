@@ -14,7 +14,7 @@ fn show_lesson_terms(ui: &mut Ui, lesson: &Lesson) {
     let (mut defined, mut others) = (Vec::new(), Vec::new());
     for term in lesson.introduced_glossary_terms() {
         let entry = glossary::find_term(term).or_else(|| glossary::find_term(term.trim_end_matches('s')));
-        match entry.filter(|_| downloads::are_texts_available()) {
+        match entry.filter(|_| downloads::are_downloaded_texts_ready()) {
             Some(entry) => {
                 defined.push((term, downloads::glossary_definition(entry.name(), entry.definition())))
             }
@@ -51,7 +51,7 @@ fn summary_expanded_flag_id(active_lesson: &ActiveLesson) -> Id {
 
 /// Whether a review lesson currently shows the summary of its path instead of a question. The summary is open by default on
 /// the first step.
-pub(super) fn is_summary_open(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
+pub(super) fn is_path_summary_shown(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
     active_lesson.lesson().is_review_lesson()
         && ui
             .data(|data| data.get_temp(summary_expanded_flag_id(active_lesson)))
@@ -60,7 +60,7 @@ pub(super) fn is_summary_open(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
 
 /// Shows the button that switches between a review lesson's summary and its questions.
 pub(super) fn show_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
-    let is_open = is_summary_open(ui, active_lesson);
+    let is_open = is_path_summary_shown(ui, active_lesson);
     let switch = match is_open {
         true => Button::primary("Go to the questions").show(ui),
         false => widgets::wrapped_link(ui, "Show this path's rules and terms"),
@@ -92,7 +92,7 @@ pub(super) fn show_link_to_teaching_step(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<UiAction>,
 ) {
-    let Some((lesson, step)) = active_lesson.current_step().step_under_review() else { return };
+    let Some((lesson, step)) = active_lesson.current_step().original_step_being_reviewed() else { return };
     if widgets::wrapped_link(ui, &format!("Revisit “{}” in “{}”", step.title, lesson.title)).clicked()
     {
         actions.push(UiAction::Lesson(action::LessonAction::Begin(

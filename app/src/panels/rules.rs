@@ -34,7 +34,7 @@ pub struct RuleFiringsCache {
 
 impl RuleFiringsCache {
     /// Looks up the rules that fired during `event`. Returns whether the event or the trace has changed since the last call.
-    pub fn update_for_event(&mut self, playback: &Playback, event: Option<EventId>) -> bool {
+    pub fn refresh_if_event_changed(&mut self, playback: &Playback, event: Option<EventId>) -> bool {
         let of = event.map(|event| (event, playback.trace_version()));
         let is_new = std::mem::replace(&mut self.cache_key, of) != of;
         if is_new {
@@ -103,7 +103,8 @@ impl RulesTab {
             .checked_sub(1)
             .map(EventId)
             .filter(|_| state.pace.motion == PlaybackDirection::Paused);
-        let is_new = self.fired_rules.update_for_event(&state.playback, selected_event(state).or(latest));
+        let is_new =
+            self.fired_rules.refresh_if_event_changed(&state.playback, selected_event(state).or(latest));
         let target = self.rule_to_scroll_to(ui, state, card, is_new);
         ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(ui, |ui| {
             show_rule_card(ui, &state.playback, card, &self.fired_rules.firings, target);
@@ -127,7 +128,7 @@ impl RulesTab {
             potholes.filter(|id| is_pothole_enabled(&state.playback, id)).collect(),
         );
         let added = self.enabled_potholes.iter().find(|id| !was_open || !before.contains(id));
-        let changed = added.and_then(|id| card.rules.iter().find(|rule| rule.is_changed_by(id)));
+        let changed = added.and_then(|id| card.rules.iter().find(|rule| rule.is_changed_by_pothole(id)));
         let fired = self.fired_rules.firings.first().map(|firing| firing.rule_id);
         let is_selected = selected_event(state).is_some();
         let fired = fired.filter(|_| if was_open { is_new_event } else { is_selected });
@@ -153,7 +154,7 @@ fn is_pothole_enabled(playback: &Playback, pothole_id: &str) -> bool {
 /// Shows the rules that an enabled pothole changes, for the settings panel.
 pub fn show_rules_changed_by_bug(ui: &mut Ui, state: &State, pothole_id: &str) {
     let Some(card) = rule_card_or_show_loading(ui, state) else { return };
-    for rule in card.rules.iter().filter(|rule| rule.is_changed_by(pothole_id)) {
+    for rule in card.rules.iter().filter(|rule| rule.is_changed_by_pothole(pothole_id)) {
         show_boxed_section(ui, &rule_heading(rule), false, &mut |ui| {
             show_pseudocode(ui, &state.playback, rule)
         });
@@ -249,7 +250,7 @@ pub fn show_fired_rules(
     fired: &mut RuleFiringsCache,
     actions: &mut Vec<UiAction>,
 ) {
-    fired.update_for_event(&state.playback, selected_event(state));
+    fired.refresh_if_event_changed(&state.playback, selected_event(state));
     if fired.firings.is_empty() {
         return;
     }

@@ -3,12 +3,12 @@
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
 
-use crate::action::{self, RunSummaryAction, RunVariation, UiAction};
+use crate::action::{self, ComparedRunDifference, RunSummaryAction, UiAction};
 use crate::command::Command as Key;
 use crate::icons::Icon;
 use crate::state::State;
 use crate::state::headline::VerdictHeadline;
-use crate::state::run_summary::{RunSummaryState, WhatIfOutcome};
+use crate::state::run_summary::{EditedRunOutcome, RunSummaryState};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button};
 
@@ -57,7 +57,7 @@ pub fn show_run_summary_panel(
     if let Some(without) = story.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
         && Button::secondary("Compare without the bug").full_width().show(ui).clicked()
     {
-        let change = RunVariation::Setting(without.clone());
+        let change = ComparedRunDifference::Setting(without.clone());
         actions.push(UiAction::Beside(action::ComparisonAction::Compare(change)));
     }
 }
@@ -99,15 +99,15 @@ fn show_what_if_prompt(ui: &mut Ui, state: &State, story: &RunSummaryState, acti
         return;
     }
     ui.label(theme::heading_text("With your change"));
-    match story.what_if_outcome(&state.playback) {
-        WhatIfOutcome::Pending => {
+    match story.outcome_of_edited_run(&state.playback) {
+        EditedRunOutcome::Pending => {
             drop(ui.label(theme::muted_text(ui, "Resume the run to see whether the failure happens again.")))
         }
-        WhatIfOutcome::SameFailure => {
+        EditedRunOutcome::SameFailure => {
             let headline = VerdictHeadline::for_playback(&state.playback);
             widgets::verdict_heading(ui, headline.verdict, &headline.words);
         }
-        WhatIfOutcome::FailureAvoided => {
+        EditedRunOutcome::FailureAvoided => {
             drop(widgets::verdict_heading(ui, Verdict::Holds, "The failure did not happen this time"))
         }
     }

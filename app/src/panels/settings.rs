@@ -179,7 +179,7 @@ fn show_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 
 fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     for pothole in state.lab().potholes() {
-        let Some((assignment, on)) = toggle_assignment_and_state(state, pothole.set) else { continue };
+        let Some((assignment, on)) = toggling_assignment_and_is_on(state, pothole.set) else { continue };
         let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
@@ -219,8 +219,11 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
         RichText::new(usage).font(theme::mono_font(TextSize::Small)).color(soft),
     )
     .on_hover_text("Use this name in commands, run files and on the command line.");
-    if let Some(counterpart) =
-        state.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting())
+    if let Some(counterpart) = state
+        .lab()
+        .names()
+        .get(NameKind::Setting, id)
+        .and_then(|name| name.equivalent_setting_in_real_system())
     {
         let text = match counterpart.split_once(": ") {
             Some((system, setting)) => format!("Corresponds to {setting} ({system})"),
@@ -236,11 +239,12 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
 
 /// Returns the edit that toggles a pothole.
 pub fn pothole_toggle_edit(state: &State, pothole_setting: &str) -> Option<RunEdit> {
-    toggle_assignment_and_state(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
+    toggling_assignment_and_is_on(state, pothole_setting)
+        .map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
 /// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on.
-fn toggle_assignment_and_state(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
+fn toggling_assignment_and_is_on(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
     let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;
     let on = parameter.format_value(current_value(state, parameter)) == value;

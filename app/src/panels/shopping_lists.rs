@@ -19,12 +19,12 @@ const MAX_CLUSTER_AND_LISTS_SIZE: Vec2 = vec2(860.0, 500.0);
 const MAX_ITEMS_SHOWN: usize = 5;
 
 /// The rectangle for the cluster and its lists.
-pub fn cluster_and_lists_rect(area: Rect) -> Rect {
+pub fn cluster_and_shopping_lists_rect(area: Rect) -> Rect {
     Rect::from_center_size(area.center(), area.size().min(MAX_CLUSTER_AND_LISTS_SIZE))
 }
 
 /// The part of that rectangle that is left for the cluster.
-pub fn cluster_rect(area: Rect) -> Rect {
+pub fn area_left_for_cluster(area: Rect) -> Rect {
     area.with_max_x((area.right() - RIGHT_MARGIN).max(area.left() + 80.0))
 }
 

@@ -42,11 +42,11 @@ const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
 /// The width of the button that leads back to the latest moment, with its long label and with its short one.
-const GO_TO_LATEST_WIDTHS: [f32; 2] = [108.0, 70.0];
+const LATEST_BUTTON_LONG_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
 
 /// The width of the "Go to latest" button, or zero if it is hidden.
 fn go_to_latest_button_width(state: &State) -> f32 {
-    if state.playback.is_showing_past() { GO_TO_LATEST_WIDTHS[0] } else { 0.0 }
+    if state.playback.is_showing_past() { LATEST_BUTTON_LONG_SHORT_WIDTHS[0] } else { 0.0 }
 }
 
 /// How much wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is. A violation can need a longer label.
@@ -118,7 +118,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         show_logo(ui, state.is_welcome_screen(), actions);
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
-            attach_main_menu(&menu, actions);
+            attach_main_menu_popup(&menu, actions);
             if state.is_welcome_screen() {
                 return;
             }
@@ -187,7 +187,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
-            attach_main_menu(&menu, actions);
+            attach_main_menu_popup(&menu, actions);
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
                 super::lesson::show_title_and_step(ui, open);
@@ -197,7 +197,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
 }
 
 /// Attaches the main menu to `button`.
-pub fn attach_main_menu(button: &Response, actions: &mut Vec<UiAction>) {
+pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
     Popup::menu(button).show(|ui| {
         show_scrollable_menu(ui, button, |ui| {
             for key in MENU_COMMANDS {
@@ -301,11 +301,12 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
         - MIN_TOP_BAR_WIDTH
         - pace
         - search
-        - GO_TO_LATEST_WIDTHS[0]
+        - LATEST_BUTTON_LONG_SHORT_WIDTHS[0]
         - FULL_BADGE_LABELS_EXTRA_WIDTH;
     let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
-    let max_width = (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - GO_TO_LATEST_WIDTHS[1])
-        .max(MIN_LAB_PICKER_WIDTH);
+    let max_width =
+        (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - LATEST_BUTTON_LONG_SHORT_WIDTHS[1])
+            .max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
             ui.set_max_width(max_width);

@@ -33,7 +33,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     match (state.playback.main_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_claims_checked_model(state) =>
+            if breach.is_none() || lab_guarantees_checked_consistency_model(state) =>
         {
             let moment = state.playback.moment_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_history_violation(ui, state, &headline, moment, actions);
@@ -60,14 +60,14 @@ fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
 }
 
 /// Whether the lab guarantees the consistency model that the history is checked against.
-fn lab_claims_checked_model(state: &State) -> bool {
-    state.playback.main_guarantee_and_is_claimed().1
+fn lab_guarantees_checked_consistency_model(state: &State) -> bool {
+    state.playback.main_guarantee_and_whether_claimed().1
 }
 
 /// A violated guarantee or invariant: its name, the violating event and a description.
 struct ViolationDetails {
     guarantee_id: &'static str,
-    event: EventId,
+    violating_event: EventId,
     description: String,
 }
 
@@ -78,14 +78,18 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
             let status =
                 state.playback.guarantee_statuses().iter().find(|status| status.guarantee == guarantee_id)?;
             let breach = status.broken.as_ref()?;
-            Some(ViolationDetails { guarantee_id, event: breach.event, description: breach.sentence.clone() })
+            Some(ViolationDetails {
+                guarantee_id,
+                violating_event: breach.event,
+                description: breach.sentence.clone(),
+            })
         }
         HeadlineSubject::Invariant(guarantee_id) => {
             let standings = state.playback.invariant_statuses();
             let (_, standing) =
                 standings.into_iter().find(|(invariant, _)| invariant.name == guarantee_id)?;
-            let (event, _, sentence) = standing.broken?;
-            Some(ViolationDetails { guarantee_id, event, description: sentence.to_string() })
+            let (violating_event, _, sentence) = standing.broken?;
+            Some(ViolationDetails { guarantee_id, violating_event, description: sentence.to_string() })
         }
         HeadlineSubject::HistoryCheck | HeadlineSubject::Unavailability | HeadlineSubject::NoViolation => {
             None
@@ -115,12 +119,12 @@ fn show_invariant_violation(
     ui.add_space(spacing::STANDARD_GAP);
     let blame = state.playback.attribute_violation(violation.guarantee_id);
     if blame != ViolationCause::NoViolation {
-        ui.label(theme::muted_text(ui, blame.sentence_for_lab(state.lab())));
+        ui.label(theme::muted_text(ui, blame.describe_for_lab(state.lab())));
         ui.add_space(spacing::STANDARD_GAP);
     }
     if main_action_button(state, "Go to the violation").full_width().show(ui).clicked() {
-        actions.push(UiAction::ShowEvent(violation.event));
-        actions.push(UiAction::OpenWhy(violation.event));
+        actions.push(UiAction::ShowEvent(violation.violating_event));
+        actions.push(UiAction::OpenWhy(violation.violating_event));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
@@ -141,7 +145,7 @@ pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
             violation_details_for(state, about).map(|violation| clause_to_sentence(&violation.description)).unwrap_or_default()
         }
         (HeadlineSubject::HistoryCheck, LiveVerdict::Holds { answered: completed_count, open: pending_count }) => {
-            let kept = match state.playback.main_guarantee_and_is_claimed().0 {
+            let kept = match state.playback.main_guarantee_and_whether_claimed().0 {
                 Guarantee::Linearizable | Guarantee::Sequential => valid_operation_order_text(*completed_count),
                 _ => no_violation_text(*completed_count),
             };
@@ -246,17 +250,18 @@ fn show_history_violation(
 }
 
 fn show_violation_cause(ui: &mut Ui, state: &State) {
-    if !lab_claims_checked_model(state) {
+    if !lab_guarantees_checked_consistency_model(state) {
         let explanation =
             "This is not guaranteed with the current settings. The guarantees that apply are listed below.";
         ui.label(theme::muted_text(ui, explanation));
         return;
     }
-    let blame = state.playback.attribute_violation(state.playback.main_guarantee_and_is_claimed().0.name());
+    let blame =
+        state.playback.attribute_violation(state.playback.main_guarantee_and_whether_claimed().0.name());
     if blame == ViolationCause::NoViolation {
         return;
     }
-    let explanation = blame.sentence_for_lab(state.lab());
+    let explanation = blame.describe_for_lab(state.lab());
     ui.label(theme::muted_text(ui, explanation));
 }
 

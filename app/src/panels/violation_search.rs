@@ -59,7 +59,7 @@ fn run_with_current_settings(state: &State) -> Run {
 /// Shows a card for each ready-made bug, with a hint on how to trigger it.
 fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let ready = pothole_demos::demos_for_lab(state.lab());
-    if !super::loading::require_download(ui, "the ready-made bugs") || ready.is_empty() {
+    if !super::loading::show_notice_unless_downloaded(ui, "the ready-made bugs") || ready.is_empty() {
         return;
     }
     let text = "A pothole is a classic bug, planted on purpose. Plant one to see what goes wrong.";
@@ -165,7 +165,8 @@ fn show_pothole_suggestions(
     (run, goal): (&Run, SearchGoal),
     actions: &mut Vec<UiAction>,
 ) -> bool {
-    let known: Vec<&Pothole> = failure_search::relevant_potholes::potholes_violating(run, goal).collect();
+    let known: Vec<&Pothole> =
+        failure_search::relevant_potholes::potholes_able_to_violate(run, goal).collect();
     // The lab's potholes do not apply to the learner's own program.
     if known.is_empty()
         || run.parameters.code().is_some()
@@ -246,7 +247,7 @@ fn show_failing_run(
     actions: &mut Vec<UiAction>,
 ) {
     show_violation(ui, run.lab(), violation);
-    ui.label(theme::muted_text(ui, violation.blame.sentence_for_lab(run.lab())));
+    ui.label(theme::muted_text(ui, violation.blame.describe_for_lab(run.lab())));
     ui.add_space(spacing::STANDARD_GAP);
     let here = state.playback.run() == run;
     if state.program_text().is_some() && Button::primary("Edit your program").full_width().show(ui).clicked()
@@ -303,7 +304,7 @@ fn show_failing_run(
     if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
         actions.push(UiAction::Window(Key::CopyLink));
     }
-    if let Some(back) = previous_branch_index(state).filter(|_| here)
+    if let Some(back) = branch_index_before_failing_run(state).filter(|_| here)
         && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
     {
         actions.push(UiAction::Edit(RunEdit::Branch(back)));
@@ -313,7 +314,7 @@ fn show_failing_run(
 }
 
 /// The index of the branch that the learner was on before the failing run was shown.
-fn previous_branch_index(state: &State) -> Option<usize> {
+fn branch_index_before_failing_run(state: &State) -> Option<usize> {
     let (here, run) = (state.playback.current_branch_index(), state.playback.run());
     let mut others = state.playback.branches().iter().enumerate();
     others.rfind(|(index, branch)| *index != here && branch.run != *run).map(|(index, _)| index)

@@ -43,7 +43,7 @@ pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut
         return show_centred_in(ui, beside, "beside", |ui| {
             ui.add_space((area.height() - 300.0).max(8.0) / 2.0);
             show_intro_text(ui, true);
-            show_isolate_button(ui, state, actions);
+            show_isolate_leader_button(ui, state, actions);
             show_footer_links(ui, state, actions);
         });
     }
@@ -54,7 +54,7 @@ pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut
     });
     let below = Rect::from_min_max(pos2(area.left(), canvas.bottom()), area.max);
     show_centred_in(ui, below, "below", |ui| {
-        show_isolate_button(ui, state, actions);
+        show_isolate_leader_button(ui, state, actions);
         let rest = ui.available_height() - spacing::TOUCH_CONTROL_HEIGHT - spacing::SECTION_GAP;
         ui.add_space(rest.max(0.0));
         show_footer_links(ui, state, actions);
@@ -77,7 +77,7 @@ fn show_intro_text(ui: &mut Ui, is_narrow: bool) {
     });
 }
 
-fn show_isolate_button(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_isolate_leader_button(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.add_space(spacing::STANDARD_GAP);
     if Button::primary("Isolate the leader").large().show(ui).clicked() {
         actions.push(isolate_leader_action(state));

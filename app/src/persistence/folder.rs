@@ -27,7 +27,7 @@ trait Disk {
 }
 
 /// The file name of the previous version.
-fn previous_version_name(name: &str) -> String {
+fn backup_file_name(name: &str) -> String {
     format!("{name}.before")
 }
 
@@ -40,7 +40,7 @@ fn replace_atomically(disk: &mut impl Disk, name: &str, pid: u32, bytes: &[u8]) 
         let _ = disk.remove(&temp_name);
         return Err(error);
     }
-    match disk.rename(name, &previous_version_name(name)) {
+    match disk.rename(name, &backup_file_name(name)) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
         _ => {}
     }
@@ -50,7 +50,7 @@ fn replace_atomically(disk: &mut impl Disk, name: &str, pid: u32, bytes: &[u8]) 
 
 /// Reads a file. Falls back to the previous version if a replacement was interrupted between its two renames.
 fn read_or_previous_version(disk: &impl Disk, name: &str) -> Option<String> {
-    let bytes = disk.read(name).or_else(|_| disk.read(&previous_version_name(name))).ok()?;
+    let bytes = disk.read(name).or_else(|_| disk.read(&backup_file_name(name))).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
@@ -147,7 +147,7 @@ impl Place for FolderStorage {
     }
 
     fn before(&self, name: &str) -> Option<String> {
-        read_or_previous_version(self.disk.as_ref()?, &previous_version_name(&file_name_for_key(name)))
+        read_or_previous_version(self.disk.as_ref()?, &backup_file_name(&file_name_for_key(name)))
     }
 
     fn write(&mut self, name: &str, text: &str) -> Result<(), String> {
@@ -173,7 +173,7 @@ impl Place for FolderStorage {
         // If the previous write failed, the next write will report the problem again.
         let _ = self.wait_for_pending_write();
         if let Some(disk) = &mut self.disk {
-            for name in [file_name_for_key(name), previous_version_name(&file_name_for_key(name))] {
+            for name in [file_name_for_key(name), backup_file_name(&file_name_for_key(name))] {
                 // The file may not exist.
                 let _ = disk.remove(&name);
             }
@@ -264,10 +264,7 @@ mod tests {
             let mut disk = FaultyDisk { steps_left: usize::MAX, dead, ..FaultyDisk::default() };
             replace_atomically(&mut disk, "kept", 1, b"older still").unwrap();
             replace_atomically(&mut disk, "kept", 1, old.as_bytes()).unwrap();
-            assert_eq!(
-                read_or_previous_version(&disk, &previous_version_name("kept")).unwrap(),
-                "older still"
-            );
+            assert_eq!(read_or_previous_version(&disk, &backup_file_name("kept")).unwrap(), "older still");
             let (mut olds, mut news) = (0_usize, 0_usize);
             for steps in 0.. {
                 let mut disk = FaultyDisk { steps_left: steps, ..disk.clone() };

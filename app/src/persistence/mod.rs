@@ -54,7 +54,7 @@ pub trait Place {
 }
 
 /// A state counts as safe after this many frames. By then the layout has settled and every part has been drawn once.
-const SAFE_STARTUP_FRAME_COUNT: u32 = 4;
+const FRAMES_UNTIL_STATE_DEEMED_SAFE: u32 = 4;
 
 /// Saves one window's state and detects crashes during startup.
 pub struct StatePersister {
@@ -63,7 +63,7 @@ pub struct StatePersister {
     last_saved_text: String,
     /// The number of consecutive starts that crashed before this one.
     consecutive_crash_count: u32,
-    /// The number of frames painted so far, capped at [`SAFE_STARTUP_FRAME_COUNT`].
+    /// The number of frames painted so far, capped at [`FRAMES_UNTIL_STATE_DEEMED_SAFE`].
     painted_frame_count: u32,
     /// Whether the stored crash counter includes this start.
     is_crash_counter_incremented: bool,
@@ -153,8 +153,8 @@ impl StatePersister {
     }
 
     /// Increments the crash counter before the state is first used or painted, so that the next start can detect a crash.
-    pub fn increment_crash_counter(&mut self) {
-        if self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT && !self.is_crash_counter_incremented {
+    pub fn pre_increment_startup_crash_counter(&mut self) {
+        if self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE && !self.is_crash_counter_incremented {
             self.is_crash_counter_incremented = true;
             // If the store is not writable, it cannot save a state that would crash the next start either.
             let _ =
@@ -162,7 +162,7 @@ impl StatePersister {
         }
     }
 
-    /// Undoes [`StatePersister::increment_crash_counter`], so that closing a window before it is painted does not count as a crash.
+    /// Undoes [`StatePersister::pre_increment_startup_crash_counter`], so that closing a window before it is painted does not count as a crash.
     pub fn undo_crash_counter_increment(&mut self) {
         self.is_crash_counter_incremented = false;
         if self.consecutive_crash_count == 0 {
@@ -173,27 +173,28 @@ impl StatePersister {
     }
 
     /// Records a painted frame. Returns whether more frames are needed before the state counts as safe.
-    pub fn count_startup_frame(&mut self) -> bool {
-        if self.painted_frame_count >= SAFE_STARTUP_FRAME_COUNT {
+    pub fn record_frame_and_needs_more(&mut self) -> bool {
+        if self.painted_frame_count >= FRAMES_UNTIL_STATE_DEEMED_SAFE {
             return false;
         }
         self.painted_frame_count += 1;
-        if self.painted_frame_count == SAFE_STARTUP_FRAME_COUNT {
+        if self.painted_frame_count == FRAMES_UNTIL_STATE_DEEMED_SAFE {
             self.consecutive_crash_count = 0;
             self.undo_crash_counter_increment();
         }
-        self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT
+        self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE
     }
 
     /// Records a panic and returns whether the window can recover. It cannot if it has only just recovered from another panic.
     pub fn try_recover_from_panic(&mut self) -> bool {
-        let again = self.has_recovered_from_panic && self.painted_frame_count < SAFE_STARTUP_FRAME_COUNT;
+        let again =
+            self.has_recovered_from_panic && self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE;
         (self.has_recovered_from_panic, self.painted_frame_count) = (true, 0);
         !again
     }
 
     /// Backs up a state that caused a panic, and returns its serialised form.
-    pub fn back_up_state(&mut self, saved: &SavedState) -> String {
+    pub fn back_up_state_after_panic(&mut self, saved: &SavedState) -> String {
         let text = saved.to_json();
         let _ = self.storage.write(BACKUP_STORAGE_KEY, &text);
         self.last_saved_run_and_progress = None;
@@ -303,7 +304,7 @@ pub(crate) mod tests {
             begin.saved.progress.get("lost-write").is_some_and(|lesson| lesson.finished),
             "progress stays"
         );
-        keeper.increment_crash_counter();
+        keeper.pre_increment_startup_crash_counter();
         (keeper, begin)
     }
 
@@ -324,7 +325,7 @@ pub(crate) mod tests {
         assert_eq!(begin.saved.preferences.text_scale, 1.0);
         assert_eq!(SavedState::from_json(&begin.aside.unwrap()).unwrap(), saved(RUN));
         // This start succeeds, so the next visit is normal. The backup is still available.
-        while keeper.count_startup_frame() {}
+        while keeper.record_frame_and_needs_more() {}
         let mut state = State::restore(begin.saved);
         keeper.save(&mut state);
         drop(keeper);

@@ -11,7 +11,7 @@ use std::fmt;
 use eframe::egui::{Align2, Pos2, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
 use run::figure::distribution::HistogramBin;
 use run::figure::provenance;
-use sim::figure::{self, Provenance};
+use sim::figure::{self, CurveDataSource};
 
 use super::line_style::{self, DashPattern, LineStyle};
 use super::scale::AxisScale;
@@ -44,7 +44,7 @@ pub enum SeriesInterpolation {
     /// Straight lines between the points.
     Linear,
     /// A cumulative distribution over runs: a step function that starts at zero.
-    CumulativeSteps,
+    EmpiricalCdf,
 }
 
 /// One data series of a chart.
@@ -63,16 +63,16 @@ pub struct Series<'a> {
 }
 
 /// The provenance of a chart's reference curves, by name.
-pub type ProvenanceByCurve<'a> = &'a [(&'a str, Provenance)];
+pub type ProvenanceByCurve<'a> = &'a [(&'a str, CurveDataSource)];
 
 impl Series<'_> {
-    fn provenance(&self, sources: ProvenanceByCurve<'_>) -> Option<Provenance> {
+    fn provenance(&self, sources: ProvenanceByCurve<'_>) -> Option<CurveDataSource> {
         sources.iter().find(|(name, _)| *name == self.name).map(|(_, provenance)| *provenance)
     }
 }
 
 /// Returns the label of a reference curve, such as `reference (derived)`.
-fn reference_curve_label(source: Option<Provenance>) -> String {
+fn reference_curve_label(source: Option<CurveDataSource>) -> String {
     format!("reference ({})", provenance::provenance_label(source))
 }
 
@@ -101,7 +101,7 @@ const BOTTOM_MARGIN: f32 = 40.0;
 /// The target distance between ticks: `[x-axis, y-axis]`.
 const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
 /// With more simulated curves than this, each one is numbered.
-const MAX_UNNUMBERED_CURVES: usize = 2;
+const MAX_CURVES_WITHOUT_NUMBER_LABELS: usize = 2;
 /// The radius of the badge that shows a curve's number.
 const NUMBER_BADGE_RADIUS: f32 = 7.5;
 /// The fraction of a category's slot that its bars fill. `BAR_GAP_FRACTION` of each series' share stays empty, and a series
@@ -113,7 +113,7 @@ const MAX_BAR_WIDTH: f32 = 44.0;
 const REFERENCE_BAR_FADE_AMOUNT: u16 = 225;
 const SIMULATED_BAR_FADE_AMOUNT: u16 = 30;
 /// If all values exceed this fraction of the maximum, the y-axis need not start at zero.
-const NONZERO_BASELINE_THRESHOLD: f64 = 0.7;
+const MIN_RATIO_TO_OMIT_ZERO: f64 = 0.7;
 /// The height of a legend line.
 const LEGEND_LINE_HEIGHT: f32 = 20.0;
 
@@ -170,7 +170,7 @@ impl Chart<'_> {
         } else if self.categories.is_empty()
             && self.bins.is_empty()
             && !self.y.log
-            && low > high * NONZERO_BASELINE_THRESHOLD
+            && low > high * MIN_RATIO_TO_OMIT_ZERO
             && low < high
         {
             AxisScale::linear_from_value_range(low, high, plot_area.y_range(), X_AND_Y_TICK_SPACING[1])
@@ -179,8 +179,11 @@ impl Chart<'_> {
         };
         let curves: Vec<Vec<Pos2>> = self.series.iter().map(|series| screen_points(series, &x, &y)).collect();
         let is_bars = !self.categories.is_empty();
-        let discs =
-            if is_bars { vec![None; curves.len()] } else { self.place_number_badges(&curves, plot_area) };
+        let discs = if is_bars {
+            vec![None; curves.len()]
+        } else {
+            self.place_curve_number_badges(&curves, plot_area)
+        };
         ChartLayout { room: plot_area, x, y, curves, discs }
     }
 
@@ -217,11 +220,11 @@ impl Chart<'_> {
 
     /// Whether the simulated curves carry number badges.
     pub fn curves_need_number_badges(&self) -> bool {
-        self.series.iter().filter(|series| !series.published).count() > MAX_UNNUMBERED_CURVES
+        self.series.iter().filter(|series| !series.published).count() > MAX_CURVES_WITHOUT_NUMBER_LABELS
     }
 
     /// Places the curves' number badges at different heights, so that they do not overlap.
-    fn place_number_badges(&self, curves: &[Vec<Pos2>], plot_area: Rect) -> Vec<Option<Pos2>> {
+    fn place_curve_number_badges(&self, curves: &[Vec<Pos2>], plot_area: Rect) -> Vec<Option<Pos2>> {
         let is_numbered = self.curves_need_number_badges();
         let count = self.series.iter().map(|series| series.number + 1).max().unwrap_or(1) as f32;
         let mut taken: Vec<Pos2> = Vec::new();
@@ -234,7 +237,7 @@ impl Chart<'_> {
             let crosses =
                 |pair: &[Pos2]| (pair[0].y - wanted) * (pair[1].y - wanted) <= 0.0 && pair[0] != pair[1];
             let at = match series.kind {
-                SeriesInterpolation::CumulativeSteps => {
+                SeriesInterpolation::EmpiricalCdf => {
                     curve.windows(2).find(|pair| crosses(pair)).map(|pair| {
                         let part = (wanted - pair[0].y) / (pair[1].y - pair[0].y);
                         if part.is_finite() { pair[0].lerp(pair[1], part.within(0.0, 1.0)) } else { pair[0] }
@@ -452,7 +455,7 @@ impl Chart<'_> {
         let groups = provenance::group_by_provenance(
             references.map(|series| (series.name, series.provenance(sources))),
         );
-        let entry = |(source, names): &(Option<Provenance>, Vec<&str>)| match groups.len() {
+        let entry = |(source, names): &(Option<CurveDataSource>, Vec<&str>)| match groups.len() {
             1 => reference_curve_label(*source),
             _ => format!("{}: {}", reference_curve_label(*source), names.join(", ")),
         };
@@ -592,7 +595,7 @@ fn series_value_at(series: &Series<'_>, x: f64) -> Option<f64> {
     let next = series.points.partition_point(|point| point.0 <= x);
     let before = next.checked_sub(1).and_then(|at| series.points.get(at));
     match (series.kind, before, series.points.get(next)) {
-        (SeriesInterpolation::CumulativeSteps, before, _) if !series.published => {
+        (SeriesInterpolation::EmpiricalCdf, before, _) if !series.published => {
             Some(before.map_or(0.0, |point| point.1))
         }
         (_, Some(a), Some(b)) => Some(a.1 + (b.1 - a.1) * (x - a.0) / (b.0 - a.0).max(1e-12)),
@@ -694,14 +697,14 @@ mod tests {
     const Y: ChartAxis<'static> = ChartAxis { name: "crashes", unit: "", log: false };
     const RECT: Rect = Rect { min: pos2(0.0, 0.0), max: pos2(666.0, 348.0) };
 
-    const SOURCES: ProvenanceByCurve<'static> = &[("a", Provenance::DerivedFromPublishedFormula)];
+    const SOURCES: ProvenanceByCurve<'static> = &[("a", CurveDataSource::DerivedFromPublishedFormula)];
 
     fn series<'a>(number: usize, published: bool, points: &'a [(f64, f64)]) -> Series<'a> {
         Series {
             name: ["a", "b", "c", "d"][number],
             number,
             published,
-            kind: SeriesInterpolation::CumulativeSteps,
+            kind: SeriesInterpolation::EmpiricalCdf,
             points,
         }
     }

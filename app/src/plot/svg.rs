@@ -249,7 +249,7 @@ mod tests {
             name,
             number,
             published,
-            kind: SeriesInterpolation::CumulativeSteps,
+            kind: SeriesInterpolation::EmpiricalCdf,
             points: &points,
         };
         let chart = Chart {

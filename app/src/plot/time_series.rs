@@ -46,7 +46,7 @@ pub struct TimeSeriesInputs<'a> {
 /// The charts panel. Holds the computed series and the scroll position.
 #[derive(Default)]
 pub struct TimeSeriesPanel {
-    computed_plot_data: PlotDataCache,
+    plot_data_cache: PlotDataCache,
     /// The charts to draw, resolved from their IDs and cached.
     chosen_plots: Vec<Plot>,
     chosen_plots_cache_key: (&'static str, Vec<String>),
@@ -55,7 +55,7 @@ pub struct TimeSeriesPanel {
 }
 
 /// The number of events per frame that the background replay for measures may process.
-const MAX_EVENTS_PER_FRAME: u64 = 5_000;
+const MAX_REPLAYED_EVENTS_PER_FRAME: u64 = 5_000;
 /// The minimum and maximum height of a chart.
 const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 150.0];
 /// The panel's preferred height covers at most this many charts.
@@ -86,7 +86,7 @@ struct LaidOutCurve {
     name: String,
     line_style: LineStyle,
     /// The screen points up to the current moment. `future` has the rest.
-    past_points: Vec<Pos2>,
+    points_up_to_playhead: Vec<Pos2>,
     future_points: Vec<Pos2>,
     /// The value at the current moment.
     current_value: Option<f64>,
@@ -148,11 +148,12 @@ impl SharedPlotContext<'_> {
                 width: 1.6,
                 dash: if several { DashPattern::for_curve_index(number) } else { DashPattern::Solid },
             };
-            let (past_points, future_points) = self.past_and_future_points(line, &y_scale, plot_area);
+            let (points_up_to_playhead, future_points) =
+                self.past_and_future_points(line, &y_scale, plot_area);
             LaidOutCurve {
                 name: line.name.clone(),
                 line_style,
-                past_points,
+                points_up_to_playhead,
                 future_points,
                 current_value: value_at(line, self.current_time.seconds()),
                 value_range,
@@ -239,7 +240,7 @@ impl fmt::Display for PlotLayout {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "axis {} to {}", format_number(self.y_scale.from), format_number(self.y_scale.to))?;
         for drawn in &self.curves {
-            let (past, future) = (drawn.past_points.len(), drawn.future_points.len());
+            let (past, future) = (drawn.points_up_to_playhead.len(), drawn.future_points.len());
             let now = drawn.current_value.map_or_else(|| "nothing".to_owned(), format_number);
             writeln!(f, "{} {now}: {past} points, {future} later", drawn.name)?;
         }
@@ -260,11 +261,11 @@ impl TimeSeriesPanel {
         if !ui.is_rect_visible(rect) {
             return actions;
         }
-        self.resolve_chosen_plots(&inputs);
-        if self.computed_plot_data.update_and_check_work_remains(
+        self.resolve_chosen_plot_ids(&inputs);
+        if self.plot_data_cache.update_and_check_work_remains(
             inputs.playback,
             &self.chosen_plots,
-            MAX_EVENTS_PER_FRAME,
+            MAX_REPLAYED_EVENTS_PER_FRAME,
         ) {
             ui.ctx().request_repaint();
         }
@@ -319,7 +320,7 @@ impl TimeSeriesPanel {
             if !row.intersects(body) {
                 continue;
             }
-            let layout = viewport.lay_out_plot(row, &self.computed_plot_data.lines(plot));
+            let layout = viewport.lay_out_plot(row, &self.plot_data_cache.lines(plot));
             paint.painter = outer.clone();
             paint.clip_to(body);
             paint_plot(&mut paint, plot, &layout);
@@ -346,7 +347,7 @@ impl TimeSeriesPanel {
             if timeline.seconds() <= viewport.data_end_seconds {
                 let line = Stroke::new(spacing::HAIRLINE_WIDTH, palette.link);
                 ui.painter_at(body).vline(at.x, layout.plot_area.y_range(), line);
-                let lines = self.computed_plot_data.lines(plot);
+                let lines = self.plot_data_cache.lines(plot);
                 let told = tooltip_text(&lines, plot, timeline);
                 response.on_hover_ui_at_pointer(|ui| {
                     ui.label(theme::heading_text(format!("{} at {timeline}", plot.title)));
@@ -358,7 +359,7 @@ impl TimeSeriesPanel {
     }
 
     /// Resolves the chosen chart IDs. A chart of a fact appears only once such a fact has been recorded.
-    fn resolve_chosen_plots(&mut self, inputs: &TimeSeriesInputs<'_>) {
+    fn resolve_chosen_plot_ids(&mut self, inputs: &TimeSeriesInputs<'_>) {
         let lab = inputs.playback.lab();
         let known =
             self.chosen_plots_cache_key.0 == lab.about().id && self.chosen_plots_cache_key.1 == inputs.chosen;
@@ -435,7 +436,7 @@ fn paint_plot(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &PlotLayout) {
     for drawn in &layout.curves {
         let pale = LineStyle { colour: palette.faded_colour(drawn.line_style.colour), ..drawn.line_style };
         line_style::push_curve(&mut paint.shapes, &drawn.future_points, pale);
-        line_style::push_curve(&mut paint.shapes, &drawn.past_points, drawn.line_style);
+        line_style::push_curve(&mut paint.shapes, &drawn.points_up_to_playhead, drawn.line_style);
     }
     paint.flush_shapes();
     paint.painter = outer;

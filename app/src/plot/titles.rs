@@ -3,7 +3,7 @@
 
 use run::figure::{SimulatedCurve, compare};
 use sim::Lab;
-use sim::figure::{Figure, Provenance};
+use sim::figure::{CurveDataSource, Figure};
 
 use super::chart::{Chart, ProvenanceByCurve};
 
@@ -33,11 +33,11 @@ impl CurveTitles {
     }
 
     /// Replaces the curves' names with their titles, both in a chart and in the provenance of its reference curves.
-    pub(crate) fn apply_to_chart<'a>(
+    pub(crate) fn replace_curve_names_with_titles<'a>(
         &'a self,
         mut chart: Chart<'a>,
         sources: ProvenanceByCurve<'a>,
-    ) -> (Chart<'a>, Vec<(&'a str, Provenance)>) {
+    ) -> (Chart<'a>, Vec<(&'a str, CurveDataSource)>) {
         for series in &mut chart.series {
             series.name = self.title_of(series.name);
         }

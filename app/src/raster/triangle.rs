@@ -120,7 +120,7 @@ struct EdgeFunction {
     y_coeff: i64,
     constant_term: i64,
     /// The smallest value that counts as inside.
-    min_inside_value: i64,
+    inside_triangle_threshold: i64,
 }
 
 impl EdgeFunction {
@@ -131,7 +131,7 @@ impl EdgeFunction {
             x_coeff: -dy,
             y_coeff: dx,
             constant_term: dy * from.x - dx * from.y,
-            min_inside_value: if is_top_or_left { 0 } else { 1 },
+            inside_triangle_threshold: if is_top_or_left { 0 } else { 1 },
         }
     }
 
@@ -144,7 +144,7 @@ impl EdgeFunction {
 
     /// Narrows the span `left..right` of row `y` to the pixels on the inside of this edge.
     fn clip_row_span_to_inside(&self, y: i64, left: &mut i64, right: &mut i64) {
-        let missing = self.min_inside_value - self.evaluate_at(0, y);
+        let missing = self.inside_triangle_threshold - self.evaluate_at(0, y);
         let step = self.x_coeff * SUBPIXELS_PER_PIXEL;
         match step.cmp(&0) {
             std::cmp::Ordering::Greater => *left = (*left).max(-(-missing).div_euclid(step)),

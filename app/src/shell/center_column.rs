@@ -45,7 +45,7 @@ impl App {
         }
         let tabs = if shared { theme::control_height(ui) + spacing::TIGHT_GAP } else { 0.0 };
         let mut heights = pane_heights_for(&self.state, area.height() - tabs, logs, time);
-        self.panel_states.divider_offsets.apply_offsets(&mut heights);
+        self.panel_states.divider_offsets.resize_panes_by_drag(&mut heights);
         let mut top = area.top();
         let mut take = |height: f32| {
             let rect = Rect::from_min_size(pos2(area.left(), top), vec2(area.width(), height));
@@ -62,7 +62,7 @@ impl App {
                 let names = [self.state.view_title(self.state.active_view_id()), "Timeline"];
                 if let Some(index) = widgets::tab_bar(ui, &names, usize::from(!layout.logs_before_time)) {
                     actions.push(UiAction::ShowTab(if index == 0 {
-                        SidePanelTab::LabViews
+                        SidePanelTab::LabSpecificViews
                     } else {
                         SidePanelTab::Timeline
                     }));
@@ -153,7 +153,7 @@ pub(super) struct PaneDividerOffsets([f32; 2]);
 
 impl PaneDividerOffsets {
     /// Applies the dragged offsets to the heights, without shrinking any part below [`MIN_DRAGGED_PANE_HEIGHT`].
-    fn apply_offsets(&mut self, heights: &mut PaneHeights) {
+    fn resize_panes_by_drag(&mut self, heights: &mut PaneHeights) {
         let shift = |by: &mut f32, above: &mut f32, below: &mut f32| {
             if *above > 0.0 && *below > 0.0 {
                 *by = by.within(
@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn a_dragged_divider_leaves_every_part_in_view() {
         let mut shares = PaneHeights { canvas: 231.0, lab_view: 310.0, timeline: 215.0 };
-        PaneDividerOffsets([-500.0, 40.0]).apply_offsets(&mut shares);
+        PaneDividerOffsets([-500.0, 40.0]).resize_panes_by_drag(&mut shares);
         assert_eq!(shares, PaneHeights { canvas: MIN_DRAGGED_PANE_HEIGHT, lab_view: 481.0, timeline: 175.0 });
     }
 }

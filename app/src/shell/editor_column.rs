@@ -23,7 +23,7 @@ const MIN_CENTER_WIDTH: f32 = 220.0;
 /// In a narrower window, the lesson is a tab below the editor instead of a column.
 pub(super) const MIN_WIDTH_FOR_LESSON_COLUMN: f32 = 1_000.0;
 /// The default shares of the height for the log and for a side panel.
-const LOG_AND_PANEL_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
+const DEFAULT_LOG_PANEL_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 /// A divider can be grabbed this far from its line. A drag that missed it would start on the canvas and partition the network.
 const DIVIDER_GRAB_DISTANCE: f32 = 7.0;
@@ -63,17 +63,23 @@ impl App {
         Panel::right("workbench").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             self.editor_column_ui(ui, has_lesson_tab, actions);
         });
-        if self.panel_states.reference_opened_in_run.is_some() {
+        if self.panel_states.run_index_when_reference_opened.is_some() {
             self.language_reference_ui(ui);
         } else {
             CentralPanel::default()
-                .frame(theme::canvas_frame(ui))
+                .frame(theme::canvas_background_frame(ui))
                 .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
         }
         // The divider comes last, so that it lies above the canvas.
         let edge = available.right() - width;
         let line = Rect::from_x_y_ranges(edge..=edge, available.y_range());
-        divider_ui(ui, "Resize the editor", line, width, &mut self.panel_states.editor_column_sizes.width);
+        resize_handle_ui(
+            ui,
+            "Resize the editor",
+            line,
+            width,
+            &mut self.panel_states.editor_column_sizes.width,
+        );
     }
 
     /// Shows the narrow bar that replaces a hidden editor, with a button that reopens it.
@@ -99,7 +105,7 @@ impl App {
         let kind = usize::from(active_tab != SidePanelTab::CodeEditor);
         let header = theme::control_height(ui) + spacing::STANDARD_GAP;
         let height = self.panel_states.editor_column_sizes.log_and_side_panel_heights[kind]
-            .unwrap_or(whole.height() * LOG_AND_PANEL_HEIGHT_FRACTIONS[kind]);
+            .unwrap_or(whole.height() * DEFAULT_LOG_PANEL_HEIGHT_FRACTIONS[kind]);
         let height = height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round();
         let (upper, lower) = whole.split_top_bottom_at_y(whole.bottom() - height);
         let margin = vec2(12.0, 0.0);
@@ -108,7 +114,7 @@ impl App {
             let ui = &mut ui.new_child(UiBuilder::new().max_rect(inner));
             self.panel_states.code_editor.show_editor(ui, &self.state, false, actions);
         });
-        self.save_draft();
+        self.save_editor_draft_if_changed();
         ui.painter().hline(whole.x_range(), lower.top(), theme::divider_stroke(ui));
         let (tabs, body) = lower.shrink2(margin).split_top_bottom_at_y(lower.top() + header);
         let tabs = tabs.with_min_y(tabs.top() + spacing::TIGHT_GAP);
@@ -127,7 +133,7 @@ impl App {
             });
         }
         let line = Rect::from_min_max(lower.left_top(), pos2(lower.right(), lower.top()));
-        divider_ui(
+        resize_handle_ui(
             ui,
             "Resize the pane below the editor",
             line,
@@ -164,7 +170,7 @@ impl App {
     }
 
     /// Saves the editor's text as a draft if the user changed it in this frame.
-    pub(super) fn save_draft(&mut self) {
+    pub(super) fn save_editor_draft_if_changed(&mut self) {
         if let Some(text) = self.panel_states.code_editor.take_edited_text() {
             self.state.save_draft(&text);
         }
@@ -175,17 +181,17 @@ impl App {
         let frame = theme::panel_frame(ui).inner_margin(Margin { left: 16, right: 10, top: 8, bottom: 0 });
         CentralPanel::default().frame(frame).show(ui, |ui| {
             if self.panel_states.language_reference.show(ui) {
-                self.panel_states.reference_opened_in_run = None;
+                self.panel_states.run_index_when_reference_opened = None;
                 ui.ctx().request_repaint();
             }
         });
     }
 
     /// Opens the language reference if the action requests it, and closes it if the action needs the run or another page in view.
-    pub(super) fn sync_reference_visibility(&mut self, action: &UiAction) {
+    pub(super) fn toggle_language_reference_for_action(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
-                self.panel_states.reference_opened_in_run = Some(self.state.run_navigation_index());
+                self.panel_states.run_index_when_reference_opened = Some(self.state.run_navigation_index());
                 self.state.page = None;
             }
             UiAction::Edit(RunEdit::Code(_))
@@ -203,7 +209,7 @@ impl App {
                 | Command::ShowFailureGallery
                 | Command::StartPresentation,
             ) => {
-                self.panel_states.reference_opened_in_run = None;
+                self.panel_states.run_index_when_reference_opened = None;
             }
             _ => {}
         }
@@ -212,7 +218,7 @@ impl App {
 
 /// A divider along `line`, on the left or top edge of a part that is `size` wide or high. Dragging it or pressing the arrow
 /// keys sets `chosen_size`, and a double click resets it.
-fn divider_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mut Option<f32>) {
+fn resize_handle_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mut Option<f32>) {
     let (axis, cursor, [grow, shrink]) = if line.width() == 0.0 {
         (Vec2::X, CursorIcon::ResizeHorizontal, [Key::ArrowLeft, Key::ArrowRight])
     } else {

@@ -17,8 +17,8 @@ use crate::within::Within;
 
 /// Which parts have their own area in a small window. The others are tabs in the sheet.
 #[derive(Clone, Copy)]
-struct DockedPanes {
-    has_cluster: bool,
+struct PanesWithOwnArea {
+    shows_cluster_pane: bool,
     has_timeline: bool,
 }
 
@@ -47,7 +47,7 @@ impl App {
                 .frame(bar)
                 .show(ui, |ui| bottom_bar_ui(ui, state, actions));
         }
-        CentralPanel::default().frame(theme::canvas_frame(ui)).show(ui, |ui| {
+        CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
             // The timeline stays a tab while that tab is open, and beside a comparison, which has no room for it.
             let is_tab =
@@ -55,14 +55,14 @@ impl App {
             // The editor takes the whole screen, and the cluster becomes a tab.
             let is_editing = self.state.saved.layout.sheet == SidePanelTab::CodeEditor
                 && self.state.program_text().is_some();
-            let areas = DockedPanes {
-                has_cluster: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
+            let areas = PanesWithOwnArea {
+                shows_cluster_pane: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
                 has_timeline: whole.height() > MIN_HEIGHT_FOR_TIMELINE_PANE && !is_tab && !is_editing,
             };
             if self.state.beside.is_some() && self.is_overview_in_bottom_sheet(areas) {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
-            if !areas.has_cluster {
+            if !areas.shows_cluster_pane {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
             let sheet = self.bottom_sheet_height(ui, whole.height(), areas);
@@ -82,7 +82,7 @@ impl App {
             } else {
                 0.0
             };
-            let areas = DockedPanes { has_timeline: time > 0.0, ..areas };
+            let areas = PanesWithOwnArea { has_timeline: time > 0.0, ..areas };
             let canvas = Rect::from_min_size(whole.min, vec2(whole.width(), whole.height() - time - sheet));
             if self.state.beside.is_some() {
                 let both = Rect::from_min_max(whole.min, pos2(whole.right(), canvas.bottom() + time));
@@ -115,7 +115,7 @@ impl App {
         } else {
             self.top_bar_ui(ui, false, actions);
         }
-        CentralPanel::default().frame(theme::canvas_frame(ui)).show(ui, |ui| {
+        CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let (left, right) = ui.max_rect().split_left_right_at_fraction(LANDSCAPE_CLUSTER_WIDTH_FRACTION);
             // A plain lesson has no tabs, so its timeline goes below the cluster, except during a question.
             let time = self.state.is_beginner_mode()
@@ -133,7 +133,12 @@ impl App {
                     });
                 }
             }
-            self.bottom_sheet_ui(ui, right, DockedPanes { has_cluster: true, has_timeline: false }, actions);
+            self.bottom_sheet_ui(
+                ui,
+                right,
+                PanesWithOwnArea { shows_cluster_pane: true, has_timeline: false },
+                actions,
+            );
             ui.painter().vline(right.left(), right.y_range(), theme::divider_stroke(ui));
         });
     }
@@ -146,19 +151,21 @@ impl App {
 
     /// The height of the phone's sheet. It grows to fit a lesson's step as long as the cluster stays visible, so that the learner
     /// sees a question, all its choices and the cluster together.
-    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: DockedPanes) -> f32 {
+    fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesWithOwnArea) -> f32 {
         if self.is_summary_in_bottom_sheet() {
             return available_height * 0.56;
         }
         let tab = self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas));
         if self.is_overview_in_bottom_sheet(areas)
-            || tab == Some(SidePanelTab::LabViews) && self.state.active_view_id() == RULES_TAB_ID
+            || tab == Some(SidePanelTab::LabSpecificViews) && self.state.active_view_id() == RULES_TAB_ID
         {
             return (available_height - MIN_CLUSTER_HEIGHT).max(available_height * 0.42);
         }
         // A read-only tab leaves more height for the timeline, if that has its own area.
-        let is_read =
-            matches!(tab, Some(SidePanelTab::Inspector | SidePanelTab::Verdict | SidePanelTab::LabViews));
+        let is_read = matches!(
+            tab,
+            Some(SidePanelTab::Inspector | SidePanelTab::Verdict | SidePanelTab::LabSpecificViews)
+        );
         let is_read = is_read && self.state.selection == Selection::None;
         let part = if areas.has_timeline && is_read { 0.3 } else { 0.36 };
         let usual = (available_height * part).max(190.0).min(available_height * 0.42);
@@ -178,7 +185,13 @@ impl App {
     }
 
     /// Shows the phone's sheet, with a tab for each part that has no area of its own.
-    fn bottom_sheet_ui(&mut self, ui: &mut Ui, rect: Rect, areas: DockedPanes, actions: &mut Vec<UiAction>) {
+    fn bottom_sheet_ui(
+        &mut self,
+        ui: &mut Ui,
+        rect: Rect,
+        areas: PanesWithOwnArea,
+        actions: &mut Vec<UiAction>,
+    ) {
         ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
         let tabs = self.bottom_sheet_tabs(areas);
@@ -189,7 +202,7 @@ impl App {
         let is_asked = self.state.is_prediction_pending()
             && rect.height() < MIN_FULL_LAYOUT_HEIGHT
             && tabs.get(index).is_some_and(|t| t.0 == SidePanelTab::Lesson);
-        let alone = areas.has_cluster && (self.state.is_beginner_mode() || is_asked);
+        let alone = areas.shows_cluster_pane && (self.state.is_beginner_mode() || is_asked);
         if let (Some(open), true) = (&self.state.lesson, alone) {
             return with_clipped_ui(ui, rect.shrink2(vec2(16.0, SHEET_MARGIN / 2.0)), "sheet", |ui| {
                 lesson::show_in_phone_sheet(ui, &self.state, open, actions);
@@ -221,9 +234,10 @@ impl App {
         });
     }
 
-    fn is_overview_in_bottom_sheet(&self, areas: DockedPanes) -> bool {
+    fn is_overview_in_bottom_sheet(&self, areas: PanesWithOwnArea) -> bool {
         self.state.is_overview_shown()
-            && self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas)) == Some(SidePanelTab::LabViews)
+            && self.active_bottom_sheet_tab(&self.bottom_sheet_tabs(areas))
+                == Some(SidePanelTab::LabSpecificViews)
     }
 
     /// Shows the lab's whiteboard in the sheet, under the summary's headline if there is one.
@@ -247,7 +261,7 @@ impl App {
         if is_there { Some(chosen) } else { tabs.first().map(|(tab, _)| *tab) }
     }
 
-    fn bottom_sheet_tabs(&self, areas: DockedPanes) -> Vec<(SidePanelTab, &'static str)> {
+    fn bottom_sheet_tabs(&self, areas: PanesWithOwnArea) -> Vec<(SidePanelTab, &'static str)> {
         let layout = &self.state.saved.layout;
         let mut tabs = Vec::new();
         if self.state.lesson.is_some() {
@@ -255,7 +269,7 @@ impl App {
         } else if self.state.visible_summary().is_some() {
             tabs.push((SidePanelTab::Lesson, "Story"));
         }
-        if !areas.has_cluster {
+        if !areas.shows_cluster_pane {
             tabs.push((SidePanelTab::Cluster, "Cluster"));
         }
         if !areas.has_timeline && layout.time {
@@ -270,7 +284,7 @@ impl App {
             // The picture's tab comes early, where a narrow screen shows it without scrolling.
             let early = self.state.lab().has_whiteboard() && self.state.lesson.is_none();
             let index = if early { usize::from(self.state.visible_summary().is_some()) } else { tabs.len() };
-            tabs.insert(index, (SidePanelTab::LabViews, self.state.view_title(strip)));
+            tabs.insert(index, (SidePanelTab::LabSpecificViews, self.state.view_title(strip)));
         }
         if layout.verdict {
             tabs.push((SidePanelTab::Verdict, "Verdict"));
@@ -285,7 +299,7 @@ impl App {
         };
         tabs.extend(extra.map(|name| (layout.sheet, name)));
         if layout.sheet == SidePanelTab::CodeEditor
-            && !areas.has_cluster
+            && !areas.shows_cluster_pane
             && self.state.program_text().is_some()
         {
             // Six tabs do not fit on a phone. These two come back when the editor is left.

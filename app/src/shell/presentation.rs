@@ -33,7 +33,7 @@ impl App {
                 if presents { self.narration_bar_ui(ui) } else { self.embed_bar_ui(ui, actions) }
             });
         });
-        if self.state.has_lecture_stops() {
+        if self.state.has_lecture_pause_points() {
             let height = lecture::caption_bar_height(ui, &self.state);
             Panel::top("told")
                 .exact_size(height)
@@ -45,12 +45,12 @@ impl App {
                 .frame(bar)
                 .show(ui, |ui| run_summary::show_summary_headline(ui, summary));
         }
-        CentralPanel::default().frame(theme::canvas_frame(ui)).show(ui, |ui| {
+        CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
             if self.state.beside.is_some() {
                 return self.side_by_side_ui(ui, whole, actions);
             }
-            let [has_strip, has_time] = self.state.view_and_timeline_visibility();
+            let [has_strip, has_time] = self.state.shows_lab_view_and_timeline();
             let [usual, most] = TIMELINE_HEIGHT_FRACTION_RANGE.map(|share| share * whole.height());
             let least = timeline::min_height(self.state.playback.timeline()).ceil();
             let wanted = preferred_timeline_height(&self.state);
@@ -93,7 +93,7 @@ impl App {
         if self.state.next_lecture_stop().is_some() {
             ui.add_space(spacing::STANDARD_GAP);
             if widgets::Button::primary("Next").tooltip("Continue to the next caption").show(ui).clicked() {
-                actions.push(UiAction::Lecture(LectureAction::PlayToNextStop));
+                actions.push(UiAction::Lecture(LectureAction::PlayToNextCaption));
             }
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -128,8 +128,8 @@ impl App {
 
     /// Handles a presentation remote's keys, which go to the next or previous stop, or to a key event if there are no stops.
     pub(super) fn handle_presenter_remote_keys(&mut self, context: &Context) {
-        const NEXT_STOP_KEYS: [Key; 4] = [Key::PageDown, Key::ArrowRight, Key::Space, Key::Enter];
-        const PREVIOUS_STOP_KEYS: [Key; 2] = [Key::PageUp, Key::ArrowLeft];
+        const PRESENTER_FORWARD_KEYS: [Key; 4] = [Key::PageDown, Key::ArrowRight, Key::Space, Key::Enter];
+        const PREVIOUS_LECTURE_STOP_KEYS: [Key; 2] = [Key::PageUp, Key::ArrowLeft];
         let stage = self.state.stage;
         let is_covered = self.state.page.is_some()
             || self.state.home.is_some()
@@ -137,7 +137,7 @@ impl App {
         if stage == WindowLayoutMode::AllPanels || is_covered || context.text_edit_focused() {
             return;
         }
-        let has_stops = self.state.has_lecture_stops();
+        let has_stops = self.state.has_lecture_pause_points();
         // In an embedded run, a focused control keeps all keys but Page Up and Page Down.
         let is_free =
             stage == WindowLayoutMode::Presentation || context.memory(|memory| memory.focused().is_none());
@@ -146,8 +146,12 @@ impl App {
             context.input_mut(|input| keys.iter().any(|key| input.consume_key(Modifiers::NONE, *key)))
         };
         for (keys, action, event) in [
-            (&NEXT_STOP_KEYS[..], LectureAction::PlayToNextStop, Command::NextKeyEvent),
-            (&PREVIOUS_STOP_KEYS[..], LectureAction::GoToPreviousStop, Command::PreviousKeyEvent),
+            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextCaption, Command::NextKeyEvent),
+            (
+                &PREVIOUS_LECTURE_STOP_KEYS[..],
+                LectureAction::GoToPreviousPausePoint,
+                Command::PreviousKeyEvent,
+            ),
         ] {
             if pressed(keys) {
                 self.state.apply_action(if has_stops {

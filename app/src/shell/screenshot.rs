@@ -32,7 +32,7 @@ impl App {
         state.pause_playback();
         // The live app finds a violation's cause in the background. A screenshot has to wait for it.
         for _ in 0..MAX_COUNTERFACTUAL_SEARCH_SLICES {
-            if !state.playback.advance_decisive_step_search(SIMULATED_EVENTS_PER_SLICE) {
+            if !state.playback.advance_counterfactual_searches(SIMULATED_EVENTS_PER_SLICE) {
                 break;
             }
         }

@@ -47,7 +47,7 @@ impl App {
                 Rect::from_min_max(head.left_bottom(), pos2(rect.right(), rect.bottom() - time - picture));
             let before = actions.len();
             with_clipped_ui(ui, cluster, &format!("canvas {side_index}"), |ui| {
-                compared_canvas_ui(ui, canvas, state, playback, actions);
+                canvas_of_compared_run_ui(ui, canvas, state, playback, actions);
             });
             compared_run_header_ui(
                 ui,
@@ -71,7 +71,7 @@ impl App {
                 });
             }
             if side_index == 1 {
-                drop_id_bound_actions(actions, before);
+                drop_actions_with_trace_ids(actions, before);
             }
         }
         if narrow {
@@ -107,7 +107,7 @@ impl App {
                 below_canvas::overview_ui(ui, lower, state, playback, actions)
             });
             if side_index == 1 {
-                drop_id_bound_actions(actions, before);
+                drop_actions_with_trace_ids(actions, before);
             }
         }
     }
@@ -129,7 +129,7 @@ fn compared_run_header_ui(
 
 /// Drops the actions from index `start_index` on that refer to an event, message, operation or violation by ID. The second run's IDs
 /// would identify something else in the main run.
-fn drop_id_bound_actions(actions: &mut Vec<UiAction>, start_index: usize) {
+fn drop_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
     let has_id = |action: &mut UiAction| {
         use Selection::{Event, Message, Operation, Violation};
         matches!(
@@ -143,7 +143,7 @@ fn drop_id_bound_actions(actions: &mut Vec<UiAction>, start_index: usize) {
 }
 
 /// Shows the cluster of one of the compared runs. A fault injected into either applies to both.
-fn compared_canvas_ui(
+fn canvas_of_compared_run_ui(
     ui: &mut Ui,
     canvas: &mut Canvas,
     state: &State,

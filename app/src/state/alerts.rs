@@ -5,22 +5,23 @@ use sim::EventId;
 use sim::ordered::SortedSet;
 
 use super::State;
-use super::saved_state::{MAX_CAUSED_FAILURE_RECORDS, SavedState, UserCausedViolation};
+use super::saved_state::{MAX_FIELD_GUIDE_ENTRIES, SavedState, UserCausedViolation};
 use super::toast::ToastQueue;
 
 /// What the user has already been alerted to in the open run.
 #[derive(Default)]
-pub(super) struct AlertHistory {
+pub(super) struct AlertsAlreadyShown {
     /// The violating events at which playback has paused.
     paused_violation_events: SortedSet<EventId>,
     pub has_warned_version_mismatch: bool,
     pub has_warned_stopped_program: bool,
 }
 
-impl AlertHistory {
+impl AlertsAlreadyShown {
     /// Warns once if the run was made by another version and may play differently in this one.
     pub fn warn_of_version_mismatch(&mut self, playback: &Playback, toasts: &mut ToastQueue) {
-        if let (Some(warning), false) = (playback.replay_warning(), self.has_warned_version_mismatch) {
+        if let (Some(warning), false) = (playback.replay_mismatch_warning(), self.has_warned_version_mismatch)
+        {
             self.has_warned_version_mismatch = true;
             toasts.show_message(warning);
         }
@@ -46,7 +47,9 @@ impl AlertHistory {
             |index: usize| playback.lab().invariants().get(index).map_or("", |invariant| invariant.name);
         let violations = playback.trace().violations.iter();
         let invariants = violations
-            .filter(|violation| playback.is_violation_a_failure(name(violation.invariant), violation.event))
+            .filter(|violation| {
+                playback.violation_counts_as_failure(name(violation.invariant), violation.event)
+            })
             .map(|violation| violation.event);
         let event = invariants
             .chain(verdict)
@@ -60,7 +63,7 @@ impl AlertHistory {
 }
 
 /// Adds the run's violation to the field guide with a link to it, unless it is already listed.
-fn record_caused_failure(saved: &mut SavedState, playback: &Playback) {
+fn add_violation_to_field_guide(saved: &mut SavedState, playback: &Playback) {
     let sentence = match (playback.counterexample(), playback.trace().violations.last()) {
         (Some(evidence), _) => evidence.headline.clone(),
         (None, Some(violation)) => violation.sentence.to_string(),
@@ -76,7 +79,7 @@ fn record_caused_failure(saved: &mut SavedState, playback: &Playback) {
         return;
     }
     notes.push(note);
-    let too_many = notes.len().saturating_sub(MAX_CAUSED_FAILURE_RECORDS);
+    let too_many = notes.len().saturating_sub(MAX_FIELD_GUIDE_ENTRIES);
     notes.drain(..too_many);
 }
 
@@ -87,8 +90,8 @@ impl State {
         let Some(event) = self.shown_alerts.take_new_violation(&self.playback, since_event) else { return };
         let lesson_waits =
             self.lesson.as_ref().is_some_and(|course| course.phase() != lessons::StepPhase::Done);
-        if lesson_waits || self.has_lecture_stops() {
-            record_caused_failure(&mut self.saved, &self.playback);
+        if lesson_waits || self.has_lecture_pause_points() {
+            add_violation_to_field_guide(&mut self.saved, &self.playback);
             return;
         }
         if let Some(moment) = self.playback.moment_after_event(event) {
@@ -97,7 +100,7 @@ impl State {
         self.pause_playback();
         self.saved.layout.verdict |= self.is_ui_element_revealed("verdict");
         self.saved.layout.inspector |= self.is_ui_element_revealed("inspector");
-        record_caused_failure(&mut self.saved, &self.playback);
+        add_violation_to_field_guide(&mut self.saved, &self.playback);
     }
 
     /// Resets what depends on the run's future, after a change to the run. Its violations will pause playback again.

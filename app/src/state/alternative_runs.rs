@@ -3,7 +3,7 @@
 
 use run::Playback;
 use run::compare::{RunComparison, TraceDivergence};
-use run::failure_forecast::ForkedFuturesPlan;
+use run::failure_forecast::ReseededContinuationsPlan;
 use sim::{RunPosition, Time};
 
 use super::State;
@@ -18,7 +18,7 @@ struct BranchComparison {
     branch_name: String,
     run_comparison: RunComparison,
     /// The value of `Playback::trace_version` when the comparison started. It restarts if the trace has been rewritten since.
-    trace_version: u64,
+    trace_version_at_start: u64,
 }
 
 /// The background work on alternatives to the current run.
@@ -38,19 +38,19 @@ impl AlternativeRunsState {
                 BranchComparison {
                     branch_name: branch_index.name.clone(),
                     run_comparison: RunComparison::new(&branch_index.run),
-                    trace_version: playback.trace_version(),
+                    trace_version_at_start: playback.trace_version(),
                 }
             });
     }
 
     /// Does one frame's work on the futures and the comparison. Returns whether more work remains.
-    fn advance(&mut self, playback: &Playback) -> bool {
+    fn advance_forecast_and_comparison(&mut self, playback: &Playback) -> bool {
         let replaying =
             self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(SIM_EVENTS_PER_FRAME));
         let Some(comparison) = &mut self.branch_comparison else { return replaying };
-        if comparison.trace_version != playback.trace_version() {
+        if comparison.trace_version_at_start != playback.trace_version() {
             comparison.run_comparison = RunComparison::new(&comparison.run_comparison.run().clone());
-            comparison.trace_version = playback.trace_version();
+            comparison.trace_version_at_start = playback.trace_version();
         }
         let comparing =
             !comparison.run_comparison.compare_until_decided(playback.trace(), SIM_EVENTS_PER_FRAME);
@@ -62,9 +62,9 @@ impl State {
     pub(super) fn apply_alternatives_action(&mut self, action: action::AlternativeRunsAction) {
         match action {
             action::AlternativeRunsAction::Begin(futures) => {
-                match ForkedFuturesPlan::new(&self.playback, futures) {
+                match ReseededContinuationsPlan::new(&self.playback, futures) {
                     _ if self.is_prediction_pending() => {
-                        self.toasts.show_message(super::PREDICT_FIRST_MESSAGE)
+                        self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
                     }
                     Some(plan) => {
                         self.pause_playback();
@@ -115,7 +115,7 @@ impl State {
         let name =
             format!("{} (from {})", if should_violate { "violated again" } else { "no violation" }, at.at);
         self.pause_playback();
-        self.playback.show_run_on_branch(run, at);
+        self.playback.switch_run_keeping_old_branch(run, at);
         let branch = self.playback.current_branch_index();
         self.playback.rename_branch(branch, &name);
         self.reset_after_run_edit();
@@ -144,20 +144,20 @@ impl State {
                 self.playback.seek(at);
             }
             Some(_) => self.playback.seek(at),
-            None => self.playback.show_run_on_branch(run, at),
+            None => self.playback.switch_run_keeping_old_branch(run, at),
         }
         self.reset_after_run_edit();
     }
 
     /// Does one frame's work on the futures, the branch comparison and the search for the decisive faults. Returns whether more
     /// work remains.
-    pub(super) fn advance_alternative_runs(&mut self) -> bool {
+    pub(super) fn advance_what_if_analyses(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
-        let deciding = is_idle && self.playback.advance_decisive_step_search(SIM_EVENTS_PER_FRAME);
-        self.alternative_runs.advance(&self.playback) || deciding
+        let deciding = is_idle && self.playback.advance_counterfactual_searches(SIM_EVENTS_PER_FRAME);
+        self.alternative_runs.advance_forecast_and_comparison(&self.playback) || deciding
     }
 
     /// The search for the point of no return, if one has been started.

@@ -3,22 +3,22 @@
 use run::Playback;
 use sim::{ActorId, Command, RunPosition, Time};
 
-use super::{State, UiShellRequest, condition};
+use super::{AppShellRequest, State, condition};
 use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
 
 /// "Run until" checks its budget after each batch of this many events.
 const RUN_UNTIL_BATCH_EVENTS: u64 = 500;
 /// The budget of one "Run until", in trace records examined. It takes less than a second, so the window stays responsive. The
 /// condition is evaluated at every event, which examines the cluster and, at worst, every record so far.
-const RUN_UNTIL_RECORD_BUDGET: u64 = 400_000_000;
+const RUN_UNTIL_MAX_RECORDS_EXAMINED: u64 = 400_000_000;
 /// The cost of examining the cluster once, in trace records.
-const CLUSTER_CHECK_COST_IN_RECORDS: u64 = 10_000;
+const CLUSTER_INSPECTION_COST_IN_RECORDS: u64 = 10_000;
 
 impl State {
     /// Carries out an action.
     pub fn apply_action(&mut self, action: UiAction) {
-        self.crash_link_refresher.invalidate();
-        self.leave_home_if_affects_run(&action);
+        self.crash_link_refresher.force_refresh_next_frame();
+        self.leave_home_on_run_action(&action);
         self.dispatch_action(action);
         self.update_highlight();
     }
@@ -69,13 +69,13 @@ impl State {
             }
             UiAction::Say(text) => self.toasts.show_message(text),
             UiAction::Futures(action) => self.apply_alternatives_action(action),
-            UiAction::Export(export) => self.requests.push(UiShellRequest::Export(export)),
-            UiAction::Copy(text) => self.requests.push(UiShellRequest::Copy(text)),
+            UiAction::Export(export) => self.requests.push(AppShellRequest::Export(export)),
+            UiAction::Copy(text) => self.requests.push(AppShellRequest::Copy(text)),
             UiAction::Copied(message) => self.show_copied_toast(message),
-            UiAction::Save(name, bytes) => self.requests.push(UiShellRequest::Save(name, bytes)),
+            UiAction::Save(name, bytes) => self.requests.push(AppShellRequest::Save(name, bytes)),
             UiAction::HandIn(name) => {
                 let link = self.submission_link();
-                self.requests.push(UiShellRequest::HandIn { name, link });
+                self.requests.push(AppShellRequest::HandIn { name, link });
             }
             UiAction::Aside(action) => self.apply_backup_action(action),
         }
@@ -132,7 +132,7 @@ impl State {
                     self.toasts.show_message(format!("“{command}” had no effect: {}", idle.why));
                 }
                 self.check_lesson_goal();
-                self.play_or_pause_after_command();
+                self.play_or_pause_for_lesson();
             }
             Err(error) => self.toasts.show_message(error.to_string()),
         }
@@ -176,9 +176,9 @@ impl State {
             Err(error) => return self.toasts.show_message(error),
         };
         if self.is_prediction_pending() {
-            return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
+            return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
-        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_RECORD_BUDGET);
+        let (limit, mut budget) = (self.playback.run().end, RUN_UNTIL_MAX_RECORDS_EXAMINED);
         let holds = |playback: &Playback| condition.holds(playback);
         let (mut reached, mut ended) = (false, false);
         while !reached && !ended && budget > 0 {
@@ -187,8 +187,9 @@ impl State {
             ended = self.playback.shown_event_count().0 < before.0 + RUN_UNTIL_BATCH_EVENTS;
             let trace = self.playback.trace();
             let records = trace.story.arrows.len() + trace.story.operations.len() + trace.facts.len();
-            budget = budget
-                .saturating_sub(RUN_UNTIL_BATCH_EVENTS * (CLUSTER_CHECK_COST_IN_RECORDS + records as u64));
+            budget = budget.saturating_sub(
+                RUN_UNTIL_BATCH_EVENTS * (CLUSTER_INSPECTION_COST_IN_RECORDS + records as u64),
+            );
         }
         self.pause_playback();
         let shown = self.playback.shown_moment().at;

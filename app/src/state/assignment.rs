@@ -97,7 +97,7 @@ impl ActiveAssignment {
                 (false, false)
             }
             _ if self.last_run_failing_grading.as_ref() == Some(playback.run())
-                || !self.definition.might_meet_requirements(playback) =>
+                || !self.definition.is_run_worth_grading(playback) =>
             {
                 (false, false)
             }

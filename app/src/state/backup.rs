@@ -2,7 +2,7 @@
 
 use super::deferred::is_lesson_text_missing;
 use super::lesson::ActiveLesson;
-use super::{SavedState, State, UiShellRequest};
+use super::{AppShellRequest, SavedState, State};
 use crate::action::{RecoveryBackupAction, UiAction};
 
 impl State {
@@ -12,7 +12,7 @@ impl State {
         self.aside = Some(backup_json);
         let mut buttons = vec![("Save as a file", UiAction::Aside(RecoveryBackupAction::SaveToFile))];
         if open {
-            buttons.insert(0, ("Reopen the run", UiAction::Aside(RecoveryBackupAction::Open)));
+            buttons.insert(0, ("Reopen the run", UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun)));
         }
         self.toasts.show_with_buttons(message, buttons);
     }
@@ -20,7 +20,7 @@ impl State {
     pub(super) fn apply_backup_action(&mut self, action: RecoveryBackupAction) {
         let Some(backup_json) = self.aside.clone() else { return };
         match action {
-            RecoveryBackupAction::Open => match SavedState::from_json(&backup_json) {
+            RecoveryBackupAction::OpenBackedUpRun => match SavedState::from_json(&backup_json) {
                 Ok(saved) => self.open_backup(&saved),
                 Err(_) => {
                     self.toasts.show_message("The backup cannot be opened, but you can save it as a file")
@@ -28,11 +28,11 @@ impl State {
             },
             RecoveryBackupAction::SaveToFile => {
                 let name = "potholes-set-aside.json".to_owned();
-                self.requests.push(UiShellRequest::Save(name, backup_json.into_bytes()));
+                self.requests.push(AppShellRequest::Save(name, backup_json.into_bytes()));
             }
             RecoveryBackupAction::Delete => {
                 self.aside = None;
-                self.requests.push(UiShellRequest::DeleteBackup);
+                self.requests.push(AppShellRequest::DeleteSavedStateBackup);
             }
         }
     }
@@ -40,7 +40,7 @@ impl State {
     fn open_backup(&mut self, saved: &SavedState) {
         if saved.lesson.as_ref().is_some_and(|(name, _)| is_lesson_text_missing(name, saved.folder.as_ref()))
         {
-            return self.defer_until_downloaded(UiAction::Aside(RecoveryBackupAction::Open));
+            return self.defer_until_downloaded(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
         }
         let open = saved
             .lesson
@@ -51,7 +51,7 @@ impl State {
             self.reset_for_new_run();
             self.lesson = Some(course);
             self.saved.layout.first = false;
-            self.reveal_lesson_panels();
+            self.reveal_panels_for_lesson_step();
         } else if let Some(run) = &saved.run
             && let Err(error) = self.open_link_or_run_text(run)
         {
@@ -74,9 +74,9 @@ mod tests {
         state.offer_backup_recovery("It stopped", saved.to_json());
         assert_eq!(state.toasts.visible_toasts()[0].ways.len(), 2);
         state.apply_action(UiAction::Aside(RecoveryBackupAction::SaveToFile));
-        let is_saved = |request: &UiShellRequest| matches!(request, UiShellRequest::Save(..));
+        let is_saved = |request: &AppShellRequest| matches!(request, AppShellRequest::Save(..));
         assert!(state.requests.iter().any(is_saved));
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::Open));
+        state.apply_action(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
         assert_eq!(state.playback.run().commands.len(), 1);
         state.apply_action(UiAction::Aside(RecoveryBackupAction::Delete));
         assert_eq!(state.aside, None);

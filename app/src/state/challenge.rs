@@ -6,7 +6,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use run::Run;
-use run::failure_search::{FoundViolation, GoalCheckedExecution, SearchGoal};
+use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal};
 
 use super::State;
 
@@ -48,7 +48,7 @@ impl ExerciseFailingRuns {
 /// Earlier failures that are being replayed with a new program. The mutex is never contended: it only keeps the public types
 /// that contain this one `Sync`, which a running simulation is not.
 #[derive(Default)]
-pub(super) struct RegressionReplays(Mutex<Vec<GoalCheckedExecution>>);
+pub(super) struct RegressionReplays(Mutex<Vec<ExecutionUntilViolation>>);
 
 impl RegressionReplays {
     pub fn is_done(&self) -> bool {
@@ -80,8 +80,8 @@ impl State {
     /// If a challenge is open, the run that its searches start from: its own settings, with the learner's program.
     pub(super) fn exercise_search_base_run(&self) -> Option<Run> {
         match (&self.assignment, &self.lesson) {
-            (Some(open), _) => open.definition().fault_search_starting_run(self.playback.run()),
-            (None, Some(course)) => course.session().fault_search_starting_run(self.playback.run()),
+            (Some(open), _) => open.definition().base_run_for_survival_search(self.playback.run()),
+            (None, Some(course)) => course.session().base_run_for_program_search(self.playback.run()),
             (None, None) => None,
         }
     }
@@ -97,7 +97,7 @@ impl State {
         let retest = |run: &Run| {
             let mut run = run.clone();
             run.parameters.set_code(challenge.parameters.code().cloned());
-            GoalCheckedExecution::new(run, SearchGoal::AnyViolation)
+            ExecutionUntilViolation::new(run, SearchGoal::AnyViolation)
         };
         RegressionReplays(Mutex::new(
             failures.runs_for_exercise(&exercise_id).iter().chain(on_screen).map(retest).collect(),
@@ -199,9 +199,12 @@ mod tests {
         state.playback.jump_to(RunPosition::end_of(Time::ZERO));
         let parameters = state.playback.parameters().clone();
         state.playback.record_violation_free_runs(&parameters, 100);
-        assert_eq!(state.playback.violation_free_run_count(), 100);
+        assert_eq!(state.playback.other_runs_without_violation_count(), 100);
         state.playback.jump_to(RunPosition::end_of(Time::millis(5_000)));
-        assert_eq!((state.playback.has_violation(), state.playback.violation_free_run_count()), (true, 0));
+        assert_eq!(
+            (state.playback.has_violation(), state.playback.other_runs_without_violation_count()),
+            (true, 0)
+        );
     }
 
     #[test]

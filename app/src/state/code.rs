@@ -10,7 +10,7 @@ use super::playback_speed::PlaybackDirection;
 use super::saved_state::SavedProgram;
 
 /// If a new program is run before this time, playback starts. After it, playback is left as it is.
-const AUTOPLAY_CUTOFF_TIME: Time = Time::millis(1_000);
+const MAX_TIME_FOR_AUTOPLAY: Time = Time::millis(1_000);
 
 impl State {
     /// The program that the nodes run, or `None` if the lab is not programmable.
@@ -21,7 +21,7 @@ impl State {
     }
 
     /// The lab's built-in program, which the nodes run unless the user has written another.
-    pub fn built_in_program(&self) -> Option<&'static str> {
+    pub fn built_in_program_source(&self) -> Option<&'static str> {
         self.lab().code(&self.playback.run().parameters)
     }
 
@@ -49,11 +49,12 @@ impl State {
     /// Runs a new program on all nodes, and marks on the timeline where the run first diverges from the previous one.
     pub(super) fn run_program(&mut self, text: &str) {
         let before = self.playback.current_branch_index();
-        self.playback.set_program((self.built_in_program() != Some(text)).then(|| ProgramSource::new(text)));
+        self.playback
+            .set_program((self.built_in_program_source() != Some(text)).then(|| ProgramSource::new(text)));
         self.save_program();
         self.apply_alternatives_action(crate::action::AlternativeRunsAction::Compare(Some(before)));
         // There is nothing to see this early in the run, so start playing.
-        if self.playback.shown_moment().at < AUTOPLAY_CUTOFF_TIME {
+        if self.playback.shown_moment().at < MAX_TIME_FOR_AUTOPLAY {
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }
@@ -78,14 +79,14 @@ mod tests {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.apply_action(UiAction::OpenLab("yours"));
         state.apply_action(UiAction::Edit(RunEdit::Parameter("workload=echo".to_owned())));
-        let own = state.built_in_program().unwrap();
+        let own = state.built_in_program_source().unwrap();
         let text = "fn request(r) {\n    reply(r, #{ echo: r.echo });\n}\n";
         state.apply_action(UiAction::Edit(RunEdit::Code(text.to_owned())));
         state.apply_action(UiAction::OpenLab("raft"));
         let mut state = State::restore(SavedState::from_json(&state.to_saved_state().to_json()).unwrap());
         state.apply_action(UiAction::OpenLab("yours"));
         assert_eq!(
-            (state.program_text(), state.built_in_program()),
+            (state.program_text(), state.built_in_program_source()),
             (Some(text), Some(own)),
             "with its settings"
         );

@@ -8,12 +8,12 @@ use sim::names::NameKind;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, EventId, Lab, RunPosition, Time, Trace};
 
-use super::{State, UiShellRequest};
-use crate::action::{self, RunVariation};
+use super::{AppShellRequest, State};
+use crate::action::{self, ComparedRunDifference};
 
 /// The first difference between two runs, with a description of what happens in each.
 #[derive(Clone, Debug, PartialEq)]
-pub struct RunDifference {
+pub struct FirstDifferenceBetweenRuns {
     pub at: Time,
     /// What happens in the open run.
     pub here: String,
@@ -23,7 +23,7 @@ pub struct RunDifference {
 
 /// A side-by-side comparison: the variant's playback, and the differences found so far.
 pub struct SideBySideComparison {
-    variation: RunVariation,
+    variation: ComparedRunDifference,
     /// The run that the variant was derived from.
     original_run: Run,
     variant_playback: Playback,
@@ -31,7 +31,7 @@ pub struct SideBySideComparison {
     omitted_command_count: usize,
     /// The progress and result of comparing the two traces.
     trace_comparison: TraceComparison,
-    first_client_difference: Option<RunDifference>,
+    first_client_difference: Option<FirstDifferenceBetweenRuns>,
     /// The two operation counts and the moment for which the clients' difference was last computed.
     client_difference_cache_key: (usize, usize, RunPosition),
 }
@@ -43,7 +43,7 @@ struct TraceComparison {
     first_differing_event: Option<u64>,
     /// Whether a fact differed while the events were still the same.
     has_found_differing_fact: bool,
-    first_difference: Option<RunDifference>,
+    first_difference: Option<FirstDifferenceBetweenRuns>,
 }
 
 /// The number of the variant's events simulated per frame.
@@ -51,7 +51,7 @@ const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 impl SideBySideComparison {
     /// How the variant differs from the open run.
-    pub fn variation(&self) -> &RunVariation {
+    pub fn variation(&self) -> &ComparedRunDifference {
         &self.variation
     }
 
@@ -63,8 +63,8 @@ impl SideBySideComparison {
     pub fn run_titles(&self) -> [String; 2] {
         [&self.original_run, self.variant_playback.run()].map(|run| {
             let setting = match &self.variation {
-                RunVariation::Setting(assignment) => setting_id_and_value(run, assignment),
-                RunVariation::Lab(_) => None,
+                ComparedRunDifference::Setting(assignment) => setting_id_and_value(run, assignment),
+                ComparedRunDifference::Lab(_) => None,
             };
             match setting {
                 Some((id, value)) => run.lab().names().setting_heading(id, &value),
@@ -74,17 +74,17 @@ impl SideBySideComparison {
     }
 
     /// The number of commands that were left out because the variant's lab does not support them.
-    pub fn omitted_command_count(&self) -> usize {
+    pub fn unsupported_command_count(&self) -> usize {
         self.omitted_command_count
     }
 
     /// The first difference in the nodes' behaviour. Always `None` for different labs, whose events are not comparable.
-    pub fn first_trace_difference(&self) -> Option<&RunDifference> {
+    pub fn first_trace_difference(&self) -> Option<&FirstDifferenceBetweenRuns> {
         self.trace_comparison.first_difference.as_ref()
     }
 
     /// The first difference that a client observes.
-    pub fn first_client_difference(&self) -> Option<&RunDifference> {
+    pub fn first_client_difference(&self) -> Option<&FirstDifferenceBetweenRuns> {
         self.first_client_difference.as_ref()
     }
 }
@@ -93,9 +93,9 @@ impl SideBySideComparison {
 ///
 /// # Errors
 /// A message for the user, if the change is invalid or changes nothing.
-pub fn derive_variant_run(run: &Run, variation: &RunVariation) -> Result<(Run, usize), String> {
+pub fn derive_variant_run(run: &Run, variation: &ComparedRunDifference) -> Result<(Run, usize), String> {
     match variation {
-        RunVariation::Setting(assignment) => {
+        ComparedRunDifference::Setting(assignment) => {
             let mut other = run.clone();
             other.parameters.assign(assignment).map_err(|error| error.to_string())?;
             if other.parameters == run.parameters {
@@ -104,7 +104,7 @@ pub fn derive_variant_run(run: &Run, variation: &RunVariation) -> Result<(Run, u
             }
             Ok((other, 0))
         }
-        RunVariation::Lab(id) => {
+        ComparedRunDifference::Lab(id) => {
             let lab = catalog::lab(id).ok_or_else(|| format!("There is no lab called “{id}”"))?;
             let mut other = Run::new(lab);
             (other.seed, other.chaos, other.end) = (run.seed, run.chaos, run.end);
@@ -118,15 +118,15 @@ pub fn derive_variant_run(run: &Run, variation: &RunVariation) -> Result<(Run, u
 }
 
 /// The variant's title. `variant_lab` is its lab.
-pub fn variant_title(variation: &RunVariation, variant_lab: &'static dyn Lab) -> String {
+pub fn variant_title(variation: &ComparedRunDifference, variant_lab: &'static dyn Lab) -> String {
     match variation {
-        RunVariation::Setting(assignment) => {
+        ComparedRunDifference::Setting(assignment) => {
             let names = variant_lab.names();
             let (setting, value) = assignment.split_once('=').unwrap_or((assignment, ""));
             let id = names.id_for_alias(NameKind::Setting, setting.trim());
             names.setting_heading(id, names.choice_id_for_alias(id, value.trim()))
         }
-        RunVariation::Lab(_) => variant_lab.about().title.to_owned(),
+        ComparedRunDifference::Lab(_) => variant_lab.about().title.to_owned(),
     }
 }
 
@@ -137,10 +137,10 @@ fn setting_id_and_value(run: &Run, assignment: &str) -> Option<(&'static str, St
 }
 
 /// Replaces the aliases in a change with IDs, which are what links contain. `variant_run` is the run that the change produced.
-fn resolve_setting_aliases(variation: RunVariation, variant_run: &Run) -> RunVariation {
-    let RunVariation::Setting(assignment) = &variation else { return variation };
+fn resolve_setting_aliases(variation: ComparedRunDifference, variant_run: &Run) -> ComparedRunDifference {
+    let ComparedRunDifference::Setting(assignment) = &variation else { return variation };
     setting_id_and_value(variant_run, assignment)
-        .map_or(variation, |(id, value)| RunVariation::Setting(format!("{id}={value}")))
+        .map_or(variation, |(id, value)| ComparedRunDifference::Setting(format!("{id}={value}")))
 }
 
 impl State {
@@ -160,7 +160,7 @@ impl State {
             }
             action::ComparisonAction::ToDifference(at) => self.seek(RunPosition::end_of(at)),
             action::ComparisonAction::SavePicture => {
-                self.requests.push(UiShellRequest::SaveComparisonScreenshot)
+                self.requests.push(AppShellRequest::SaveComparisonScreenshot)
             }
             action::ComparisonAction::EndComparison => self.beside = None,
         }
@@ -170,7 +170,7 @@ impl State {
     /// remains.
     pub(super) fn advance_comparison(&mut self) -> bool {
         let Some(beside) = &mut self.beside else { return false };
-        beside.sync_with(&self.playback).unwrap_or_else(|error| {
+        beside.catch_up_variant_with_original(&self.playback).unwrap_or_else(|error| {
             self.toasts.show_message(error);
             self.beside = None;
             false
@@ -179,7 +179,7 @@ impl State {
 }
 
 impl SideBySideComparison {
-    fn new(playback: &Playback, variation: RunVariation) -> Result<Self, String> {
+    fn new(playback: &Playback, variation: ComparedRunDifference) -> Result<Self, String> {
         let (run, omitted_count) = derive_variant_run(playback.run(), &variation)?;
         let variation = resolve_setting_aliases(variation, &run);
         let mut variant_playback = Playback::new(run);
@@ -198,9 +198,9 @@ impl SideBySideComparison {
     }
 
     /// Keeps the variant in step with the open run's commands and moment. Returns whether more work remains.
-    fn sync_with(&mut self, playback: &Playback) -> Result<bool, String> {
+    fn catch_up_variant_with_original(&mut self, playback: &Playback) -> Result<bool, String> {
         if *playback.run() != self.original_run {
-            self.rederive_variant(playback.run())?;
+            self.rebuild_variant_from_original(playback.run())?;
         }
         let to = RunPosition::end_of(playback.shown_moment().at.min(self.variant_playback.run().end));
         if self.variant_playback.shown_moment() != to && self.variant_playback.seek_target() != Some(to) {
@@ -208,7 +208,7 @@ impl SideBySideComparison {
         }
         let working =
             self.variant_playback.advance_pending_work(SIM_EVENTS_PER_FRAME) != run::PlaybackProgress::Done;
-        if matches!(self.variation, RunVariation::Setting(_)) {
+        if matches!(self.variation, ComparedRunDifference::Setting(_)) {
             let known =
                 self.variant_playback.latest_simulated_moment().min(playback.latest_simulated_moment());
             self.trace_comparison.compare_up_to(playback.trace(), self.variant_playback.trace(), known);
@@ -218,7 +218,7 @@ impl SideBySideComparison {
     }
 
     /// Derives the variant again after the open run has changed.
-    fn rederive_variant(&mut self, run: &Run) -> Result<(), String> {
+    fn rebuild_variant_from_original(&mut self, run: &Run) -> Result<(), String> {
         let (other, omitted_count) = derive_variant_run(run, &self.variation)?;
         (self.original_run, self.omitted_command_count) = (run.clone(), omitted_count);
         let mut with_commands = self.variant_playback.run().clone();
@@ -277,7 +277,7 @@ impl TraceComparison {
         ) {
             let (original, variant) = (fact.here.unwrap_or_default(), fact.there.unwrap_or_default());
             (self.has_found_differing_fact, self.first_difference) =
-                (true, Some(RunDifference { at: fact.at, here: original, there: variant }));
+                (true, Some(FirstDifferenceBetweenRuns { at: fact.at, here: original, there: variant }));
             return;
         }
         let Some(first) = found.map(EventId) else { return };
@@ -288,17 +288,17 @@ impl TraceComparison {
             .map(|event| event.at)
             .min();
         let at = at.unwrap_or(Time::ZERO);
-        self.first_difference = Some(RunDifference {
+        self.first_difference = Some(FirstDifferenceBetweenRuns {
             at,
-            here: describe_next_trace_fact(original, first),
-            there: describe_next_trace_fact(variant, first),
+            here: describe_next_significant_fact(original, first),
+            there: describe_next_significant_fact(variant, first),
         });
     }
 }
 
 /// Describes the first significant fact at or after an event.
-fn describe_next_trace_fact(trace: &Trace, from: EventId) -> String {
-    let fact = trace.facts.next_significant_index(trace.facts.first_index_from_event(from));
+fn describe_next_significant_fact(trace: &Trace, from: EventId) -> String {
+    let fact = trace.facts.next_significant_fact_index(trace.facts.first_index_at_or_after(from));
     let fact = fact.and_then(|index| trace.facts.get(index));
     fact.map_or_else(
         || "no further events yet".to_owned(),
@@ -311,10 +311,10 @@ fn first_client_difference(
     ours: &[OperationRecord],
     theirs: &[OperationRecord],
     simulated_until: Time,
-) -> Option<RunDifference> {
+) -> Option<FirstDifferenceBetweenRuns> {
     let clients: sim::ordered::SortedSet<ActorId> =
         ours.iter().chain(theirs).map(|operation| operation.client).collect();
-    let mut first: Option<RunDifference> = None;
+    let mut first: Option<FirstDifferenceBetweenRuns> = None;
     for client in clients {
         let mut original = ours.iter().filter(|operation| operation.client == client);
         let mut variant = theirs.iter().filter(|operation| operation.client == client);
@@ -339,7 +339,7 @@ fn first_client_difference(
                 )
             };
             if first.as_ref().is_none_or(|first| at < first.at) {
-                first = Some(RunDifference { at, here: tell(one), there: tell(other) });
+                first = Some(FirstDifferenceBetweenRuns { at, here: tell(one), there: tell(other) });
             }
             break;
         }
@@ -389,9 +389,9 @@ mod tests {
     #[test]
     fn commands_apply_to_both_runs_and_the_first_difference_is_reported() {
         let mut state = state("raft", 8);
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
-            "read_without_asking=on".to_owned(),
-        ))));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+            ComparedRunDifference::Setting("read_without_asking=on".to_owned()),
+        )));
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         settle(&mut state);
         state.apply_action(UiAction::Do(sim::command::parse_command("cut @leader").unwrap()));
@@ -418,9 +418,9 @@ mod tests {
     fn a_refused_write_is_a_difference_and_a_setting_changes_both_runs() {
         let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
-            "no_numbers=off".to_owned(),
-        ))));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+            ComparedRunDifference::Setting("no_numbers=off".to_owned()),
+        )));
         state.finish_background_work();
         let difference =
             state.beside.as_ref().unwrap().first_trace_difference().expect("fencing refuses the late write");
@@ -439,13 +439,15 @@ mod tests {
         let mut state = state("raft", 4);
         state.apply_action(UiAction::Edit(crate::action::RunEdit::Seed(7)));
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Lab("pbft"))));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(ComparedRunDifference::Lab(
+            "pbft",
+        ))));
         state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(4_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
         let other = beside.variant_playback().run();
         assert_eq!((other.lab_id(), other.seed, other.commands.len()), ("pbft", 7, 1));
-        assert_eq!(beside.omitted_command_count(), 0);
+        assert_eq!(beside.unsupported_command_count(), 0);
         assert!(beside.first_trace_difference().is_none(), "events of different labs are never alike");
         assert_eq!(beside.variant_playback().shown_moment().at, Time::millis(4_000));
     }
@@ -454,15 +456,18 @@ mod tests {
     fn panes_are_titled_by_the_setting_and_links_use_its_id() {
         let mut state = state("raft", 1);
         let compare = |state: &mut State, assignment: &str| {
-            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
-                assignment.to_owned(),
-            ))));
+            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+                ComparedRunDifference::Setting(assignment.to_owned()),
+            )));
             state.beside.as_ref().unwrap().run_titles()
         };
         assert_eq!(compare(&mut state, "load=off"), ["With background load", "Without background load"]);
         let [_, title] = compare(&mut state, "think_time=2s");
         assert!(title.ends_with(": 2s"), "{title}");
-        assert_eq!(title, variant_title(&RunVariation::Setting("think_time=2s".to_owned()), state.lab()));
+        assert_eq!(
+            title,
+            variant_title(&ComparedRunDifference::Setting("think_time=2s".to_owned()), state.lab())
+        );
         assert!(state.share_link().ends_with("&beside=think%3D2s"), "{}", state.share_link());
     }
 
@@ -470,9 +475,9 @@ mod tests {
     fn an_invalid_or_empty_change_is_reported() {
         let mut state = state("raft", 4);
         for wrong in ["no_such_thing=3", "nodes=5", "nodes=many"] {
-            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
-                wrong.to_owned(),
-            ))));
+            state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+                ComparedRunDifference::Setting(wrong.to_owned()),
+            )));
             assert!(state.beside.is_none(), "{wrong}");
         }
         assert!(!state.toasts.visible_toasts().is_empty());

@@ -1,6 +1,6 @@
 //! Conditions for "Run until", written in the lessons' condition language and evaluated as the run advances.
 
-use lessons::condition::ConditionEventScope;
+use lessons::condition::EventsVisibleToCondition;
 use run::{Playback, Run};
 use sim::EventId;
 
@@ -12,7 +12,7 @@ pub const EXAMPLE_CONDITIONS: &[&str] =
 #[derive(Clone, Debug)]
 pub struct RunUntilCondition {
     condition: lessons::Condition,
-    event_scope: ConditionEventScope,
+    event_scope: EventsVisibleToCondition,
 }
 
 /// Parses a condition and checks its names against this run.
@@ -22,13 +22,13 @@ pub struct RunUntilCondition {
 pub fn parse_condition(text: &str, run: &Run) -> Result<RunUntilCondition, String> {
     let condition = lessons::Condition::parse(text).map_err(|error| error.to_string())?;
     condition.validate_as_boolean(Some(run))?;
-    Ok(RunUntilCondition { condition, event_scope: ConditionEventScope::default() })
+    Ok(RunUntilCondition { condition, event_scope: EventsVisibleToCondition::default() })
 }
 
 impl RunUntilCondition {
     /// Ignores everything before `event`, so that the run can continue until something happens again.
     pub fn starting_at_event(mut self, event: EventId) -> RunUntilCondition {
-        self.event_scope = ConditionEventScope { since: event };
+        self.event_scope = EventsVisibleToCondition { since: event };
         self
     }
 

@@ -3,7 +3,7 @@
 //! The run's history is checked incrementally while the page is open. If no checker supports the lab's data type, the map is
 //! derived from the lab's own guarantees instead.
 
-use check::check::model_map::{ModelStatusEntry, ModelStatusMap};
+use check::check::model_map::{ConsistencyModelWithStatus, ModelStatusMap};
 use check::isolation::lattice::{Model, ModelHistoryKind};
 use run::Playback;
 use sim::{EventId, OperationId};
@@ -53,7 +53,7 @@ impl ModelStatusSource {
 #[derive(Default)]
 pub struct ConsistencyModelsPage {
     /// The digest and event count of the run that `model_status_source` describes.
-    checked_run_fingerprint: Option<(u64, EventId)>,
+    checked_digest_and_event_count: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,
     selected_model: Option<Model>,
     selected_history_kind: Option<ModelHistoryKind>,
@@ -72,8 +72,8 @@ impl ConsistencyModelsPage {
     /// Does one frame's work on the map for the run's current moment. Returns whether more work remains.
     pub(super) fn advance_check(&mut self, playback: &Playback) -> bool {
         let current = (playback.trace_digest(), playback.shown_event_count());
-        if self.checked_run_fingerprint != Some(current) {
-            self.checked_run_fingerprint = Some(current);
+        if self.checked_digest_and_event_count != Some(current) {
+            self.checked_digest_and_event_count = Some(current);
             self.model_status_source = Some(ModelStatusSource::for_playback(playback, current.1));
         }
         match &mut self.model_status_source {
@@ -106,17 +106,17 @@ impl State {
     }
 
     /// Whether the map shows single-object models or transactional models.
-    pub fn model_map_history_kind(&self) -> ModelHistoryKind {
+    pub fn history_kind_of_model_map(&self) -> ModelHistoryKind {
         let usual = || match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.history_kind(),
             (None, Some(ModelStatusSource::FromLabGuarantees(_))) => ModelHistoryKind::Transactions,
-            _ => ModelHistoryKind::Operations,
+            _ => ModelHistoryKind::SingleObjectOperations,
         };
         self.models.selected_history_kind.unwrap_or_else(usual)
     }
 
     /// The model that the user has selected for an explanation.
-    pub fn selected_model_entry(&self) -> Option<&ModelStatusEntry> {
+    pub fn selected_model_entry(&self) -> Option<&ConsistencyModelWithStatus> {
         let chosen = self.models.selected_model?;
         self.model_status_map()?.nodes.iter().find(|node| node.model == chosen)
     }
@@ -158,7 +158,7 @@ mod tests {
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
-        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Operations);
+        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::SingleObjectOperations);
         let map = state.model_status_map().unwrap();
         assert_eq!(map.entry(Model::Linearizable).standing, ModelStatus::Violated);
         assert_eq!(map.entry(Model::StrictSerializable).standing, ModelStatus::Violated);
@@ -187,10 +187,11 @@ mod tests {
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
-        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Transactions);
+        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::Transactions);
         assert!(state.model_status_map().is_some());
-        state
-            .apply_action(UiAction::Models(action::ConsistencyMapAction::Show(ModelHistoryKind::Operations)));
-        assert_eq!(state.model_map_history_kind(), ModelHistoryKind::Operations);
+        state.apply_action(UiAction::Models(action::ConsistencyMapAction::Show(
+            ModelHistoryKind::SingleObjectOperations,
+        )));
+        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::SingleObjectOperations);
     }
 }

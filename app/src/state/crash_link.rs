@@ -19,18 +19,18 @@ pub fn crash_recovery_link() -> String {
 
 /// The timer that refreshes [`crash_recovery_link`].
 #[derive(Default)]
-pub(super) struct RecoveryLinkRefresher {
+pub(super) struct CrashRecoveryLinkTimer {
     seconds_until_refresh: f64,
 }
 
-impl RecoveryLinkRefresher {
+impl CrashRecoveryLinkTimer {
     /// Makes the next frame refresh the link.
-    pub fn invalidate(&mut self) {
+    pub fn force_refresh_next_frame(&mut self) {
         self.seconds_until_refresh = 0.0;
     }
 
     /// Counts a frame of `seconds`, and refreshes the link if it is due.
-    pub fn tick(&mut self, seconds: f64, playback: &Playback) {
+    pub fn refresh_link_if_due(&mut self, seconds: f64, playback: &Playback) {
         self.seconds_until_refresh -= seconds;
         if self.seconds_until_refresh > 0.0 {
             return;

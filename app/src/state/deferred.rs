@@ -9,28 +9,28 @@ use super::link_params::ParsedLinkParams;
 use crate::action::UiAction;
 use crate::downloads::{self, LoadState};
 
-const LOADING_MESSAGE: &str = "Loading the lesson…";
+const LESSON_LOADING_MESSAGE: &str = "Loading the lesson…";
 const DOWNLOAD_FAILED_MESSAGE: &str = "Could not download the lesson. Check your connection.";
 
 /// An action that is waiting for the download.
 pub(super) struct ActionAwaitingDownload {
     action: UiAction,
     /// The [`State::run_navigation_index`] at the time. Opening another run cancels the action.
-    run_index_when_requested: u32,
+    navigation_index_when_requested: u32,
 }
 
 /// Whether this is a built-in lesson whose text has not arrived. A file of the same name in `user_folder` takes its place.
 pub fn is_lesson_text_missing(name: &str, user_folder: Option<&LessonFolder>) -> bool {
     let (name, _) = lessons::step_references::split_lesson_and_step(name);
-    !downloads::are_texts_available()
+    !downloads::are_downloaded_texts_ready()
         && name != super::lesson::WELCOME_LESSON_ID
         && lessons::lesson_exists(name)
         && user_folder.is_none_or(|folder| folder.find_file(name).is_none())
 }
 
 /// Whether a link opens a built-in lesson whose text has not arrived.
-pub fn is_linked_lesson_missing(link: &str) -> bool {
-    if downloads::are_texts_available() {
+pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
+    if downloads::are_downloaded_texts_ready() {
         return false;
     }
     let repaired = run::pasted_link::extract_link(link);
@@ -42,19 +42,21 @@ impl State {
     /// Applies an action once the download has finished. If the download has failed, it is started again.
     pub(super) fn defer_until_downloaded(&mut self, action: UiAction) {
         downloads::retry_text_download();
-        self.deferred_action =
-            Some(ActionAwaitingDownload { action, run_index_when_requested: self.run_navigation_index() });
+        self.deferred_action = Some(ActionAwaitingDownload {
+            action,
+            navigation_index_when_requested: self.run_navigation_index(),
+        });
     }
 
     /// Applies the deferred action if it can be, and otherwise tells the user why not. Called in every frame.
     pub(super) fn poll_deferred_action(&mut self) {
         let Some(deferred) = self.deferred_action.take() else { return };
         if let Some(index) =
-            self.toasts.visible_toasts().iter().position(|toast| toast.text == LOADING_MESSAGE)
+            self.toasts.visible_toasts().iter().position(|toast| toast.text == LESSON_LOADING_MESSAGE)
         {
             self.toasts.dismiss(index);
         }
-        if deferred.run_index_when_requested != self.run_navigation_index() {
+        if deferred.navigation_index_when_requested != self.run_navigation_index() {
             return;
         }
         match downloads::download_status() {
@@ -63,7 +65,7 @@ impl State {
                 self.toasts.show_with_buttons(DOWNLOAD_FAILED_MESSAGE, vec![("Try again", deferred.action)])
             }
             LoadState::Loading => {
-                self.toasts.show_message(LOADING_MESSAGE);
+                self.toasts.show_message(LESSON_LOADING_MESSAGE);
                 self.deferred_action = Some(deferred);
             }
         }
@@ -96,7 +98,7 @@ mod tests {
         let before = state.to_saved_state();
         state.open_link_or_run_text("#lesson=undoing.2").unwrap();
         state.tick(0.0);
-        assert_eq!(messages(&state), [LOADING_MESSAGE]);
+        assert_eq!(messages(&state), [LESSON_LOADING_MESSAGE]);
         downloads::receive_text_download(String::new());
         state.tick(0.0);
         assert_eq!(messages(&state), [DOWNLOAD_FAILED_MESSAGE]);
@@ -119,7 +121,7 @@ mod tests {
         downloads::receive_text_download(FILE.to_owned());
         state.tick(0.0);
         assert_eq!((open(&state), state.lab().about().id), (None, "2pc"));
-        assert!(!messages(&state).contains(&LOADING_MESSAGE));
+        assert!(!messages(&state).contains(&LESSON_LOADING_MESSAGE));
     }
 
     #[test]
@@ -127,7 +129,7 @@ mod tests {
         let mut state = loading();
         state.aside =
             Some(SavedState { lesson: Some(("undoing".to_owned(), 1)), ..SavedState::default() }.to_json());
-        state.apply_action(UiAction::Aside(RecoveryBackupAction::Open));
+        state.apply_action(UiAction::Aside(RecoveryBackupAction::OpenBackedUpRun));
         assert!(state.is_welcome_screen());
         downloads::receive_text_download(FILE.to_owned());
         state.tick(0.0);
@@ -137,9 +139,9 @@ mod tests {
     #[test]
     fn only_built_in_lessons_after_the_first_need_the_download() {
         downloads::mock_pending_download();
-        assert!(is_linked_lesson_missing("https://example.org/#lesson=undoing.1"));
+        assert!(is_linked_lesson_awaiting_download("https://example.org/#lesson=undoing.1"));
         for link in ["#lesson=lost-write.2", "#lesson=mine.md", "#lesson=unknown.1", "#present", ""] {
-            assert!(!is_linked_lesson_missing(link), "{link}");
+            assert!(!is_linked_lesson_awaiting_download(link), "{link}");
         }
     }
 }

@@ -35,13 +35,13 @@ fn backup_key(draft_key: &str, slot: u32) -> String {
 
 impl State {
     /// The key under which the editor's text is saved, if a lesson or an assignment is open.
-    pub fn draft_key(&self) -> Option<String> {
+    pub fn editor_draft_storage_key(&self) -> Option<String> {
         self.exercise_id().map(|exercise| format!("draft of {exercise}"))
     }
 
     /// Saves the editor's text for the open lesson step or assignment.
     pub fn save_draft(&mut self, text: &str) {
-        let Some(key) = self.draft_key() else { return };
+        let Some(key) = self.editor_draft_storage_key() else { return };
         let saved = self.saved.programs.entry(key.clone()).or_default();
         let edition = saved.edition.saturating_add(1);
         let old = std::mem::replace(saved, SavedProgram { run: text.to_owned(), edition });
@@ -55,7 +55,7 @@ impl State {
 
     /// The drafts of the open step or assignment that a single edit has replaced, newest first.
     pub fn draft_backups(&self) -> Vec<&str> {
-        let Some(key) = self.draft_key() else { return Vec::new() };
+        let Some(key) = self.editor_draft_storage_key() else { return Vec::new() };
         let mut backups: Vec<&SavedProgram> = (0..MAX_DRAFT_BACKUPS)
             .filter_map(|slot| self.saved.programs.get(&backup_key(&key, slot)))
             .collect();
@@ -65,20 +65,20 @@ impl State {
 
     /// The saved draft of the open lesson step or assignment.
     pub fn saved_draft(&self) -> Option<&str> {
-        Some(&self.saved.programs.get(&self.draft_key()?)?.run)
+        Some(&self.saved.programs.get(&self.editor_draft_storage_key()?)?.run)
     }
 
     /// The learner's program from the step that the open step continues.
     pub fn program_from_previous_step(&self) -> Option<&str> {
         let course = self.lesson.as_ref()?;
-        let (lesson, step) = course.current_step().program_source_step(course.lesson())?;
+        let (lesson, step) = course.current_step().continued_lesson_and_step_ids(course.lesson())?;
         Some(&self.saved.programs.get(&format!("draft of {}", step_exercise_id(lesson, step)))?.run)
     }
 
     /// When a continuing step is entered, has the nodes run the learner's program in place of the starter. A program that does
     /// not compile appears only in the editor.
     pub(super) fn load_previous_step_program(&mut self) {
-        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_due) {
+        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_learner_program_load_flag) {
             return;
         }
         let program = self.saved_draft().or_else(|| self.program_from_previous_step());
@@ -162,7 +162,7 @@ mod tests {
     }
 
     fn model(lesson: &str) -> Option<&'static str> {
-        lessons::find(lesson)?.program_text("model")
+        lessons::find(lesson)?.text_of_named_program("model")
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use sim::command::{ActorSelector, ClockChange, Command, DiskChange, LinkSelector, MessageSelector};
+use sim::command::{ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkSelector, MessageSelector};
 use sim::names::NameKind;
 use sim::view::{ActorStatus, ActorView, ClusterView, InFlightMessageView};
 use sim::{ActorId, Lab, Span};
@@ -81,10 +81,10 @@ pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Optio
         }
         Key::InjectDiskFault if actor.id.is_client() => return None,
         Key::InjectDiskFault if !actor.disk.is_empty() => {
-            Command::Disk { who, change: DiskChange::Healthy, span: None }
+            Command::Disk { who, change: DiskFaultOrRepair::Healthy, span: None }
         }
         Key::InjectDiskFault => {
-            Command::Disk { who, change: DiskChange::Slow(DEFAULT_SLOWDOWN_FACTOR), span: None }
+            Command::Disk { who, change: DiskFaultOrRepair::Slow(DEFAULT_SLOWDOWN_FACTOR), span: None }
         }
         Key::FireTimer if is_down || actor.id.is_client() => return None,
         Key::FireTimer => Command::Fire { who, timer: Arc::from(*lab.timers().first()?) },
@@ -161,13 +161,13 @@ pub fn clock_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
 pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
     let disk = |change| Command::Disk { who: actor_selector(actor), change, span: None };
     vec![
-        menu_item("10 times slower", disk(DiskChange::Slow(DEFAULT_SLOWDOWN_FACTOR))),
-        menu_item("100 times slower", disk(DiskChange::Slow(100))),
-        menu_item("Fail every write", disk(DiskChange::Fail)),
-        menu_item("Fill the disk", disk(DiskChange::Full)),
-        menu_item("Corrupt the latest write", disk(DiskChange::Corrupt)),
-        menu_item("Wipe the disk", disk(DiskChange::Wipe)),
-        menu_item("Repair the disk", disk(DiskChange::Healthy)),
+        menu_item("10 times slower", disk(DiskFaultOrRepair::Slow(DEFAULT_SLOWDOWN_FACTOR))),
+        menu_item("100 times slower", disk(DiskFaultOrRepair::Slow(100))),
+        menu_item("Fail every write", disk(DiskFaultOrRepair::FailWritesAndSyncs)),
+        menu_item("Fill the disk", disk(DiskFaultOrRepair::Full)),
+        menu_item("Corrupt the latest write", disk(DiskFaultOrRepair::CorruptLatestDurableWrite)),
+        menu_item("Wipe the disk", disk(DiskFaultOrRepair::Wipe)),
+        menu_item("Repair the disk", disk(DiskFaultOrRepair::Healthy)),
     ]
 }
 

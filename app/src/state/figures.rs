@@ -11,7 +11,7 @@ use crate::action::{self, CustomFigureForm, FigureChoice};
 use crate::background;
 
 /// The numbers of runs that the custom figure's form offers.
-pub const RUN_COUNT_OPTIONS: [u64; 4] = [20, 100, 500, 2_000];
+pub const SELECTABLE_RUN_COUNTS: [u64; 4] = [20, 100, 500, 2_000];
 /// The statistics plotted when a setting is varied: the median and the 99th percentile.
 pub const PLOTTED_STATISTICS: [Statistic; 2] = [Statistic::Percentile(5_000), Statistic::Percentile(9_900)];
 /// The approximate number of events simulated per frame in the web app.
@@ -81,7 +81,7 @@ impl FiguresPageState {
             Some(form) if measures.iter().any(|measure| measure.id == form.measure) => form.clone(),
             _ => CustomFigureForm {
                 measure: first(),
-                runs: RUN_COUNT_OPTIONS[1],
+                runs: SELECTABLE_RUN_COUNTS[1],
                 along: None,
                 values: String::new(),
                 shares: false,
@@ -145,7 +145,7 @@ pub fn run_count_options(figure: &Figure) -> Vec<u64> {
 /// The plan for the custom figure that the form describes.
 fn custom_figure_plan(form: &CustomFigureForm, run: &Run) -> Result<FigurePlan, FigurePlanError> {
     match &form.along {
-        None => FigurePlan::for_distribution(run, &form.measure, form.runs),
+        None => FigurePlan::for_distribution_over_seeds(run, &form.measure, form.runs),
         Some(parameter) => {
             let values: Vec<String> = form
                 .values

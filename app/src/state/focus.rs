@@ -7,15 +7,15 @@ use super::State;
 use crate::action::TimelineAutoFitTarget;
 
 /// Commands up to this long before the last key event count as its causes, in nanoseconds.
-const COMMAND_CAUSE_LOOKBACK_NS: u64 = 8_000_000_000;
+const MAX_CAUSING_COMMAND_AGE_NS: u64 = 8_000_000_000;
 /// This many recipients of a violating event's messages are kept in view.
-const MAX_AUTO_FIT_RECIPIENTS: usize = 2;
+const MAX_RECIPIENTS_KEPT_IN_VIEW: usize = 2;
 /// A range shorter than this shows a single instant, and so is not worth fitting to.
 const MIN_AUTO_FIT_RANGE_NS: u64 = 5_000_000;
 
 /// The range that ends at `to` and starts with the commands given shortly before it, or else with the last command.
 fn range_since_recent_commands(playback: &Playback, to: Time) -> (Time, Time) {
-    let recent = Time(to.0.saturating_sub(COMMAND_CAUSE_LOOKBACK_NS));
+    let recent = Time(to.0.saturating_sub(MAX_CAUSING_COMMAND_AGE_NS));
     let given = playback.run().commands.iter().filter(|timed| !timed.disabled).map(|timed| timed.at.at);
     // Commands at the very start set the scene.
     let given = given.filter(|at| *at > Time::ZERO && at.0.saturating_add(MIN_AUTO_FIT_RANGE_NS) < to.0);
@@ -41,7 +41,7 @@ pub(super) fn auto_fit_target_for_violation(
     let arrows = &playback.timeline().arrows;
     let sent = arrows.range(arrows.partition_point(|arrow| Some(arrow.sent_by) < event)..);
     actors.extend(
-        sent.take(MAX_AUTO_FIT_RECIPIENTS)
+        sent.take(MAX_RECIPIENTS_KEPT_IN_VIEW)
             .take_while(|arrow| Some(arrow.sent_by) == event)
             .map(|arrow| arrow.to),
     );
@@ -77,7 +77,7 @@ impl State {
             focus.range = focus.range.or(Some(range_since_recent_commands(playback, opened_at)));
         }
         // The range does not jump while the run plays, or in front of an audience.
-        let is_steady = !self.pace.is_playing() && !self.has_lecture_stops();
+        let is_steady = !self.pace.is_playing() && !self.has_lecture_pause_points();
         focus.range =
             focus.range.filter(|(from, to)| is_steady && to.since(*from).0 >= MIN_AUTO_FIT_RANGE_NS);
         focus

@@ -36,12 +36,12 @@ impl State {
             self.handle_lesson_phase_change(signal);
         }
         if let Some(course) = &mut self.lesson {
-            course.add_idle_time(frame_seconds.within(0.0, 3_600.0));
+            course.add_learner_idle_seconds(frame_seconds.within(0.0, 3_600.0));
         }
-        self.crash_link_refresher.tick(frame_seconds, &self.playback);
+        self.crash_link_refresher.refresh_link_if_due(frame_seconds, &self.playback);
         self.shown_alerts.warn_of_version_mismatch(&self.playback, &mut self.toasts);
         self.shown_alerts.warn_of_stopped_program(&self.playback, &mut self.toasts);
-        self.open_linked_view();
+        self.open_tab_named_in_link();
         let working = self.advance_background_work(frame_seconds);
         self.pace.is_playing() || self.working.is_some() || working
     }
@@ -50,7 +50,7 @@ impl State {
     fn advance_background_work(&mut self, frame_seconds: f64) -> bool {
         let mut busy = self.advance_grading();
         busy |= self.advance_comparison();
-        busy |= self.advance_summary();
+        busy |= self.advance_run_summary();
         if let Some(history) = &mut self.history {
             busy |= history.advance_frame(frame_seconds, self.pace.factor);
         } else if self.page == Some(AppPage::ConsistencyModels) && self.working.is_none() {
@@ -61,7 +61,7 @@ impl State {
         // The web app has no background threads, so its search needs frames to make progress.
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
-        busy |= self.advance_alternative_runs();
+        busy |= self.advance_what_if_analyses();
         let shows_figures = self.page == Some(AppPage::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
@@ -76,7 +76,7 @@ impl State {
             && self.lesson.as_ref().is_some_and(ActiveLesson::is_waiting_on_simulation)
             || self.is_playing_what_if();
         if waits {
-            wanted = self.pace.lesson_wait_rate(frame_seconds, wanted, self.playback.view());
+            wanted = self.pace.accelerated_rate_while_waiting(frame_seconds, wanted, self.playback.view());
         }
         let nanos = self.pace.virtual_ns_for_frame(frame_seconds, wanted);
         if self.pace.motion == PlaybackDirection::Backwards {
@@ -100,7 +100,7 @@ impl State {
         match &mut self.lesson {
             Some(course) => {
                 let signal = if waits {
-                    course.advance_until_significant_message(&mut self.playback, to, &mut self.saved)
+                    course.play_until_significant_message(&mut self.playback, to, &mut self.saved)
                 } else {
                     course.play_until(&mut self.playback, to, &mut self.saved)
                 };
@@ -109,7 +109,7 @@ impl State {
             None => self.playback.advance_to(to),
         }
         self.pause_at_violation(events);
-        self.pause_at_lecture_stop(stop);
+        self.pause_if_stop_time_reached(stop);
     }
 
     /// Pauses playback.

@@ -80,11 +80,11 @@ const GALLERY_FILES: &[DownloadableText] = &[
 ];
 
 /// Playback starts this long before the first fault.
-const PLAYBACK_LEAD_IN: Span = Span::millis(400);
+const LEAD_IN_BEFORE_FIRST_FAULT: Span = Span::millis(400);
 
 /// A failure in the gallery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct GalleryFailure {
+pub struct GalleryEntry {
     /// The title, which names the failure and the system.
     pub title: &'static str,
     /// A short description of what happens in the run.
@@ -98,7 +98,7 @@ pub struct GalleryFailure {
     /// Topics that it illustrates, separated by commas.
     pub(super) topics: &'static str,
     /// What goes wrong, if the outcome is a measure.
-    measure_symptom_label: &'static str,
+    symptom_label_if_measured: &'static str,
     /// The text of the run.
     run_text: &'static str,
 }
@@ -124,12 +124,12 @@ impl std::fmt::Display for FailureSymptom {
 }
 
 /// All the failures. The web app has none until it has downloaded them.
-pub fn all_failures() -> impl Iterator<Item = GalleryFailure> {
-    GALLERY_FILES.iter().filter_map(|file| GalleryFailure::parse(file.text()))
+pub fn all_gallery_failures() -> impl Iterator<Item = GalleryEntry> {
+    GALLERY_FILES.iter().filter_map(|file| GalleryEntry::parse(file.text()))
 }
 
-impl GalleryFailure {
-    fn parse(text: &'static str) -> Option<GalleryFailure> {
+impl GalleryEntry {
+    fn parse(text: &'static str) -> Option<GalleryEntry> {
         let offset = text.find("potholes ")?;
         let mut lines = text[..offset].lines().map(|line| line.trim_start_matches('#').trim());
         let (title, told, source) = (lines.next()?, lines.next()?, lines.next()?);
@@ -139,15 +139,15 @@ impl GalleryFailure {
             _ => return None,
         };
         let line = |key| lines.clone().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
-        let (also, topics, measure_symptom_label) = (line("also: "), line("topics: "), line("result: "));
-        Some(GalleryFailure {
+        let (also, topics, symptom_label_if_measured) = (line("also: "), line("topics: "), line("result: "));
+        Some(GalleryEntry {
             title,
             told,
             source,
             outcome,
             also,
             topics,
-            measure_symptom_label,
+            symptom_label_if_measured,
             run_text: &text[offset..],
         })
     }
@@ -164,7 +164,7 @@ impl GalleryFailure {
     pub fn symptom_label(&self) -> Cow<'static, str> {
         match (self.outcome, catalog::lab(self.lab_id())) {
             (FailureSymptom::Breaks(id), Some(lab)) => guarantees::describe_guarantee(lab, id).violation_name,
-            _ => Cow::Borrowed(self.measure_symptom_label),
+            _ => Cow::Borrowed(self.symptom_label_if_measured),
         }
     }
 
@@ -177,16 +177,16 @@ impl GalleryFailure {
     }
 
     /// The moment at which playback starts, shortly before the first fault. The timeline shows any earlier client requests.
-    fn playback_start(run: &Run) -> RunPosition {
+    fn moment_before_first_fault(run: &Run) -> RunPosition {
         let fault = run.commands.iter().find(|timed| timed.command.is_fault());
         let first = fault.or(run.commands.first()).map_or(Time::ZERO, |first| first.at.at);
-        RunPosition::at(Time(first.0.saturating_sub(PLAYBACK_LEAD_IN.0)))
+        RunPosition::at(Time(first.0.saturating_sub(LEAD_IN_BEFORE_FIRST_FAULT.0)))
     }
 
     /// A link that opens and plays the failure, without the leading `#`.
     pub fn autoplay_link(&self) -> Option<String> {
         let run = self.parse_run().ok()?;
-        let link = run.to_link(GalleryFailure::playback_start(&run), None);
+        let link = run.to_link(GalleryEntry::moment_before_first_fault(&run), None);
         Some(format!("{link}&say={}&play", super::percent_encoding::percent_encode(&self.caption())))
     }
 
@@ -200,15 +200,18 @@ impl GalleryFailure {
 impl State {
     /// Opens and plays the gallery failure with this title.
     pub(super) fn play_gallery_failure(&mut self, title: &str) {
-        let Some(failure) = all_failures().find(|failure| failure.title == title) else { return };
+        let Some(failure) = all_gallery_failures().find(|failure| failure.title == title) else { return };
         match failure.parse_run() {
             Ok(run) => {
-                let start = GalleryFailure::playback_start(&run);
+                let start = GalleryEntry::moment_before_first_fault(&run);
                 self.open_run(Playback::new(run));
                 self.playback.seek(start);
                 self.reset_for_new_run();
                 self.saved.layout.reveal_all_panels();
-                self.start_summary(RunPosition::end_of(self.playback.run().end), &failure.caption());
+                self.start_summarizing_opened_run(
+                    RunPosition::end_of(self.playback.run().end),
+                    &failure.caption(),
+                );
                 self.pace.motion = PlaybackDirection::Forwards;
             }
             Err(error) => self.toasts.show_message(format!("Could not open “{title}”. {error}")),
@@ -242,8 +245,8 @@ mod tests {
 
     #[test]
     fn each_still_shows_its_violation() {
-        assert_eq!(all_failures().count(), GALLERY_FILES.len());
-        for failure in all_failures() {
+        assert_eq!(all_gallery_failures().count(), GALLERY_FILES.len());
+        for failure in all_gallery_failures() {
             let run = failure.parse_run().unwrap_or_else(|wrong| panic!("{}: {wrong}", failure.title));
             let breaks = match failure.outcome {
                 FailureSymptom::Breaks(name) => name,
@@ -278,8 +281,11 @@ mod tests {
     #[test]
     fn redis_and_postgres_lose_a_write_without_a_pothole() {
         for system in ["Redis Sentinel", "PostgreSQL asynchronous"] {
-            let run =
-                all_failures().find(|failure| failure.title.contains(system)).unwrap().parse_run().unwrap();
+            let run = all_gallery_failures()
+                .find(|failure| failure.title.contains(system))
+                .unwrap()
+                .parse_run()
+                .unwrap();
             let changed = run.parameters.non_default_assignments();
             let planted = |pothole: &str| changed.contains(&format!("{pothole}=on"));
             assert!(!run.lab().potholes().iter().any(|pothole| planted(pothole.id)), "{system}");
@@ -292,7 +298,7 @@ mod tests {
         let links = lessons::all().iter().flat_map(|lesson| &lesson.next);
         for name in links.filter_map(|link| link.strip_prefix("failure ")) {
             assert!(
-                all_failures().any(|failure| failure.also.split(", ").any(|also| also == name)),
+                all_gallery_failures().any(|failure| failure.also.split(", ").any(|also| also == name)),
                 "{name}"
             );
         }
@@ -301,7 +307,7 @@ mod tests {
     /// In Figure 8 of the Raft paper, the run reports the step that causes the lost write.
     #[test]
     fn committing_an_old_entry_by_counting_replicas_is_reported() {
-        let failure = all_failures().find(|failure| failure.title.contains("Figure 8")).unwrap();
+        let failure = all_gallery_failures().find(|failure| failure.title.contains("Figure 8")).unwrap();
         let mut execution = RunExecution::new(&failure.parse_run().unwrap());
         while !execution.advance_and_check_ended(1_000_000) {}
         let counted = "n1 commits entry 2 of term 1 in term 3 just by counting replicas";
@@ -311,12 +317,13 @@ mod tests {
 
     #[test]
     fn every_failure_is_fully_described_and_a_link_plays_to_the_violation() {
-        for failure in all_failures() {
+        for failure in all_gallery_failures() {
             assert!(failure.told.ends_with('.') && failure.source.ends_with('.'), "{}", failure.title);
             assert!(!failure.symptom_label().is_empty(), "{}: add a line `result:`", failure.title);
         }
-        let failure =
-            all_failures().find(|failure| matches!(failure.outcome, FailureSymptom::Breaks(_))).unwrap();
+        let failure = all_gallery_failures()
+            .find(|failure| matches!(failure.outcome, FailureSymptom::Breaks(_)))
+            .unwrap();
         let mut state = State::restore(super::super::saved_state::SavedState::default());
         state.open_link_or_run_text(&failure.autoplay_link().unwrap()).unwrap();
         let FailureSymptom::Breaks(name) = failure.outcome else { unreachable!() };

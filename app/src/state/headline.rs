@@ -80,7 +80,7 @@ impl VerdictHeadline {
             (
                 !matches!(broken.guarantee_offer_status, GuaranteeOfferStatus::Offered),
                 !is_lost_write_guarantee(playback.lab(), broken.property_id),
-                !is_history_violation(playback, broken),
+                !violates_main_history_guarantee(playback, broken),
             )
         };
         let first = broken
@@ -99,11 +99,11 @@ impl VerdictHeadline {
             };
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
-        if let Some(words) = blocked_writes_text(playback) {
+        if let Some(words) = lost_write_quorum_headline(playback) {
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
         // The weakest violated isolation level is the most informative, and labs list the strictest first.
-        let history = broken.iter().find(|broken| is_history_violation(playback, broken));
+        let history = broken.iter().find(|broken| violates_main_history_guarantee(playback, broken));
         let unpromised = history
             .or(broken.iter().find(|broken| is_lost_write_guarantee(playback.lab(), broken.property_id)));
         let unpromised = unpromised.or(broken.iter().rfind(|broken| is_isolation_level(broken.property_id)));
@@ -115,7 +115,7 @@ impl VerdictHeadline {
 }
 
 /// Returns a headline if replica groups have lost their write quorum, whether or not any client has tried to write.
-fn blocked_writes_text(playback: &Playback) -> Option<&'static str> {
+fn lost_write_quorum_headline(playback: &Playback) -> Option<&'static str> {
     let quorums = playback.lab().write_quorums(&playback.run().parameters);
     match quorums.iter().filter(|quorum| !is_quorum_reachable(quorum, playback.view())).count() {
         0 => None,
@@ -146,8 +146,11 @@ fn is_quorum_reachable(quorum: &Quorum, view: &ClusterView) -> bool {
 impl ViolatedProperty {
     /// The headline for this violation. The list holds all current violations, including this one.
     fn to_headline(&self, playback: &Playback, all_violations: &[ViolatedProperty]) -> VerdictHeadline {
-        let about =
-            if is_history_violation(playback, self) { HeadlineSubject::HistoryCheck } else { self.subject };
+        let about = if violates_main_history_guarantee(playback, self) {
+            HeadlineSubject::HistoryCheck
+        } else {
+            self.subject
+        };
         let (verdict, qualifier) = match self.guarantee_offer_status {
             // A guarantee that only applies later is reported like any other.
             GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedAfterHealing => {
@@ -180,7 +183,8 @@ impl ViolatedProperty {
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
         let proof =
             promise.and_then(|promise| promise.broken.as_ref()).map_or(&[][..], |breach| &breach.operations);
-        match stale_read::anomaly_name_override(self.property_id, &playback.timeline().operations, proof) {
+        match stale_read::more_accurate_anomaly_name(self.property_id, &playback.timeline().operations, proof)
+        {
             Some(anomaly) => anomaly.to_owned(),
             None => guarantees::violation_headline(
                 playback.lab(),
@@ -275,7 +279,7 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
     if judges && matches!(playback.main_verdict(), LiveVerdict::NotDecided { .. }) {
         return VerdictHeadline::new(Verdict::Undecided, "No verdict yet", "", HeadlineSubject::HistoryCheck);
     }
-    let (main, promised) = playback.main_guarantee_and_is_claimed();
+    let (main, promised) = playback.main_guarantee_and_whether_claimed();
     let of_history = judges && promised;
     let about = if of_history { HeadlineSubject::HistoryCheck } else { HeadlineSubject::NoViolation };
     let holds = if of_history { guarantee_holds_text(main) } else { GUARANTEES_HOLD_TEXT.to_owned() };
@@ -322,7 +326,7 @@ fn violated_properties(playback: &Playback) -> Vec<ViolatedProperty> {
         })
     };
     let mut broken: Vec<ViolatedProperty> = promises.iter().filter_map(guarantee).collect();
-    for (invariant, violating_event, _) in violated_invariants(playback) {
+    for (invariant, violating_event, _) in violated_invariants_excluding_guarantees(playback) {
         let guarantee_offer_status = match playback.attribute_violation(invariant.name) {
             run::ViolationCause::Outside { sentence, .. } => GuaranteeOfferStatus::Outside(sentence),
             run::ViolationCause::NotPromised { sentence } => GuaranteeOfferStatus::No(sentence),
@@ -335,7 +339,9 @@ fn violated_properties(playback: &Playback) -> Vec<ViolatedProperty> {
 }
 
 /// The violated invariants that are not also listed as guarantees, each with the event and time of its violation.
-pub fn violated_invariants(playback: &Playback) -> Vec<(&'static Invariant, EventId, Time)> {
+pub fn violated_invariants_excluding_guarantees(
+    playback: &Playback,
+) -> Vec<(&'static Invariant, EventId, Time)> {
     let is_listed =
         |name: &str| playback.guarantee_statuses().iter().any(|promise| promise.guarantee == name);
     let standings = playback.invariant_statuses().into_iter();
@@ -349,9 +355,9 @@ pub fn violated_invariants(playback: &Playback) -> Vec<(&'static Invariant, Even
         .collect()
 }
 
-fn is_history_violation(playback: &Playback, violation: &ViolatedProperty) -> bool {
+fn violates_main_history_guarantee(playback: &Playback, violation: &ViolatedProperty) -> bool {
     playback.has_history_verdict()
-        && violation.property_id == playback.main_guarantee_and_is_claimed().0.name()
+        && violation.property_id == playback.main_guarantee_and_whether_claimed().0.name()
 }
 
 /// Whether this is the ID of a transaction isolation level.

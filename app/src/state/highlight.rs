@@ -26,7 +26,7 @@ pub(super) enum HighlightMode {
     /// The causes and effects of the events that the user asked about.
     CausesAndEffects(Box<CachedCausalCone>),
     /// Only what one actor can know. `cached_knowledge` is `None` before the actor's first event and while a prediction is pending.
-    PointOfView { actor: ActorId, cached_knowledge: Option<Box<ActorKnowledge>> },
+    PointOfView { actor: ActorId, cached_knowledge: Option<Box<ActorCausalView>> },
 }
 
 /// The causal cone of a range of events.
@@ -38,19 +38,19 @@ pub(super) struct CachedCausalCone {
 }
 
 /// An actor's causal past, and the cluster as it appears from there.
-pub(super) struct ActorKnowledge {
+pub(super) struct ActorCausalView {
     last_event: EventId,
     /// The value of `Playback::trace_version` for which the cone is valid.
     trace_version: u64,
     causal_cone: CausalCone,
     /// The moment that `view` shows.
-    view_moment: RunPosition,
-    known_view: ClusterView,
+    known_view_moment: RunPosition,
+    cluster_view_known_to_actor: ClusterView,
 }
 
 impl HighlightMode {
     /// Brings the cache up to date. `explained_events` is the first and last event whose causes the user wants to see.
-    fn refresh_cached_cone(
+    fn refresh_cached_causal_cone(
         &mut self,
         playback: &Playback,
         explained_events: Option<(EventId, EventId)>,
@@ -62,13 +62,13 @@ impl HighlightMode {
                 *cached_knowledge = None
             }
             (HighlightMode::PointOfView { actor, cached_knowledge }, _) => {
-                *cached_knowledge = ActorKnowledge::compute(playback, *actor, cached_knowledge.take())
+                *cached_knowledge = ActorCausalView::compute(playback, *actor, cached_knowledge.take())
             }
             (HighlightMode::CausesAndEffects(causes), Some(explained_event_range))
                 if (causes.explained_event_range, causes.trace_version)
                     == (explained_event_range, trace_version) =>
             {
-                causes.cone.extend_future(trace);
+                causes.cone.add_new_events_to_future(trace);
             }
             (_, Some(explained_event_range)) => {
                 let cone = CausalCone::of_message(trace, explained_event_range.0, explained_event_range.1);
@@ -83,7 +83,7 @@ impl HighlightMode {
     }
 
     /// The actor whose point of view is shown, and what it knows.
-    fn point_of_view(&self) -> Option<(ActorId, &ActorKnowledge)> {
+    fn point_of_view(&self) -> Option<(ActorId, &ActorCausalView)> {
         let HighlightMode::PointOfView { actor, cached_knowledge } = self else { return None };
         Some((*actor, cached_knowledge.as_deref()?))
     }
@@ -92,7 +92,7 @@ impl HighlightMode {
     pub fn narration_line(&self, playback: &Playback) -> Option<String> {
         let (actor, knowledge) = self.point_of_view()?;
         let trace = playback.trace();
-        let facts = trace.facts.range(..trace.facts.first_index_from_event(playback.shown_event_count()));
+        let facts = trace.facts.range(..trace.facts.first_index_at_or_after(playback.shown_event_count()));
         let lens = CausalFilter::Knowledge { of: actor, cone: &knowledge.causal_cone };
         let mut recent = facts.rev().take(MAX_RECENT_FACTS_SEARCHED).filter(|fact| fact.matters);
         let fact = recent.find(|fact| lens.event_visibility(fact.event) == CausalVisibility::Normal);
@@ -100,26 +100,32 @@ impl HighlightMode {
     }
 }
 
-impl ActorKnowledge {
+impl ActorCausalView {
     /// What `actor` can know at the current moment. Reuses whatever is still valid in `cached`.
     fn compute(playback: &Playback, actor: ActorId, cached: Option<Box<Self>>) -> Option<Box<Self>> {
         playback.view().actor(actor)?;
-        let last_event = last_event_of(playback, actor)?;
-        let (trace_version, view_moment) = (playback.trace_version(), playback.shown_moment());
+        let last_event = latest_shown_event_of_actor(playback, actor)?;
+        let (trace_version, known_view_moment) = (playback.trace_version(), playback.shown_moment());
         let causal_cone = match cached
             .filter(|cached| (cached.last_event, cached.trace_version) == (last_event, trace_version))
         {
-            Some(cached) if cached.view_moment == view_moment => return Some(cached),
+            Some(cached) if cached.known_view_moment == known_view_moment => return Some(cached),
             Some(cached) => cached.causal_cone,
-            None => CausalCone::without_future(playback.trace(), last_event),
+            None => CausalCone::with_causal_past_only(playback.trace(), last_event),
         };
-        let known_view = view_known_to(playback, actor, &causal_cone);
-        Some(Box::new(Self { last_event, trace_version, causal_cone, view_moment, known_view }))
+        let cluster_view_known_to_actor = cluster_view_known_to(playback, actor, &causal_cone);
+        Some(Box::new(Self {
+            last_event,
+            trace_version,
+            causal_cone,
+            known_view_moment,
+            cluster_view_known_to_actor,
+        }))
     }
 }
 
 /// The actor's latest event up to the current moment.
-fn last_event_of(playback: &Playback, actor: ActorId) -> Option<EventId> {
+fn latest_shown_event_of_actor(playback: &Playback, actor: ActorId) -> Option<EventId> {
     let events = usize::try_from(playback.shown_event_count().0).ok()?;
     let trace = playback.trace();
     let index = trace.events.range(..events).rposition(|record| record.actor == Some(actor))?;
@@ -127,12 +133,12 @@ fn last_event_of(playback: &Playback, actor: ActorId) -> Option<EventId> {
 }
 
 /// The cluster reduced to what the actor `observer` can know from its causal past, `cone`.
-fn view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCone) -> ClusterView {
+fn cluster_view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCone) -> ClusterView {
     let lens = CausalFilter::Knowledge { of: observer, cone };
     let mut view = playback.view().clone();
     let story = playback.timeline();
     for actor in view.actors.iter_mut().filter(|actor| actor.id != observer) {
-        *actor = presumed_actor_view(playback, actor.id, observer, cone);
+        *actor = actor_view_assumed_by_observer(playback, actor.id, observer, cone);
     }
     view.flights.retain(|flight| {
         story
@@ -155,7 +161,7 @@ fn view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCone) -> C
 }
 
 /// What `observer` must assume about `actor`: that it still has the role that it had when `observer` last heard of it.
-fn presumed_actor_view(
+fn actor_view_assumed_by_observer(
     playback: &Playback,
     actor: ActorId,
     observer: ActorId,
@@ -216,7 +222,7 @@ impl State {
     pub(super) fn update_highlight(&mut self) {
         let (event_range, is_prediction_pending) =
             (self.causal_highlight_event_range(), self.is_prediction_pending());
-        self.highlight_mode.refresh_cached_cone(&self.playback, event_range, is_prediction_pending);
+        self.highlight_mode.refresh_cached_causal_cone(&self.playback, event_range, is_prediction_pending);
     }
 
     /// The lens through which the canvas and the timeline draw the run, if any.
@@ -241,11 +247,11 @@ impl State {
     }
 
     /// Switches between the selected actor's point of view and the global view.
-    pub(super) fn toggle_point_of_view(&mut self) {
+    pub(super) fn toggle_actor_point_of_view(&mut self) {
         match (&self.highlight_mode, &self.selection) {
             (HighlightMode::PointOfView { .. }, _) => self.highlight_mode = HighlightMode::NoHighlight,
             (_, Selection::Actor(_)) if self.is_prediction_pending() => {
-                self.toasts.show_message(super::PREDICT_FIRST_MESSAGE)
+                self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
             }
             (_, Selection::Actor(actor)) => {
                 self.highlight_mode = HighlightMode::PointOfView { actor: *actor, cached_knowledge: None }
@@ -258,7 +264,7 @@ impl State {
     pub fn displayed_view(&self) -> &ClusterView {
         self.highlight_mode
             .point_of_view()
-            .map_or_else(|| self.playback.view(), |(_, knowledge)| &knowledge.known_view)
+            .map_or_else(|| self.playback.view(), |(_, knowledge)| &knowledge.cluster_view_known_to_actor)
     }
 }
 

@@ -64,7 +64,7 @@ impl ImportedHistorySession {
             ));
         }
         let history_kind = match imported.subject {
-            HistoryContents::Objects(_) => ModelHistoryKind::Operations,
+            HistoryContents::Objects(_) => ModelHistoryKind::SingleObjectOperations,
             HistoryContents::Transactions(_) => ModelHistoryKind::Transactions,
         };
         let ConvertedHistory { timeline_data, has_timestamps, timeline_index_by_history_index } =
@@ -193,13 +193,13 @@ impl ImportedHistorySession {
     /// Plays and checks for one frame, at this speed factor. Returns whether another frame is needed immediately.
     pub(super) fn advance_frame(&mut self, seconds: f64, speed_factor: f32) -> bool {
         if self.is_playing {
-            self.play_for(seconds, speed_factor);
+            self.advance_playhead_by_seconds(seconds, speed_factor);
         }
         let checking = self.consistency_check.as_mut().is_ok_and(IncrementalHistoryCheck::advance_one_frame);
         self.is_playing || checking
     }
 
-    fn play_for(&mut self, seconds: f64, speed_factor: f32) {
+    fn advance_playhead_by_seconds(&mut self, seconds: f64, speed_factor: f32) {
         let span = self.timeline_data.end.0 as f64;
         let step = span / WHOLE_HISTORY_PLAYBACK_SECONDS * seconds * f64::from(speed_factor);
         let to = Time(self.current_moment.at.0.saturating_add(step as u64)).min(self.timeline_data.end);

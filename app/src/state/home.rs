@@ -11,7 +11,7 @@ use crate::command::{Command as Key, CommandCategory};
 use crate::text_format::{capitalize_first, format_count_with_noun};
 
 /// The home page's problem topics, with the labs that show each. Every lab is listed exactly once.
-const LAB_IDS_BY_PROBLEM: &[(&str, &[&str])] = &[
+const LAB_IDS_BY_PROBLEM_TOPIC: &[(&str, &[&str])] = &[
     ("Lost writes", &["raft", "chain", "log"]),
     ("Stale reads", &["dynamo", "derived"]),
     ("Conflicting edits", &["documents"]),
@@ -92,12 +92,12 @@ pub fn next_lesson_after(lesson: &Lesson, saved: &SavedState) -> Option<&'static
         .chain(before)
         .copied()
         .find(left)
-        .or_else(|| first_unlocked_lesson(saved, Some(&lesson.id)))
+        .or_else(|| next_unfinished_lesson(saved, Some(&lesson.id)))
 }
 
 /// The first unfinished lesson, other than `except`, whose prerequisites are finished. If there is none, the first unfinished
 /// one.
-fn first_unlocked_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'static Lesson> {
+fn next_unfinished_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'static Lesson> {
     let mut left: Vec<&Lesson> = learning_paths().into_iter().flat_map(|path| path.lessons).collect();
     left.retain(|lesson| !saved.has_finished_lesson(&lesson.id) && except != Some(lesson.id.as_str()));
     let is_ready = |lesson: &&&Lesson| lesson.needs.iter().all(|id| saved.has_finished_lesson(id));
@@ -106,8 +106,8 @@ fn first_unlocked_lesson(saved: &SavedState, except: Option<&str>) -> Option<&'s
 
 /// The labs, grouped by the problem that they show.
 pub fn labs_by_problem() -> Vec<(&'static str, Vec<&'static dyn Lab>)> {
-    let named = |id: &str| LAB_IDS_BY_PROBLEM.iter().any(|(_, labs)| labs.contains(&id));
-    let mut troubles: Vec<_> = LAB_IDS_BY_PROBLEM
+    let named = |id: &str| LAB_IDS_BY_PROBLEM_TOPIC.iter().any(|(_, labs)| labs.contains(&id));
+    let mut troubles: Vec<_> = LAB_IDS_BY_PROBLEM_TOPIC
         .iter()
         .map(|(name, labs)| (*name, labs.iter().filter_map(|id| catalog::lab(id)).collect::<Vec<_>>()))
         .collect();
@@ -143,7 +143,7 @@ impl State {
     pub fn suggested_lesson(&self) -> Option<&'static Lesson> {
         match &self.lesson {
             Some(course) => next_lesson_after(course.lesson(), &self.saved),
-            None => first_unlocked_lesson(&self.saved, None),
+            None => next_unfinished_lesson(&self.saved, None),
         }
     }
 
@@ -182,7 +182,7 @@ impl State {
     }
 
     /// Leaves the home page if this action affects the run, so that the user sees its effect.
-    pub(super) fn leave_home_if_affects_run(&mut self, action: &UiAction) {
+    pub(super) fn leave_home_on_run_action(&mut self, action: &UiAction) {
         let of_the_run = match action {
             UiAction::Window(
                 Key::StartPresentation | Key::NextLabView | Key::ToggleNodePointOfView | Key::ToggleInspector,
@@ -228,7 +228,7 @@ mod tests {
         all.sort_unstable();
         assert_eq!(labs, all);
         assert_eq!(
-            LAB_IDS_BY_PROBLEM.iter().map(|(_, labs)| labs.len()).sum::<usize>(),
+            LAB_IDS_BY_PROBLEM_TOPIC.iter().map(|(_, labs)| labs.len()).sum::<usize>(),
             all.len(),
             "no such lab"
         );

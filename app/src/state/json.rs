@@ -102,7 +102,7 @@ impl State {
             let Some(document) = broken.or(promises.first()) else { return Value::Null };
             return guarantee_json(playback.lab(), document);
         }
-        let (guarantee, claimed) = playback.main_guarantee_and_is_claimed();
+        let (guarantee, claimed) = playback.main_guarantee_and_whether_claimed();
         let promise =
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == guarantee.name());
         let promised = promise.map_or(claimed, GuaranteeStatus::is_offered);

@@ -22,7 +22,7 @@ const MAX_CAPTION_CHARS: usize = 160;
 
 /// A time at which the run pauses, and the caption to show there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LectureStop {
+pub struct LecturePausePoint {
     at: Time,
     caption: String,
 }
@@ -31,26 +31,26 @@ pub struct LectureStop {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LectureLinkParams {
     /// The views below the canvas, named as in a lesson's `show:` line. The default is the timeline.
-    view_names: Option<String>,
-    stops: Vec<LectureStop>,
+    views_shown_below_canvas: Option<String>,
+    stops: Vec<LecturePausePoint>,
 }
 
 impl LectureLinkParams {
     /// Whether the link has any lecture parameters.
     pub fn is_any_param_set(&self) -> bool {
-        self.view_names.is_some() || !self.stops.is_empty()
+        self.views_shown_below_canvas.is_some() || !self.stops.is_empty()
     }
 
     /// Sets the views from the value of a parameter such as `show=logs,time`.
     pub fn set_view_names(&mut self, parts: &str) {
-        self.view_names = Some(clean_caption(parts));
+        self.views_shown_below_canvas = Some(clean_caption(parts));
     }
 
     /// Adds a stop from the value of a parameter such as `stop=1.2s The leader is cut off`.
     ///
     /// # Errors
     /// A message for the user, if the value does not start with a time or there are too many stops.
-    pub fn parse_and_add_stop(&mut self, text: &str) -> Result<(), String> {
+    pub fn parse_and_add_captioned_moment(&mut self, text: &str) -> Result<(), String> {
         let (at, caption) = run::text_format::split_first_word(text.trim());
         let at: RunPosition = at.parse().map_err(|error| {
             format!("Each “stop=” parameter in a link needs a time followed by a caption: {error}")
@@ -61,13 +61,14 @@ impl LectureLinkParams {
             ));
         }
         let index = self.stops.partition_point(|stop| stop.at <= at.at);
-        self.stops.insert(index, LectureStop { at: at.at, caption: clean_caption(caption) });
+        self.stops.insert(index, LecturePausePoint { at: at.at, caption: clean_caption(caption) });
         Ok(())
     }
 
     /// Writes these settings as link parameters.
     fn to_link_params(&self) -> String {
-        let show = self.view_names.iter().map(|parts| format!("&show={}", percent_encode(parts)));
+        let show =
+            self.views_shown_below_canvas.iter().map(|parts| format!("&show={}", percent_encode(parts)));
         let stops = self.stops.iter().map(|stop| {
             let at = RunPosition::at(stop.at);
             format!("&stop={}", percent_encode(format!("{at} {}", stop.caption).trim_end()))
@@ -91,9 +92,11 @@ pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String 
         .stops
         .iter()
         .take(MAX_LECTURE_STOPS)
-        .map(|(at, caption)| LectureStop { at: *at, caption: clean_caption(caption) });
-    let params =
-        LectureLinkParams { view_names: (!show.is_empty()).then(|| show.join(",")), stops: stops.collect() };
+        .map(|(at, caption)| LecturePausePoint { at: *at, caption: clean_caption(caption) });
+    let params = LectureLinkParams {
+        views_shown_below_canvas: (!show.is_empty()).then(|| show.join(",")),
+        stops: stops.collect(),
+    };
     let stage = if stage == WindowLayoutMode::Embedded { "embed" } else { "present" };
     format!("{}&{stage}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
 }
@@ -119,7 +122,8 @@ impl State {
         if !params.is_any_param_set() {
             return;
         }
-        let (view_id, shows_timeline) = self.parse_show_param(params.view_names.as_deref());
+        let (view_id, shows_timeline) =
+            self.parse_view_and_timeline_visibility(params.views_shown_below_canvas.as_deref());
         let (captioned_run, opening_caption) =
             (self.playback.run().clone(), clean_caption(caption.lines().next().unwrap_or_default()));
         let end = captioned_run.end;
@@ -136,7 +140,7 @@ impl State {
     }
 
     /// Resolves a `show=` value to the ID of a view and whether the timeline is shown.
-    fn parse_show_param(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
+    fn parse_view_and_timeline_visibility(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
             self.displayed_view().strips.iter().map(|strip| strip.title).collect();
@@ -175,7 +179,7 @@ impl State {
     }
 
     /// Whether a lab's view and the timeline, in that order, are shown below the canvas in presentation or embedded mode.
-    pub fn view_and_timeline_visibility(&self) -> [bool; 2] {
+    pub fn shows_lab_view_and_timeline(&self) -> [bool; 2] {
         self.active_lecture()
             .map_or([false, true], |lecture| [lecture.view_id.is_some(), lecture.shows_timeline])
     }
@@ -187,7 +191,8 @@ impl State {
             return self.is_overview_shown();
         }
         self.active_lecture().is_none_or(|lecture| {
-            lecture.params.view_names.is_none() || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
+            lecture.params.views_shown_below_canvas.is_none()
+                || self.lecture_view_id() == Some(OVERVIEW_TAB_ID)
         })
     }
 
@@ -196,12 +201,12 @@ impl State {
         self.active_lecture()?.view_id.as_deref()
     }
 
-    fn lecture_stops(&self) -> &[LectureStop] {
+    fn lecture_stops(&self) -> &[LecturePausePoint] {
         self.active_lecture().map_or(&[], |lecture| &lecture.params.stops)
     }
 
     /// Whether a lecture with stops is active.
-    pub fn has_lecture_stops(&self) -> bool {
+    pub fn has_lecture_pause_points(&self) -> bool {
         !self.lecture_stops().is_empty()
     }
 
@@ -235,12 +240,12 @@ impl State {
         let next = self.next_lecture_stop();
         match request {
             // A second press during playback jumps straight to the stop.
-            action::LectureAction::PlayToNextStop => match next {
+            action::LectureAction::PlayToNextCaption => match next {
                 Some(stop) if self.pace.is_playing() => self.seek(RunPosition::end_of(stop)),
                 _ if self.is_playback_at_end() => {}
                 _ => self.run_ui_command(Key::PlayOrPause),
             },
-            action::LectureAction::GoToPreviousStop => {
+            action::LectureAction::GoToPreviousPausePoint => {
                 let shown = self.seek_target_or_current();
                 let before = self.lecture_stops().iter().rfind(|stop| RunPosition::end_of(stop.at) < shown);
                 let to = before.map_or(Time::ZERO, |stop| stop.at);
@@ -261,7 +266,7 @@ impl State {
     }
 
     /// Pauses if forward playback has reached this stop.
-    pub(super) fn pause_at_lecture_stop(&mut self, stop: Option<Time>) {
+    pub(super) fn pause_if_stop_time_reached(&mut self, stop: Option<Time>) {
         if stop.is_some_and(|stop| self.playback.shown_moment().at >= stop)
             && self.pace.motion == PlaybackDirection::Forwards
         {
@@ -307,7 +312,7 @@ mod tests {
             (WindowLayoutMode::Presentation, (0, "Raft")),
             "it begins at the beginning"
         );
-        assert_eq!((state.view_and_timeline_visibility(), state.active_view_id()), ([true, false], "Logs"));
+        assert_eq!((state.shows_lab_view_and_timeline(), state.active_view_id()), ([true, false], "Logs"));
         assert!(state.visible_summary().is_none(), "nothing is told ahead");
         let steps = [
             (1_000, "Three agree"),
@@ -315,23 +320,23 @@ mod tests {
             (4_000, "n2 is gone & nobody minds"),
         ];
         for step in steps {
-            press(&mut state, action::LectureAction::PlayToNextStop);
+            press(&mut state, action::LectureAction::PlayToNextCaption);
             assert_eq!(seen(&state), step);
         }
-        press(&mut state, action::LectureAction::PlayToNextStop);
+        press(&mut state, action::LectureAction::PlayToNextCaption);
         assert!(state.toasts.visible_toasts().is_empty(), "a clicker may be pressed once too often");
         for step in [steps[1], steps[0], (0, "Raft"), (0, "Raft")] {
-            press(&mut state, action::LectureAction::GoToPreviousStop);
+            press(&mut state, action::LectureAction::GoToPreviousPausePoint);
             assert_eq!(seen(&state), step);
         }
         // A second press jumps to the stop.
-        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextStop));
+        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextCaption));
         state.tick(0.01);
-        press(&mut state, action::LectureAction::PlayToNextStop);
+        press(&mut state, action::LectureAction::PlayToNextCaption);
         assert_eq!(seen(&state), steps[0]);
         // A reload restores the lecture. Changing the run removes its captions, and returning to the workbench removes its stops.
         let saved = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
-        let address = state.record_url_fragment().unwrap();
+        let address = state.save_and_return_url_fragment().unwrap();
         let mut again = State::restore(SavedState { address: Some(address.clone()), ..saved });
         again.open_startup_link(&address, true);
         again.finish_background_work();
@@ -339,7 +344,7 @@ mod tests {
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.current_lecture_caption(), "");
         state.apply_action(UiAction::Stage(WindowLayoutMode::AllPanels));
-        assert!(!state.has_lecture_stops() && !state.url_fragment().unwrap().contains("stop="));
+        assert!(!state.has_lecture_pause_points() && !state.url_fragment().unwrap().contains("stop="));
     }
 
     #[test]

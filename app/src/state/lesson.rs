@@ -68,7 +68,7 @@ impl ActiveLesson {
     /// A message for the user, if the lesson cannot be started.
     pub fn begin(lesson: LessonHandle) -> Result<(ActiveLesson, Playback), String> {
         let (mut session, mut playback) = LessonSession::begin(lesson)?;
-        session.skip_recorded_searches();
+        session.treat_solution_searches_as_passed();
         playback.clear_undo_history();
         Ok((
             ActiveLesson {
@@ -85,7 +85,7 @@ impl ActiveLesson {
     }
 
     /// The view to put in front, once for each step that names one. A lesson that is resumed starts on the last view named so far.
-    pub(super) fn take_pending_view(&mut self) -> Option<String> {
+    pub(super) fn take_view_tab_to_show(&mut self) -> Option<String> {
         let steps = &self.lesson().steps[..=self.step_index()];
         let (index, strip) =
             steps.iter().enumerate().rev().find_map(|(index, step)| Some((index, step.strip.clone()?)))?;
@@ -93,16 +93,16 @@ impl ActiveLesson {
     }
 
     /// Whether the learner's program should now replace the starter. This is true once each time that a continuing step is entered.
-    pub(super) fn take_program_load_due(&mut self) -> bool {
+    pub(super) fn take_learner_program_load_flag(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
             && self.phase() != StepPhase::Done
-            && self.current_step().program_source_step(self.lesson()).is_some()
+            && self.current_step().continued_lesson_and_step_ids(self.lesson()).is_some()
     }
 
     /// Records a command that the learner gave while working on the goal. Returns whether the run should play.
-    pub(super) fn record_command_should_play(&mut self, playback: &Playback) -> bool {
-        self.pause_scheduler.record_command_should_play(self.session.step(), playback)
+    pub(super) fn should_play_after_recording_command(&mut self, playback: &Playback) -> bool {
+        self.pause_scheduler.count_command_and_check_autoplay(self.session.step(), playback)
     }
 
     /// Resumes a lesson at a step. The earlier steps are replayed from their recorded solutions, so that every checkpoint exists.
@@ -162,7 +162,7 @@ impl ActiveLesson {
         if with_solution {
             course.perform_solution(&mut playback)?;
         } else {
-            course.session.play_to_question(&mut playback).map_err(|stuck| stuck.to_string())?;
+            course.session.play_until_learner_must_act(&mut playback).map_err(|stuck| stuck.to_string())?;
         }
         Ok((course, playback))
     }
@@ -172,9 +172,9 @@ impl ActiveLesson {
     /// # Errors
     /// A message for the user, if the solution does not reach the goal.
     pub fn perform_solution(&mut self, playback: &mut Playback) -> Result<(), String> {
-        self.session.play_to_question(playback).map_err(|stuck| stuck.to_string())?;
+        self.session.play_until_learner_must_act(playback).map_err(|stuck| stuck.to_string())?;
         self.session.record_answer(LearnerAnswer::NotSure);
-        self.session.perform_solution(playback).map_err(|stuck| stuck.to_string())
+        self.session.apply_recorded_step_solution(playback).map_err(|stuck| stuck.to_string())
     }
 
     /// The lesson's definition.
@@ -216,7 +216,7 @@ impl ActiveLesson {
     pub fn is_waiting_on_simulation(&self) -> bool {
         match self.phase() {
             StepPhase::AutoPlaying => true,
-            StepPhase::AwaitingLearnerAction => self.session.is_performing_solution(),
+            StepPhase::AwaitingLearnerAction => self.session.is_solution_playback_in_progress(),
             StepPhase::AwaitingPrediction | StepPhase::Done => false,
         }
     }
@@ -240,7 +240,7 @@ impl ActiveLesson {
                 self.selected_answer_index.is_some(),
             ),
             StepPhase::AwaitingLearnerAction
-                if !step.button.is_empty() && !session.is_performing_solution() =>
+                if !step.button.is_empty() && !session.is_solution_playback_in_progress() =>
             {
                 main(&step.button, action::LessonAction::PerformStepForLearner, true)
             }
@@ -276,7 +276,7 @@ impl ActiveLesson {
 
     /// Whether the learner has yet to answer a prediction question. The run is then paused, and nothing may reveal the answer.
     pub fn is_prediction_pending(&self) -> bool {
-        self.session.is_question_open()
+        self.session.is_awaiting_prediction()
     }
 
     /// The selected but unsubmitted answer: a choice's index, or the number of choices for "I am not sure".
@@ -290,7 +290,7 @@ impl ActiveLesson {
     }
 
     /// The hints that are due after the learner's idle time.
-    pub fn due_hints(&self) -> Vec<&HintKind> {
+    pub fn hints_due_after_idle_time(&self) -> Vec<&HintKind> {
         self.session.due_hints(self.idle_duration()).collect()
     }
 
@@ -310,7 +310,7 @@ impl ActiveLesson {
     }
 
     /// Adds to the learner's idle time.
-    pub fn add_idle_time(&mut self, seconds: f64) {
+    pub fn add_learner_idle_seconds(&mut self, seconds: f64) {
         self.idle_seconds += seconds;
     }
 
@@ -327,7 +327,7 @@ impl ActiveLesson {
         saved: &mut SavedState,
     ) -> Option<StepPhaseChange> {
         let until = self.pause_scheduler.clamp_to_pending_pause(playback, until);
-        let signal = self.session.advance(playback, until);
+        let signal = self.session.play_until_phase_change(playback, until);
         let signal = signal.or_else(|| {
             self.pause_scheduler.take_due_pause(playback).then_some(StepPhaseChange::AwaitingLearner)
         });
@@ -336,7 +336,7 @@ impl ActiveLesson {
 
     /// Like [`ActiveLesson::play_until`], but also stops as soon as a significant message is in flight. When time passes quickly, a single
     /// frame could otherwise skip a message's whole flight.
-    pub fn advance_until_significant_message(
+    pub fn play_until_significant_message(
         &mut self,
         playback: &mut Playback,
         until: Time,
@@ -346,7 +346,7 @@ impl ActiveLesson {
         while playback.shown_moment().at < until {
             let next = (playback.shown_moment().at + SIGNIFICANT_MESSAGE_POLL_INTERVAL).min(until);
             let signal = self.play_until(playback, next, saved);
-            if signal.is_some() || playback_speed::has_significant_message(playback.view()) {
+            if signal.is_some() || playback_speed::has_deliverable_non_routine_message(playback.view()) {
                 return signal;
             }
         }

@@ -56,7 +56,7 @@ impl State {
         // Pressing the step's button leaves the welcome screen.
         self.saved.layout.first &= action != LessonAction::PerformStepForLearner;
         self.reset_after_run_edit();
-        self.reveal_lesson_panels();
+        self.reveal_panels_for_lesson_step();
         match should_play {
             Ok(true) => self.start_playing(PlaybackDirection::Forwards),
             Ok(false) => self.check_lesson_goal(),
@@ -87,7 +87,7 @@ impl State {
                     shelf.strip.clear();
                 }
                 self.saved.layout = PanelLayout { first: false, shelves, ..PanelLayout::default() };
-                self.reveal_lesson_panels();
+                self.reveal_panels_for_lesson_step();
                 if plays {
                     self.start_playing(PlaybackDirection::Forwards);
                 }
@@ -108,7 +108,7 @@ impl State {
     /// Replaces the open run with a resumed lesson.
     pub(super) fn switch_to_resumed_lesson(&mut self, active_lesson: ActiveLesson, playback: run::Playback) {
         self.playback = playback;
-        self.narration.summary = None;
+        self.narration.shared_run_summary = None;
         self.pace.motion = if active_lesson.phase() == lessons::StepPhase::AutoPlaying {
             PlaybackDirection::Forwards
         } else {
@@ -116,7 +116,7 @@ impl State {
         };
         self.lesson = Some(active_lesson);
         self.saved.layout = PanelLayout { first: false, ..PanelLayout::default() };
-        self.reveal_lesson_panels();
+        self.reveal_panels_for_lesson_step();
     }
 
     /// Checks the lesson's goal after the user has moved or changed the run.
@@ -128,7 +128,7 @@ impl State {
     }
 
     /// After a command by the learner, plays or pauses the run as the lesson's step requires.
-    pub(super) fn play_or_pause_after_command(&mut self) {
+    pub(super) fn play_or_pause_for_lesson(&mut self) {
         let Some(active_lesson) = self
             .lesson
             .as_mut()
@@ -136,7 +136,7 @@ impl State {
         else {
             return;
         };
-        if !active_lesson.record_command_should_play(&self.playback) {
+        if !active_lesson.should_play_after_recording_command(&self.playback) {
             self.pause_playback();
         } else if !self.is_welcome_screen() && !self.is_playback_at_end() {
             self.start_playing(PlaybackDirection::Forwards);
@@ -153,21 +153,21 @@ impl State {
         if signal == Some(StepPhaseChange::StepDone) {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
-        self.reveal_lesson_panels();
+        self.reveal_panels_for_lesson_step();
     }
 
     /// Shows the panels that the lesson's current step needs, in addition to those of earlier steps.
-    pub fn reveal_lesson_panels(&mut self) {
+    pub fn reveal_panels_for_lesson_step(&mut self) {
         self.load_previous_step_program();
         self.save_passing_program();
-        let front = self.lesson.as_mut().and_then(ActiveLesson::take_pending_view);
+        let front = self.lesson.as_mut().and_then(ActiveLesson::take_view_tab_to_show);
         let title = self
             .view_tab_ids()
             .into_iter()
             .find(|id| front.as_ref().is_some_and(|name| self.view_matches_name(id, name)));
         title.iter().for_each(|title| self.show_view(title));
         let Some(active_lesson) = &self.lesson else { return };
-        for panel in active_lesson.session().revealed_elements() {
+        for panel in active_lesson.session().ui_elements_revealed_so_far() {
             self.saved.layout.reveal_panel(panel);
         }
     }

@@ -4,7 +4,7 @@
 //! second command. Instead it follows the rhythm of the step's recorded solution: after the learner's nth command, time passes
 //! as it does after the solution's nth command, and then the run pauses. The learner can still play and pause at any time.
 
-use lessons::condition::ConditionEventScope;
+use lessons::condition::EventsVisibleToCondition;
 use lessons::file::StepAction;
 use lessons::{Condition, LessonStep};
 use run::Playback;
@@ -15,19 +15,19 @@ use sim::Time;
 pub(super) struct LessonPauseScheduler {
     /// How many commands the learner has given in this step.
     learner_commands_in_step: usize,
-    pending_pause: Option<PendingPause>,
+    pending_pause: Option<ScheduledPlaybackPause>,
 }
 
 /// The run pauses once this time has come and this condition holds.
 #[derive(Clone, Debug)]
-struct PendingPause {
+struct ScheduledPlaybackPause {
     earliest_pause_at: Time,
-    condition: Option<(Condition, ConditionEventScope)>,
+    pause_condition_and_scope: Option<(Condition, EventsVisibleToCondition)>,
 }
 
 impl LessonPauseScheduler {
     /// Counts a command by the learner, and returns whether the run should play.
-    pub fn record_command_should_play(&mut self, step: &LessonStep, playback: &Playback) -> bool {
+    pub fn count_command_and_check_autoplay(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;
         let is_command = |action: &StepAction| matches!(action, StepAction::Command(_));
@@ -36,13 +36,18 @@ impl LessonPauseScheduler {
         if !step.button.is_empty() || self.learner_commands_in_step + 1 >= gaps.len() {
             return true;
         }
-        let mut pause = PendingPause { earliest_pause_at: playback.shown_moment().at, condition: None };
+        let mut pause = ScheduledPlaybackPause {
+            earliest_pause_at: playback.shown_moment().at,
+            pause_condition_and_scope: None,
+        };
         for action in gaps[self.learner_commands_in_step] {
             match action {
                 StepAction::Wait(span) => pause.earliest_pause_at += *span,
                 StepAction::Until(condition) => {
-                    pause.condition =
-                        Some((condition.clone(), ConditionEventScope { since: playback.shown_event_count() }))
+                    pause.pause_condition_and_scope = Some((
+                        condition.clone(),
+                        EventsVisibleToCondition { since: playback.shown_event_count() },
+                    ))
                 }
                 _ => {}
             }
@@ -60,9 +65,12 @@ impl LessonPauseScheduler {
 
     /// Whether the run should pause now. This is true only once.
     pub fn take_due_pause(&mut self, playback: &Playback) -> bool {
-        let is_due = |pause: &mut PendingPause| {
+        let is_due = |pause: &mut ScheduledPlaybackPause| {
             playback.shown_moment().at >= pause.earliest_pause_at
-                && pause.condition.as_ref().is_none_or(|(condition, scope)| condition.holds(playback, *scope))
+                && pause
+                    .pause_condition_and_scope
+                    .as_ref()
+                    .is_none_or(|(condition, scope)| condition.holds(playback, *scope))
         };
         self.pending_pause.take_if(is_due).is_some()
     }
@@ -82,21 +90,21 @@ mod tests {
         let (_, mut playback) = LessonSession::begin(lesson.clone()).unwrap();
         let (mut pace, step) = (LessonPauseScheduler::default(), &lesson.steps[0]);
         playback.issue_command(sim::command::parse_command("crash n1").unwrap()).unwrap();
-        assert!(!pace.record_command_should_play(step, &playback), "the next command follows at once");
-        assert!(pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback));
+        assert!(!pace.count_command_and_check_autoplay(step, &playback), "the next command follows at once");
+        assert!(pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback));
         let due = pace.clamp_to_pending_pause(&playback, Time::millis(20_000));
         assert_eq!(due, playback.shown_moment().at + Span::secs(2));
         playback.advance_to(due);
         assert!(pace.take_due_pause(&playback) && !pace.take_due_pause(&playback));
         assert!(
-            pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback),
+            pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback),
             "n1 is still down"
         );
         playback.issue_command(sim::command::parse_command("restart n1").unwrap()).unwrap();
         playback.advance_to(due + Span::secs(1));
         assert!(pace.take_due_pause(&playback));
         assert!(
-            pace.record_command_should_play(step, &playback) && !pace.take_due_pause(&playback),
+            pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback),
             "after the last, the run plays on"
         );
     }

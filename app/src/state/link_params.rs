@@ -27,12 +27,12 @@ use super::lecture::LectureLinkParams;
 use super::percent_encoding::percent_decode;
 pub use super::percent_encoding::percent_encode;
 use super::run_summary::RunSummaryState;
-use super::{State, UiShellRequest};
-use crate::action::{self, RunVariation, SidePanelTab, WindowLayoutMode};
+use super::{AppShellRequest, State};
+use crate::action::{self, ComparedRunDifference, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
 
 /// [`State::finish_background_work`] gives up after this many frames, and leaves partial results.
-const MAX_BACKGROUND_WORK_FRAMES: u32 = 10_000;
+const MAX_FRAMES_FINISHING_BACKGROUND_WORK: u32 = 10_000;
 /// The limit on the address, in bytes. Some chat apps truncate longer ones.
 const MAX_URL_FRAGMENT_BYTES: usize = 1_900;
 
@@ -52,7 +52,7 @@ pub struct ParsedLinkParams {
     /// The sender's caption.
     pub say: Option<String>,
     /// The variant to compare the run with.
-    pub beside: Option<RunVariation>,
+    pub beside: Option<ComparedRunDifference>,
     /// The lesson to open, and its step, from 0.
     pub lesson: Option<(String, usize)>,
     /// The lesson's text, if the link contains it.
@@ -65,7 +65,7 @@ pub struct ParsedLinkParams {
 
 impl ParsedLinkParams {
     /// Whether the link has parameters that can apply to a run that is already open.
-    pub fn applies_to_open_run(&self) -> bool {
+    pub fn has_params_for_open_run(&self) -> bool {
         let shown = self.stage != WindowLayoutMode::AllPanels
             || self.play
             || self.beside.is_some()
@@ -85,7 +85,7 @@ impl ParsedLinkParams {
                 ("play", _) => linked.play = true,
                 ("show", parts) => linked.lecture.set_view_names(&percent_decode(parts)),
                 ("stop", text) => {
-                    if let Err(error) = linked.lecture.parse_and_add_stop(&percent_decode(text)) {
+                    if let Err(error) = linked.lecture.parse_and_add_captioned_moment(&percent_decode(text)) {
                         linked.wrong = Some(error);
                     }
                 }
@@ -141,11 +141,11 @@ impl ParsedLinkParams {
 }
 
 /// Parses the value of `beside=`, which is `PARAM=VALUE` or a lab's ID.
-pub fn parse_run_variation(text: &str) -> Option<RunVariation> {
+pub fn parse_run_variation(text: &str) -> Option<ComparedRunDifference> {
     if text.contains('=') {
-        return Some(RunVariation::Setting(text.to_owned()));
+        return Some(ComparedRunDifference::Setting(text.to_owned()));
     }
-    catalog::lab(text).map(|lab| RunVariation::Lab(lab.about().id))
+    catalog::lab(text).map(|lab| ComparedRunDifference::Lab(lab.about().id))
 }
 
 /// Parses `lost-write.3` as a lesson and a step index from 0. A file name without a number means the first step.
@@ -184,13 +184,13 @@ impl State {
         }
         let caption = linked.say.unwrap_or_default();
         self.open_lecture(linked.lecture, &caption, linked.run.is_some());
-        if linked.run.is_some() && self.lesson.is_none() && !self.has_lecture_stops() {
+        if linked.run.is_some() && self.lesson.is_none() && !self.has_lecture_pause_points() {
             let until = if linked.play {
                 sim::RunPosition::end_of(self.playback.run().end)
             } else {
                 self.seek_target_or_current()
             };
-            self.start_summary(until, &caption);
+            self.start_summarizing_opened_run(until, &caption);
             self.linkable_view.run_time_when_link_opened =
                 (!self.playback.run().commands.is_empty()).then_some(until.at);
         }
@@ -216,7 +216,7 @@ impl State {
     /// Pauses playback and blocks until the per-frame background work has finished.
     pub fn finish_background_work(&mut self) {
         self.pause_playback();
-        let _ = (0..MAX_BACKGROUND_WORK_FRAMES).find(|_| !self.tick(0.0));
+        let _ = (0..MAX_FRAMES_FINISHING_BACKGROUND_WORK).find(|_| !self.tick(0.0));
     }
 
     /// The target of the seek in progress, or else the current moment.
@@ -229,12 +229,12 @@ impl State {
         if self.stage != mode {
             self.stage = mode;
             self.saved.layout.first = false;
-            self.requests.push(UiShellRequest::ApplyPreferences);
+            self.requests.push(AppShellRequest::ApplyPreferences);
         }
     }
 
     /// The sender's caption, if a summary of the current run is shown.
-    fn visible_summary_caption(&self) -> Option<&str> {
+    fn shared_link_caption(&self) -> Option<&str> {
         self.visible_summary()
             .filter(|telling| telling.is_summary_of(self.playback.run()))
             .map(RunSummaryState::link_caption)
@@ -250,11 +250,11 @@ impl State {
         let mut add = |word: &str, text: &str| link.push_str(&format!("&{word}={}", percent_encode(text)));
         if let Some(beside) = &self.beside {
             match beside.variation() {
-                RunVariation::Setting(assignment) => add("beside", assignment),
-                RunVariation::Lab(id) => add("beside", id),
+                ComparedRunDifference::Setting(assignment) => add("beside", assignment),
+                ComparedRunDifference::Lab(id) => add("beside", id),
             }
         }
-        if let Some(caption) = self.visible_summary_caption().filter(|caption| !caption.is_empty()) {
+        if let Some(caption) = self.shared_link_caption().filter(|caption| !caption.is_empty()) {
             add("say", caption);
         }
         link
@@ -275,7 +275,7 @@ impl State {
         let mut address =
             if self.lesson.is_some() { self.link_without_view_params() } else { self.share_link() };
         // An empty `say=` records that the summary is shown without a caption.
-        address.push_str(if self.visible_summary_caption() == Some("") { "&say=" } else { "" });
+        address.push_str(if self.shared_link_caption() == Some("") { "&say=" } else { "" });
         let assignment = self.assignment.as_ref().map(ActiveAssignment::link_params).unwrap_or_default();
         address.push_str(&assignment);
         if let Some(course) = &self.lesson {
@@ -290,7 +290,7 @@ impl State {
             WindowLayoutMode::Presentation => "&present",
         });
         address.push_str(&self.lecture_link_params());
-        if self.has_lecture_stops() && address.len() > MAX_URL_FRAGMENT_BYTES {
+        if self.has_lecture_pause_points() && address.len() > MAX_URL_FRAGMENT_BYTES {
             // Keep the link that opened the lecture. Reloading it restarts the lecture.
             return None;
         }
@@ -302,7 +302,7 @@ impl State {
     }
 
     /// Returns [`State::url_fragment`] and records it in the saved state, so that a reload of that address can be recognised.
-    pub fn record_url_fragment(&mut self) -> Option<String> {
+    pub fn save_and_return_url_fragment(&mut self) -> Option<String> {
         let address = self.url_fragment()?;
         self.saved.address = Some(address.clone());
         Some(address)
@@ -347,9 +347,9 @@ mod tests {
     fn the_address_restores_the_view() {
         let mut state = lab();
         assert_eq!(state.url_fragment().as_deref(), Some(state.playback.shareable_link().as_str()));
-        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(RunVariation::Setting(
-            "nodes=3".to_owned(),
-        ))));
+        state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+            ComparedRunDifference::Setting("nodes=3".to_owned()),
+        )));
         let words = assignment_link_params(
             &Assignment::from_task_and_goal("Crash it", "down(n2)", Some(1), None).unwrap(),
         );

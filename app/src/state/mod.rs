@@ -76,7 +76,7 @@ use toast::ToastQueue;
 
 /// A task for the shell. The state itself has no access to the clipboard, files or the screen.
 #[derive(Clone, Debug, PartialEq)]
-pub enum UiShellRequest {
+pub enum AppShellRequest {
     /// Copy this text to the clipboard.
     Copy(String),
     OpenPalette,
@@ -98,7 +98,7 @@ pub enum UiShellRequest {
     /// Apply the theme, text size and motion preferences, which have changed.
     ApplyPreferences,
     /// Delete the backup of unusable saved state.
-    DeleteBackup,
+    DeleteSavedStateBackup,
 }
 
 /// Everything that the window shows and remembers.
@@ -159,23 +159,23 @@ pub struct State {
     /// The backup of saved state that could not be used: the JSON of a [`SavedState`], possibly damaged.
     pub aside: Option<String>,
     /// The runs that Back and Forward lead to.
-    run_history: run_navigation::RunNavigationHistory,
+    navigation_history: run_navigation::RunNavigationHistory,
     /// Short, temporary messages.
     pub toasts: ToastQueue,
     /// The progress of a long seek, from 0 to 1, while one is under way.
     pub working: Option<f32>,
     /// Pending tasks for the shell, oldest first.
-    pub requests: Vec<UiShellRequest>,
+    pub requests: Vec<AppShellRequest>,
     /// Whether the window is wide enough to dock the inspector at its side.
     pub wide: bool,
     /// The violations and warnings that have already interrupted the user.
-    shown_alerts: alerts::AlertHistory,
+    shown_alerts: alerts::AlertsAlreadyShown,
     /// Keeps [`crash_recovery_link`] up to date.
-    crash_link_refresher: crash_link::RecoveryLinkRefresher,
+    crash_link_refresher: crash_link::CrashRecoveryLinkTimer,
 }
 
 /// Shown when the user tries to move on while a lesson is waiting for a prediction.
-const PREDICT_FIRST_MESSAGE: &str = "Make your prediction first";
+const MAKE_PREDICTION_FIRST_MESSAGE: &str = "Make your prediction first";
 
 impl State {
     /// Creates the state for this run, with the data saved from earlier visits.
@@ -208,13 +208,13 @@ impl State {
             collects: false,
             page_address: "#".to_owned(),
             aside: None,
-            run_history: run_navigation::RunNavigationHistory::default(),
+            navigation_history: run_navigation::RunNavigationHistory::default(),
             toasts: ToastQueue::default(),
             working: None,
-            requests: vec![UiShellRequest::ApplyPreferences],
+            requests: vec![AppShellRequest::ApplyPreferences],
             wide: false,
-            shown_alerts: alerts::AlertHistory::default(),
-            crash_link_refresher: crash_link::RecoveryLinkRefresher::default(),
+            shown_alerts: alerts::AlertsAlreadyShown::default(),
+            crash_link_refresher: crash_link::CrashRecoveryLinkTimer::default(),
         }
     }
 

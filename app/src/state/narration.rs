@@ -11,7 +11,7 @@ use super::run_summary::{self, RunSummaryState};
 #[derive(Default)]
 pub(super) struct NarrationState {
     /// The summary of a shared run, which may still be in progress.
-    pub summary: Option<RunSummaryState>,
+    pub shared_run_summary: Option<RunSummaryState>,
     /// The views and stops for presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,
 }
@@ -21,7 +21,7 @@ fn describe_latest_event(playback: &Playback) -> String {
     let shown = playback.shown_moment();
     let events = playback.view().events;
     let trace = playback.trace();
-    let fact = trace.facts.previous_significant_index(trace.facts.first_index_from_event(events));
+    let fact = trace.facts.previous_significant_index(trace.facts.first_index_at_or_after(events));
     let fact = fact.and_then(|index| trace.facts.get(index));
     let marks = &trace.story.marks;
     let mark = marks[..marks.partition_point(|mark| mark.event < events)].last();

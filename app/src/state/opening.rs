@@ -51,7 +51,7 @@ impl State {
             Err(ExtractLinkError::NoLinkFound) => text,
             Err(error) => return Err(error.to_string()),
         };
-        if deferred::is_linked_lesson_missing(text) {
+        if deferred::is_linked_lesson_awaiting_download(text) {
             self.defer_until_downloaded(crate::action::UiAction::OpenText(text.to_owned()));
             return Ok(());
         }
@@ -67,7 +67,7 @@ impl State {
                 return Ok(());
             }
             // A link without a run applies to the open run.
-            None if linked.applies_to_open_run() => {}
+            None if linked.has_params_for_open_run() => {}
             None => {
                 Run::from_link(text, catalog::labs()).map_err(|error| error.to_string())?;
             }

@@ -127,10 +127,12 @@ pub fn matching_labs(query: &str) -> Vec<&'static dyn Lab> {
     if query.trim().is_empty() {
         return catalog::labs().to_vec();
     }
-    let matcher = LAB_MATCHER_CACHE[usize::from(crate::downloads::are_texts_available())].get_or_init(|| {
-        let entries: Vec<SearchEntry> = catalog::labs().iter().map(|lab| entries::lab_entry(*lab)).collect();
-        index::build_matcher(&entries, catalog::LABS[0])
-    });
+    let matcher =
+        LAB_MATCHER_CACHE[usize::from(crate::downloads::are_downloaded_texts_ready())].get_or_init(|| {
+            let entries: Vec<SearchEntry> =
+                catalog::labs().iter().map(|lab| entries::lab_entry(*lab)).collect();
+            index::build_matcher(&entries, catalog::LABS[0])
+        });
     let mut scored: Vec<_> =
         matcher.score_documents(query).into_iter().zip(catalog::labs().iter().copied()).collect();
     scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));

@@ -26,19 +26,19 @@ pub const SPEED_FACTORS: &[f32] = &[0.062_5, 0.125, 0.25, 0.5, 1.0, 2.0, 4.0, 8.
 /// How long a significant message is on screen at normal speed.
 const MESSAGE_ON_SCREEN_SECONDS: f64 = 1.0;
 /// How long a routine message, such as a heartbeat, is on screen at normal speed.
-const ROUTINE_MESSAGE_SCREEN_SECONDS: f64 = 0.35;
+const ROUTINE_MESSAGE_ON_SCREEN_SECONDS: f64 = 0.35;
 /// The longest time spent on a stretch with no message in flight.
-const MAX_IDLE_SCREEN_SECONDS: f64 = 0.35;
+const MAX_SECONDS_SHOWING_IDLE_NETWORK: f64 = 0.35;
 /// The minimum rate during such a stretch, in virtual nanoseconds per second. A rate proportional only to the remaining time
 /// would never reach the end.
 const MIN_IDLE_PLAYBACK_RATE: f64 = 3e8;
 /// While a lesson waits, an uneventful stretch plays normally for this many seconds. The rate then doubles every
-/// [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_RATE_WHILE_LESSON_WAITS`].
+/// [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_SPEED_WHILE_LESSON_WAITS`].
 const IDLE_SECONDS_BEFORE_SPEEDUP: f64 = 0.4;
 /// While a lesson waits, significant messages move this many times faster than usual.
 const SPEEDUP_WHILE_LESSON_WAITS: f64 = 1.5;
 const IDLE_SECONDS_PER_RATE_DOUBLING: f64 = 0.2;
-const MAX_RATE_WHILE_LESSON_WAITS: f64 = 1.5e9;
+const MAX_SPEED_WHILE_LESSON_WAITS: f64 = 1.5e9;
 /// If significant messages are always in flight, the learner has seen enough after this many seconds. The rate then doubles every
 /// [`BUSY_SECONDS_PER_RATE_DOUBLING`].
 const BUSY_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
@@ -62,7 +62,7 @@ pub struct PlaybackSpeed {
     /// The number of seconds since a significant message was last in flight.
     seconds_without_significant_message: f64,
     /// The total number of seconds during the current wait in which significant messages were in flight.
-    seconds_with_significant_messages: f64,
+    significant_traffic_seconds_this_wait: f64,
 }
 
 impl Default for PlaybackSpeed {
@@ -73,7 +73,7 @@ impl Default for PlaybackSpeed {
             virtual_ns_per_second: 0.0,
             leftover_fractional_ns: 0.0,
             seconds_without_significant_message: 0.0,
-            seconds_with_significant_messages: 0.0,
+            significant_traffic_seconds_this_wait: 0.0,
         }
     }
 }
@@ -133,11 +133,17 @@ impl PlaybackSpeed {
 
     /// Raises the `desired_rate` rate while the user is waiting for something. It grows with the time since the last significant
     /// message, or with the time already spent watching such messages.
-    pub fn lesson_wait_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
-        if has_significant_message(view) {
+    pub fn accelerated_rate_while_waiting(
+        &mut self,
+        frame_seconds: f64,
+        desired_rate: f64,
+        view: &ClusterView,
+    ) -> f64 {
+        if has_deliverable_non_routine_message(view) {
             self.seconds_without_significant_message = 0.0;
-            self.seconds_with_significant_messages += frame_seconds;
-            let doublings = (self.seconds_with_significant_messages - BUSY_SECONDS_BEFORE_SPEEDUP).max(0.0)
+            self.significant_traffic_seconds_this_wait += frame_seconds;
+            let doublings = (self.significant_traffic_seconds_this_wait - BUSY_SECONDS_BEFORE_SPEEDUP)
+                .max(0.0)
                 / BUSY_SECONDS_PER_RATE_DOUBLING;
             return rate_after_doublings(desired_rate * SPEEDUP_WHILE_LESSON_WAITS, doublings);
         }
@@ -151,7 +157,7 @@ impl PlaybackSpeed {
 
     /// Resets the smoothing and the wait timers, after a pause or a seek.
     pub fn reset_rate_smoothing(&mut self) {
-        (self.seconds_without_significant_message, self.seconds_with_significant_messages) = (0.0, 0.0);
+        (self.seconds_without_significant_message, self.significant_traffic_seconds_this_wait) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
         self.leftover_fractional_ns = 0.0;
     }
@@ -159,7 +165,7 @@ impl PlaybackSpeed {
 
 /// Doubles a rate this many times, up to the fastest rate that a waiting user can follow.
 fn rate_after_doublings(rate: f64, doublings: f64) -> f64 {
-    (rate * doublings.min(10.0).exp2()).min(MAX_RATE_WHILE_LESSON_WAITS.max(rate))
+    (rate * doublings.min(10.0).exp2()).min(MAX_SPEED_WHILE_LESSON_WAITS.max(rate))
 }
 
 /// The rate for this moment at normal speed, in virtual nanoseconds per second.
@@ -172,7 +178,7 @@ pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> 
         slowest
     } else {
         let idle = next_event_at.map_or(1e9, |at| at.since(now).0 as f64);
-        (idle / MAX_IDLE_SCREEN_SECONDS).max(MIN_IDLE_PLAYBACK_RATE)
+        (idle / MAX_SECONDS_SHOWING_IDLE_NETWORK).max(MIN_IDLE_PLAYBACK_RATE)
     };
     rate.within(MIN_PLAYBACK_RATE, MAX_PLAYBACK_RATE)
 }
@@ -184,13 +190,13 @@ fn moving_messages(view: &ClusterView) -> impl Iterator<Item = &InFlightMessageV
 }
 
 /// Whether a significant message is in flight: one that is not routine and will not be dropped by a partition.
-pub fn has_significant_message(view: &ClusterView) -> bool {
+pub fn has_deliverable_non_routine_message(view: &ClusterView) -> bool {
     moving_messages(view).any(|flight| !flight.routine && !flight.doomed)
 }
 
 fn playback_rate_for_message(flight: &InFlightMessageView) -> f64 {
     let span = flight.arrives.since(flight.sent).0 as f64;
-    span / if flight.routine { ROUTINE_MESSAGE_SCREEN_SECONDS } else { MESSAGE_ON_SCREEN_SECONDS }
+    span / if flight.routine { ROUTINE_MESSAGE_ON_SCREEN_SECONDS } else { MESSAGE_ON_SCREEN_SECONDS }
 }
 
 crate::deprecated::aliases!(state::playback_speed);
@@ -263,7 +269,8 @@ mod tests {
         let busy = view(vec![flight(false, 98, 103)]);
         let (mut pace, mut passed, mut frames) = (PlaybackSpeed::default(), 0, 0);
         while passed < 3_000_000_000 {
-            let wanted = pace.lesson_wait_rate(1.0 / 60.0, target_playback_rate(&busy, None), &busy);
+            let wanted =
+                pace.accelerated_rate_while_waiting(1.0 / 60.0, target_playback_rate(&busy, None), &busy);
             passed += pace.virtual_ns_for_frame(1.0 / 60.0, wanted);
             frames += 1;
             assert!(frames > 4 * 60 || passed < 50_000_000, "at first one sees them");

@@ -14,7 +14,7 @@ use super::State;
 use crate::action::SidePanelTab;
 use crate::downloads::{self, DownloadableText, text_file};
 
-const DEMOS_FILE: DownloadableText = text_file!("src/state/mistakes.txt");
+const POTHOLE_DEMOS_FILE: DownloadableText = text_file!("src/state/mistakes.txt");
 
 /// A ready-made demonstration of one pothole.
 pub struct PotholeDemo {
@@ -56,11 +56,11 @@ impl PotholeDemo {
 
 /// All demonstrations. They are parsed once, because a panel needs them in every frame.
 static ALL_DEMOS: LazyLock<Vec<PotholeDemo>> =
-    LazyLock::new(|| DEMOS_FILE.text().split("\n\n").filter_map(PotholeDemo::parse).collect());
+    LazyLock::new(|| POTHOLE_DEMOS_FILE.text().split("\n\n").filter_map(PotholeDemo::parse).collect());
 
 /// A lab's demonstrations. The web app has none until it has downloaded them.
 pub fn demos_for_lab(lab: &dyn Lab) -> Vec<&'static PotholeDemo> {
-    if !downloads::are_texts_available() {
+    if !downloads::are_downloaded_texts_ready() {
         return Vec::new();
     }
     let id = lab.about().id;
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn each_lab_has_three_demonstrations_whose_hints_cause_a_violation() {
-        let written = DEMOS_FILE.text().split("\n\n").count() - 1;
+        let written = POTHOLE_DEMOS_FILE.text().split("\n\n").count() - 1;
         assert_eq!(
             catalog::LABS.iter().map(|lab| demos_for_lab(*lab).len()).sum::<usize>(),
             written,

@@ -12,7 +12,7 @@ use super::link_params::ParsedLinkParams;
 use super::narration::NarrationState;
 use super::playback_speed::PlaybackDirection;
 use super::saved_state::PanelLayout;
-use super::{State, UiShellRequest};
+use super::{AppShellRequest, State};
 use crate::action::WindowLayoutMode;
 
 /// A run that the user has left, with its branches, its moment, and the lesson and layout that went with it.
@@ -21,7 +21,7 @@ struct SuspendedRun {
     lesson: Option<ActiveLesson>,
     assignment: Option<ActiveAssignment>,
     narration: NarrationState,
-    window_mode: WindowLayoutMode,
+    window_layout_mode: WindowLayoutMode,
     layout: PanelLayout,
 }
 
@@ -65,18 +65,18 @@ impl RunNavigationHistory {
 impl State {
     /// Replaces the open run, and pushes the old one onto the back stack.
     pub(super) fn open_run(&mut self, playback: Playback) {
-        let suspended = self.swap_run(playback);
-        self.run_history.push(suspended);
+        let suspended = self.replace_open_run(playback);
+        self.navigation_history.push(suspended);
     }
 
     /// Replaces the open run and returns the old one.
-    fn swap_run(&mut self, playback: Playback) -> SuspendedRun {
+    fn replace_open_run(&mut self, playback: Playback) -> SuspendedRun {
         SuspendedRun {
             playback: std::mem::replace(&mut self.playback, playback),
             lesson: self.lesson.take(),
             assignment: self.assignment.take(),
             narration: std::mem::take(&mut self.narration),
-            window_mode: self.stage,
+            window_layout_mode: self.stage,
             layout: self.saved.layout.clone(),
         }
     }
@@ -86,20 +86,27 @@ impl State {
         let layout = self.saved.layout.clone();
         let begun = State::at_welcome_screen(self.saved.clone());
         let mut before = std::mem::replace(self, begun);
-        let mut run_history = std::mem::take(&mut before.run_history);
-        let State { playback, lesson, assignment, narration, stage: window_mode, .. } = before;
-        run_history.push(SuspendedRun { playback, lesson, assignment, narration, window_mode, layout });
-        self.run_history = run_history;
+        let mut run_history = std::mem::take(&mut before.navigation_history);
+        let State { playback, lesson, assignment, narration, stage: window_layout_mode, .. } = before;
+        run_history.push(SuspendedRun {
+            playback,
+            lesson,
+            assignment,
+            narration,
+            window_layout_mode,
+            layout,
+        });
+        self.navigation_history = run_history;
     }
 
     /// The open run's position in the navigation history.
     pub fn run_navigation_index(&self) -> u32 {
-        self.run_history.current_index
+        self.navigation_history.current_index
     }
 
     /// A link to the previous run in the navigation history.
     pub fn previous_run_link(&self) -> Option<String> {
-        self.run_history.back_stack.last().map(|suspended| suspended.playback.shareable_link())
+        self.navigation_history.back_stack.last().map(|suspended| suspended.playback.shareable_link())
     }
 
     /// Opens the link that the app was started with. If a run was restored from the last visit (`has_restored_run`), it becomes the
@@ -111,8 +118,8 @@ impl State {
             let caption = linked.say.clone();
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
             self.home = None;
-            if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
-                self.start_summary(self.seek_target_or_current(), &caption);
+            if let Some(caption) = caption.filter(|_| !self.has_lecture_pause_points()) {
+                self.start_summarizing_opened_run(self.seek_target_or_current(), &caption);
             }
             return self.apply_link_view_params(link);
         }
@@ -122,17 +129,17 @@ impl State {
         }
         let same = *self.playback.run() == run;
         if same && has_restored_run && ParsedLinkParams::parse(link).say.is_none() {
-            (self.narration.summary, self.saved.layout) = (None, layout);
+            (self.narration.shared_run_summary, self.saved.layout) = (None, layout);
         }
         if same || !has_restored_run {
-            self.run_history.back_stack.clear();
+            self.navigation_history.back_stack.clear();
         }
     }
 
     /// Navigates towards this position in the history. Returns whether it was reached.
     pub fn go_to_run_index(&mut self, run_index: u32) -> bool {
-        while self.run_history.current_index != run_index {
-            if !self.navigate_run_history(run_index < self.run_history.current_index) {
+        while self.navigation_history.current_index != run_index {
+            if !self.navigate_run_history(run_index < self.navigation_history.current_index) {
                 return false;
             }
         }
@@ -141,15 +148,15 @@ impl State {
 
     /// Goes back or forward by one run. Returns false if there is none.
     pub(super) fn navigate_run_history(&mut self, backwards: bool) -> bool {
-        let run_history = &mut self.run_history;
+        let run_history = &mut self.navigation_history;
         let Some(to) =
             (if backwards { run_history.back_stack.pop() } else { run_history.forward_stack.pop() })
         else {
             return false;
         };
-        let SuspendedRun { playback, lesson, assignment, narration, window_mode, layout } = to;
-        let suspended = self.swap_run(playback);
-        let run_history = &mut self.run_history;
+        let SuspendedRun { playback, lesson, assignment, narration, window_layout_mode, layout } = to;
+        let suspended = self.replace_open_run(playback);
+        let run_history = &mut self.navigation_history;
         if backwards {
             run_history.forward_stack.push(suspended);
             run_history.current_index -= 1;
@@ -162,9 +169,9 @@ impl State {
         (self.lesson, self.assignment, self.narration) = (lesson, assignment, narration);
         let shelves = std::mem::take(&mut self.saved.layout.shelves);
         self.saved.layout = PanelLayout { shelves, ..layout };
-        if self.stage != window_mode {
-            self.stage = window_mode;
-            self.requests.push(UiShellRequest::ApplyPreferences);
+        if self.stage != window_layout_mode {
+            self.stage = window_layout_mode;
+            self.requests.push(AppShellRequest::ApplyPreferences);
         }
         if self.is_welcome_screen() {
             self.pace.motion = PlaybackDirection::Forwards;
@@ -233,10 +240,10 @@ mod tests {
             (state.url_fragment().unwrap(), state.to_saved_state(), state.playback.run().clone());
         let mut again = State::restore(saved.clone());
         again.open_startup_link(&address, true);
-        assert!(!again.saved.layout.logs && again.run_history.back_stack.is_empty());
+        assert!(!again.saved.layout.logs && again.navigation_history.back_stack.is_empty());
         assert_eq!(again.playback.run(), state.playback.run());
         // Reload before the address has caught up with the latest command.
-        let early = state.record_url_fragment().unwrap();
+        let early = state.save_and_return_url_fragment().unwrap();
         crash(&mut state, 3);
         let mut quick = State::restore(state.to_saved_state());
         quick.open_startup_link(&format!("#{early}"), true);
@@ -252,7 +259,7 @@ mod tests {
         for _ in 0..MAX_BACK_STACK_RUNS + 5 {
             state.apply_action(UiAction::OpenLab("raft"));
         }
-        assert_eq!(state.run_history.back_stack.len(), MAX_BACK_STACK_RUNS);
+        assert_eq!(state.navigation_history.back_stack.len(), MAX_BACK_STACK_RUNS);
         let back = (0..).take_while(|_| state.navigate_run_history(true)).count();
         assert_eq!(back, MAX_BACK_STACK_RUNS);
     }

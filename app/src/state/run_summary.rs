@@ -16,15 +16,15 @@ use super::headline::{self, HeadlineSubject, VerdictHeadline};
 use super::playback_speed::PlaybackDirection;
 use crate::action::TimelineAutoFitTarget;
 use crate::action::{self, SidePanelTab};
-use crate::text_format::truncate_decimals;
+use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::Verdict;
 
 /// The limit on the sender's caption, in characters.
 pub const MAX_CAPTION_CHARS: usize = 600;
 /// The limit on steps in a summary.
-const MAX_SUMMARY_STEPS: usize = 3;
+const MAX_STEPS_IN_SUMMARY: usize = 3;
 /// The number of events replayed immediately on opening a link. That completes most summaries before the first frame.
-const INITIAL_REPLAY_EVENT_BUDGET: u64 = 120_000;
+const EVENTS_REPLAYED_ON_LINK_OPEN: u64 = 120_000;
 /// The number of events replayed per frame after that.
 const REPLAY_EVENTS_PER_FRAME: u64 = 6_000;
 /// The summary of a longer run covers only this many events.
@@ -59,7 +59,7 @@ impl RunSummary {
     }
 
     /// Puts each actor's role before its ID.
-    fn with_role_prefixes(mut self, cast: &Roster) -> Self {
+    fn with_roles_before_actor_ids(mut self, cast: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
             *text = capitalized(&cast.prefix_ids_with_kinds(text));
@@ -68,7 +68,7 @@ impl RunSummary {
     }
 
     /// Looks up the commands behind the manual steps.
-    fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
+    fn with_manual_fault_commands_resolved(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
                 .find(|mark| playback.moment_after_event(mark.event) == Some(step.moment))?;
@@ -104,7 +104,7 @@ pub struct WhatIfAlternative {
 
 /// The outcome of a run that the reader has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WhatIfOutcome {
+pub enum EditedRunOutcome {
     /// The run has not reached the moment of the original failure yet.
     Pending,
     /// The same failure occurred.
@@ -125,7 +125,7 @@ pub struct RunSummaryState {
     /// The run that is summarised.
     summarized_run: Run,
     /// The sender's caption: a headline, and an explanation on the following lines.
-    link_caption: String,
+    caption_from_shared_link: String,
     generated_summary: RunSummary,
     /// The summary covers the run up to this moment.
     summarized_until: RunPosition,
@@ -147,7 +147,7 @@ impl RunSummaryState {
             (run.clone(), RunSummary::default(), Some(Box::new(background_replay)));
         Self {
             summarized_run,
-            link_caption: caption,
+            caption_from_shared_link: caption,
             generated_summary,
             summarized_until,
             background_replay,
@@ -158,13 +158,14 @@ impl RunSummaryState {
 
     /// The headline: the sender's if there is one, and otherwise the generated sentence. Empty until either exists.
     pub fn headline(&self) -> &str {
-        let caption = self.link_caption.lines().next().unwrap_or_default().trim();
+        let caption = self.caption_from_shared_link.lines().next().unwrap_or_default().trim();
         if caption.is_empty() { &self.generated_summary.sentence } else { caption }
     }
 
     /// The sentences that explain the cause, starting with the sender's.
     pub fn cause_sentences(&self) -> impl Iterator<Item = &str> {
-        let caption = self.link_caption.lines().skip(1).map(str::trim).filter(|line| !line.is_empty());
+        let caption =
+            self.caption_from_shared_link.lines().skip(1).map(str::trim).filter(|line| !line.is_empty());
         caption.chain(self.generated_summary.because.iter().map(String::as_str))
     }
 
@@ -175,7 +176,7 @@ impl RunSummaryState {
 
     /// The sender's whole caption.
     pub fn link_caption(&self) -> &str {
-        &self.link_caption
+        &self.caption_from_shared_link
     }
 
     /// Whether the summary has a headline to show, or its caption is being edited.
@@ -222,23 +223,23 @@ impl RunSummaryState {
     }
 
     /// The outcome so far of `playback`, which is the reader's changed version of the summarised run.
-    pub fn what_if_outcome(&self, playback: &Playback) -> WhatIfOutcome {
+    pub fn outcome_of_edited_run(&self, playback: &Playback) -> EditedRunOutcome {
         let failed = match self.generated_summary.violated_property_id {
             Some("") => playback.current_outage().is_some(),
             Some(name) => playback.violation_time_and_event(name).is_some(),
             None => VerdictHeadline::for_playback(playback).verdict == Verdict::Violated,
         };
         match (failed, playback.shown_moment() >= self.summarized_until) {
-            _ if playback.seek_target().is_some() => WhatIfOutcome::Pending,
-            (true, _) => WhatIfOutcome::SameFailure,
-            (false, true) => WhatIfOutcome::FailureAvoided,
-            (false, false) => WhatIfOutcome::Pending,
+            _ if playback.seek_target().is_some() => EditedRunOutcome::Pending,
+            (true, _) => EditedRunOutcome::SameFailure,
+            (false, true) => EditedRunOutcome::FailureAvoided,
+            (false, false) => EditedRunOutcome::Pending,
         }
     }
 
     /// Does the first batch of work, which usually completes the summary.
-    fn run_initial_replay(&mut self) {
-        let slices = INITIAL_REPLAY_EVENT_BUDGET / REPLAY_EVENTS_PER_FRAME;
+    fn compute_first_summary_batch(&mut self) {
+        let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
         let _ = (0..slices).find(|_| !self.advance_replay(REPLAY_EVENTS_PER_FRAME));
     }
 
@@ -248,16 +249,17 @@ impl RunSummaryState {
         if replay.advance_pending_work(event_budget) != PlaybackProgress::Done {
             return true;
         }
-        let found = SummarizedFailure::from_playback(replay);
+        let found = ViolationOrOutage::from_playback(replay);
         let is_decided = found.as_ref().is_none_or(|found| found.counterfactual_causes(replay).is_some());
-        let more = !is_decided && replay.advance_decisive_step_search(event_budget);
+        let more = !is_decided && replay.advance_counterfactual_searches(event_budget);
         if !more || self.generated_summary.sentence.is_empty() {
             let tale = found.map_or_else(
                 || summary_without_failure(replay, self.summarized_until),
                 |found| found.summarize(replay),
             );
-            self.generated_summary =
-                tale.with_manual_step_commands(replay).with_role_prefixes(replay.actor_roles());
+            self.generated_summary = tale
+                .with_manual_fault_commands_resolved(replay)
+                .with_roles_before_actor_ids(replay.actor_roles());
         }
         if !more {
             self.background_replay = None;
@@ -267,7 +269,7 @@ impl RunSummaryState {
 }
 
 /// The violation or outage that a summary is about.
-struct SummarizedFailure {
+struct ViolationOrOutage {
     /// The ID of the violated guarantee or invariant, or empty for an outage.
     violated_property_id: &'static str,
     /// Whether an acknowledged write was lost.
@@ -279,7 +281,7 @@ struct SummarizedFailure {
     counterexample_operation_ids: Vec<OperationId>,
 }
 
-impl SummarizedFailure {
+impl ViolationOrOutage {
     /// The failure that the current headline reports, if any.
     fn from_playback(playback: &Playback) -> Option<Self> {
         let headline = VerdictHeadline::for_playback(playback);
@@ -287,7 +289,7 @@ impl SummarizedFailure {
             HeadlineSubject::HistoryCheck
                 if matches!(playback.main_verdict(), LiveVerdict::Broken { .. }) =>
             {
-                playback.main_guarantee_and_is_claimed().0.name()
+                playback.main_guarantee_and_whether_claimed().0.name()
             }
             HeadlineSubject::Guarantee(violated_property_id)
             | HeadlineSubject::Invariant(violated_property_id) => violated_property_id,
@@ -325,7 +327,7 @@ impl SummarizedFailure {
         };
         // Evidence that a client saw is more convincing than a node's internal state.
         let seen = is_lost_write.then(|| {
-            let names = ["no-lost-write", playback.main_guarantee_and_is_claimed().0.name()];
+            let names = ["no-lost-write", playback.main_guarantee_and_whether_claimed().0.name()];
             names
                 .into_iter()
                 .filter_map(of_promise)
@@ -361,7 +363,7 @@ impl SummarizedFailure {
     }
 
     /// The proof's last operation, and the latest other one that completed before it was invoked.
-    fn last_op_and_predecessor<'a>(
+    fn last_counterexample_op_and_predecessor<'a>(
         &'a self,
         playback: &'a Playback,
     ) -> (Option<&'a OperationRecord>, Option<&'a OperationRecord>) {
@@ -376,7 +378,7 @@ impl SummarizedFailure {
     }
 
     fn summarize(&self, playback: &Playback) -> RunSummary {
-        let (_, acknowledged) = self.last_op_and_predecessor(playback);
+        let (_, acknowledged) = self.last_counterexample_op_and_predecessor(playback);
         let sentence = match acknowledged.filter(|_| self.is_lost_write).and_then(describe_written_value) {
             Some(what) => format!("The write of “{what}” was acknowledged and then lost"),
             // The rest of the text is the proof.
@@ -399,15 +401,15 @@ impl SummarizedFailure {
                     without = differs.then(|| format!("{id}={}", spec.format_value(spec.default)));
                 }
             }
-            blame => because.push(blame.sentence_for_lab(playback.lab())),
+            blame => because.push(blame.describe_for_lab(playback.lab())),
         }
         if let Some(mistake) =
             self.counterfactual_causes(playback).and_then(|decisive| decisive.mistake.as_ref())
         {
-            because.push(format!("{}.", format_summary_line(&mistake.sentence)));
+            because.push(format!("{}.", capitalize_and_shorten_decimals(&mistake.sentence)));
         }
         let (sentence, violated_property_id) =
-            (format_summary_line(&sentence), Some(self.violated_property_id));
+            (capitalize_and_shorten_decimals(&sentence), Some(self.violated_property_id));
         let steps = self.summary_steps(playback);
         let timeline_auto_fit_target = self.compute_timeline_auto_fit_target(playback, &steps);
         RunSummary {
@@ -462,7 +464,7 @@ impl SummarizedFailure {
             let step = how.iter().find(|step| step.event == event)?;
             summary_step_at_event(playback, event, &step.sentence, false)
         };
-        let (last, acknowledged) = self.last_op_and_predecessor(playback);
+        let (last, acknowledged) = self.last_counterexample_op_and_predecessor(playback);
         let end = last.map(latest_event_of).or(self.violating_event);
         let since = acknowledged.map(latest_event_of);
         let is_before =
@@ -476,7 +478,7 @@ impl SummarizedFailure {
             causes = faults;
         }
         let after = causes.iter().position(|mark| since.is_some_and(|since| mark.event > since));
-        let max_faults = MAX_SUMMARY_STEPS - 1 - usize::from(since.is_some());
+        let max_faults = MAX_STEPS_IN_SUMMARY - 1 - usize::from(since.is_some());
         let from = after.unwrap_or(causes.len().saturating_sub(max_faults));
         let is_manual = causes.iter().skip(from).take(max_faults);
         let mut steps: Vec<SummaryStep> =
@@ -507,8 +509,8 @@ impl SummarizedFailure {
 }
 
 /// Formats text as a line of its own, with rounded numbers and a capital letter. Actor IDs keep their case: `n1 crashes`.
-fn format_summary_line(text: &str) -> String {
-    capitalized(&truncate_decimals(text.trim_end_matches('.')))
+fn capitalize_and_shorten_decimals(text: &str) -> String {
+    capitalized(&truncate_numbers_to_three_decimals(text.trim_end_matches('.')))
 }
 
 /// The value that an operation wrote, with its key unless the value is text.
@@ -556,12 +558,12 @@ fn summary_step_at_event(
     is_manual: bool,
 ) -> Option<SummaryStep> {
     let moment = playback.moment_after_event(event)?;
-    Some(SummaryStep { moment, told: format_summary_line(description), by_hand: is_manual })
+    Some(SummaryStep { moment, told: capitalize_and_shorten_decimals(description), by_hand: is_manual })
 }
 
 /// The summary of a run without a failure, which only lists its manual commands. It is shown only with a sender's caption.
 fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
-    let first = manual_fault_commands(playback).filter(|mark| mark.at <= until.at).take(MAX_SUMMARY_STEPS);
+    let first = manual_fault_commands(playback).filter(|mark| mark.at <= until.at).take(MAX_STEPS_IN_SUMMARY);
     RunSummary {
         chapters: first.filter_map(|mark| summary_step_for_command(playback, mark)).collect(),
         ..RunSummary::default()
@@ -570,9 +572,9 @@ fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummar
 
 impl State {
     /// Starts summarising the newly opened run up to `until`, with the sender's caption.
-    pub(super) fn start_summary(&mut self, until: RunPosition, caption: &str) {
+    pub(super) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.run_initial_replay();
+        summary.compute_first_summary_batch();
         if summary.has_content() {
             // The story takes the inspector's room. A phone shows the picture first, under the story's headline.
             if self.lecture_view_id().is_none() {
@@ -582,57 +584,58 @@ impl State {
             let layout = &mut self.saved.layout;
             (layout.logs, layout.inspector, layout.drawer) = (has_picture, false, false);
             (layout.time, layout.verdict) = (true, true);
-            layout.sheet = if has_picture { SidePanelTab::LabViews } else { SidePanelTab::Lesson };
+            layout.sheet = if has_picture { SidePanelTab::LabSpecificViews } else { SidePanelTab::Lesson };
         }
-        self.narration.summary = Some(summary);
+        self.narration.shared_run_summary = Some(summary);
     }
 
     /// Does one frame's work on the summary, unless the open run is still seeking. Returns whether more work remains.
-    pub(super) fn advance_summary(&mut self) -> bool {
+    pub(super) fn advance_run_summary(&mut self) -> bool {
         let waits = self.working.is_some();
-        let Some(summary) = self.narration.summary.as_mut().filter(|_| !waits) else {
+        let Some(summary) = self.narration.shared_run_summary.as_mut().filter(|_| !waits) else {
             return false;
         };
         let more = summary.advance_replay(REPLAY_EVENTS_PER_FRAME);
         if !more && !summary.has_content() {
-            self.narration.summary = None;
+            self.narration.shared_run_summary = None;
         }
         more
     }
 
     /// The summary of the open run, if there is one to show.
     pub fn visible_summary(&self) -> Option<&RunSummaryState> {
-        self.narration.summary.as_ref().filter(|summary| summary.has_content())
+        self.narration.shared_run_summary.as_ref().filter(|summary| summary.has_content())
     }
 
     pub(super) fn apply_summary_action(&mut self, action: action::RunSummaryAction) {
         match action {
             action::RunSummaryAction::EditCaption => {
-                let caption = self.narration.summary.as_ref().map_or("", RunSummaryState::link_caption);
+                let caption =
+                    self.narration.shared_run_summary.as_ref().map_or("", RunSummaryState::link_caption);
                 let mut summary =
                     RunSummaryState::new(self.playback.run(), self.playback.shown_moment(), caption);
                 summary.writes = true;
-                summary.run_initial_replay();
-                self.narration.summary = Some(summary);
+                summary.compute_first_summary_batch();
+                self.narration.shared_run_summary = Some(summary);
                 self.saved.layout.sheet = SidePanelTab::Lesson;
             }
             action::RunSummaryAction::Say(text) => {
-                if let Some(summary) = &mut self.narration.summary {
-                    summary.link_caption = text.chars().take(MAX_CAPTION_CHARS).collect();
+                if let Some(summary) = &mut self.narration.shared_run_summary {
+                    summary.caption_from_shared_link = text.chars().take(MAX_CAPTION_CHARS).collect();
                 }
             }
-            action::RunSummaryAction::RewindToFirstCause => self.rewind_to_first_cause(),
-            action::RunSummaryAction::Otherwise(at) => self.play_what_if(at),
+            action::RunSummaryAction::RewindToFirstCause => self.rewind_before_first_manual_step(),
+            action::RunSummaryAction::Otherwise(at) => self.play_alternative_as_branch(at),
             action::RunSummaryAction::Close => {
-                self.narration.summary = None;
+                self.narration.shared_run_summary = None;
                 self.saved.layout.reveal_all_panels();
             }
         }
     }
 
     /// Rewinds to just before the first manual step and shows all panels, so that the reader can try something else.
-    fn rewind_to_first_cause(&mut self) {
-        let Some(summary) = &mut self.narration.summary else { return };
+    fn rewind_before_first_manual_step(&mut self) {
+        let Some(summary) = &mut self.narration.shared_run_summary else { return };
         let steps = &summary.generated_summary.chapters;
         let first = steps.iter().find(|step| step.by_hand).or(steps.first());
         let before = first.map_or(RunPosition::START, SummaryStep::moment_before);
@@ -642,9 +645,13 @@ impl State {
     }
 
     /// Plays the alternative with this index as a branch, so that Undo returns to the original.
-    fn play_what_if(&mut self, index: usize) {
-        let alternatives =
-            self.narration.summary.as_ref().map(RunSummaryState::what_if_alternatives).unwrap_or_default();
+    fn play_alternative_as_branch(&mut self, index: usize) {
+        let alternatives = self
+            .narration
+            .shared_run_summary
+            .as_ref()
+            .map(RunSummaryState::what_if_alternatives)
+            .unwrap_or_default();
         let Some(other) = alternatives.into_iter().nth(index) else { return };
         self.playback.open_on_new_branch(other.changed_run, other.diverges_at, &other.words.to_lowercase());
         self.reset_after_run_edit();
@@ -655,7 +662,7 @@ impl State {
     pub(super) fn is_playing_what_if(&self) -> bool {
         let run = self.playback.run();
         self.narration
-            .summary
+            .shared_run_summary
             .as_ref()
             .is_some_and(|summary| summary.tries.is_some() && !summary.is_summary_of(run))
     }
@@ -746,7 +753,7 @@ mod tests {
 
     #[test]
     fn every_gallery_failure_has_a_summary_and_an_alternative_that_avoids_it() {
-        for failure in testkit::every_nth_unless_deep(super::super::gallery::all_failures(), 24) {
+        for failure in testkit::every_nth_unless_deep(super::super::gallery::all_gallery_failures(), 24) {
             let mut state =
                 State::from_link(&failure.autoplay_link().unwrap(), MAX_SUMMARIZED_EVENTS).unwrap();
             state.finish_background_work();
@@ -754,16 +761,16 @@ mod tests {
             assert_eq!(tale.headline(), failure.title);
             assert_eq!(tale.cause_sentences().next(), Some(failure.told));
             let steps = told(&state);
-            assert!((1..=MAX_SUMMARY_STEPS).contains(&steps.len()), "{}: {steps:?}", failure.title);
+            assert!((1..=MAX_STEPS_IN_SUMMARY).contains(&steps.len()), "{}: {steps:?}", failure.title);
             println!("{}\n  {}\n  {}", failure.title, tale.generated_summary().sentence, steps.join("\n  "));
             let others = tale.what_if_alternatives();
             let helps = |other: &WhatIfAlternative| {
                 let mut playback = Playback::new(other.changed_run.clone());
                 playback.seek(tale.summarized_until);
                 while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
-                let went = tale.what_if_outcome(&playback);
+                let went = tale.outcome_of_edited_run(&playback);
                 println!("    {}: {went:?}", other.words);
-                went == WhatIfOutcome::FailureAvoided
+                went == EditedRunOutcome::FailureAvoided
             };
             assert!(others.iter().any(helps), "{}: nothing that is offered helps", failure.title);
         }
@@ -787,15 +794,15 @@ mod tests {
             state.apply_action(UiAction::Tale(action::RunSummaryAction::Otherwise(at)));
             assert!(state.pace.is_playing() && *state.playback.run() != run);
             assert_eq!(
-                state.visible_summary().unwrap().what_if_outcome(&state.playback),
-                WhatIfOutcome::Pending
+                state.visible_summary().unwrap().outcome_of_edited_run(&state.playback),
+                EditedRunOutcome::Pending
             );
             state.apply_action(UiAction::Window(crate::command::Command::GoToEnd));
             state.playback.seek(RunPosition::end_of(run.end));
             state.finish_background_work();
             assert_eq!(
-                state.visible_summary().unwrap().what_if_outcome(&state.playback),
-                WhatIfOutcome::FailureAvoided,
+                state.visible_summary().unwrap().outcome_of_edited_run(&state.playback),
+                EditedRunOutcome::FailureAvoided,
                 "{words}"
             );
             state.apply_action(UiAction::Window(crate::command::Command::Undo));

@@ -137,7 +137,7 @@ pub struct LabTabSelection {
 }
 
 /// The limit on charts shown at once.
-pub const MAX_CHARTS: usize = 12;
+pub const MAX_CHARTS_SHOWN: usize = 12;
 /// The limit on labs whose choice of view is saved.
 const MAX_LAB_TAB_SELECTIONS: usize = 200;
 
@@ -188,7 +188,7 @@ impl PanelLayout {
     pub(super) fn show_tab(&mut self, tab: SidePanelTab) {
         self.sheet = tab;
         match tab {
-            SidePanelTab::LabViews => (self.logs, self.logs_before_time) = (true, true),
+            SidePanelTab::LabSpecificViews => (self.logs, self.logs_before_time) = (true, true),
             SidePanelTab::Timeline => (self.time, self.logs_before_time) = (true, false),
             SidePanelTab::Lesson | SidePanelTab::Cluster => {}
             SidePanelTab::Verdict
@@ -206,7 +206,7 @@ impl PanelLayout {
     }
 
     /// The user's choice of view for this lab, if they have made one.
-    pub(super) fn tab_selection(&self, lab: &dyn Lab) -> Option<&LabTabSelection> {
+    pub(super) fn chosen_tab_for_lab(&self, lab: &dyn Lab) -> Option<&LabTabSelection> {
         self.shelves.get(lab.about().id)
     }
 
@@ -387,7 +387,7 @@ impl SavedState {
         let preferences = &mut self.preferences;
         preferences.text_scale = within(preferences.text_scale, 0.5, 4.0);
         preferences.pace = within(preferences.pace, 0.0625, 16.0);
-        let too_many = self.field_guide.len().saturating_sub(MAX_CAUSED_FAILURE_RECORDS);
+        let too_many = self.field_guide.len().saturating_sub(MAX_FIELD_GUIDE_ENTRIES);
         self.field_guide.drain(..too_many);
         let shelves = &mut self.layout.shelves;
         while shelves.len() > MAX_LAB_TAB_SELECTIONS {
@@ -395,14 +395,14 @@ impl SavedState {
         }
         for shelf in shelves.values_mut() {
             if let Some(plots) = &mut shelf.plots {
-                plots.truncate(MAX_CHARTS);
+                plots.truncate(MAX_CHARTS_SHOWN);
             }
         }
     }
 }
 
 /// The limit on entries in the field guide. The oldest are dropped first.
-pub const MAX_CAUSED_FAILURE_RECORDS: usize = 200;
+pub const MAX_FIELD_GUIDE_ENTRIES: usize = 200;
 
 crate::deprecated::aliases!(state::saved_state);
 

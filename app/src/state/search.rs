@@ -110,7 +110,7 @@ impl ViolationSearch {
     }
 
     /// Updates the status. Returns whether the search ended in this call.
-    fn poll_just_ended(&mut self) -> bool {
+    fn poll_returning_whether_ended(&mut self) -> bool {
         let Some(running) = &mut self.background_task else { return false };
         if let Some((run, violation)) = self.regression_replays.poll_failing_run() {
             let shrink_stats =
@@ -205,13 +205,13 @@ impl State {
                 self.search.selected_goal = Some((self.lab().about().id, goal))
             }
             action::ViolationSearchAction::Keep(keep) => self.search.includes_open_run_commands = keep,
-            action::ViolationSearchAction::StartSearch => self.start_search_if_allowed(),
+            action::ViolationSearchAction::StartSearch => self.start_violation_search_if_allowed(),
             action::ViolationSearchAction::BeginWith(name) => {
-                if let Ok(goal) = SearchGoal::parse(&self.search_base_run(), name) {
+                if let Ok(goal) = SearchGoal::parse(&self.base_run_for_search(), name) {
                     self.search.selected_goal = Some((self.lab().about().id, goal));
                 }
                 self.show_tab(SidePanelTab::ViolationSearch);
-                self.start_search_if_allowed();
+                self.start_violation_search_if_allowed();
             }
             action::ViolationSearchAction::StopSearch => {
                 if let Some(search) = &mut self.search.latest_search {
@@ -224,9 +224,9 @@ impl State {
         }
     }
 
-    fn start_search_if_allowed(&mut self) {
+    fn start_violation_search_if_allowed(&mut self) {
         if self.is_prediction_pending() {
-            return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
+            return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
         if self.warn_if_program_missing() {
             return;
@@ -244,7 +244,7 @@ impl State {
     fn start_violation_search(&mut self) {
         let failure_replays = self.regression_replays(&self.search.exercise_failing_runs);
         self.search.latest_search =
-            Some(ViolationSearch::begin(self.search_base_run(), self.search_goal(), failure_replays));
+            Some(ViolationSearch::begin(self.base_run_for_search(), self.search_goal(), failure_replays));
     }
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.
@@ -258,7 +258,7 @@ impl State {
 
     /// The run that every attempt starts from: the lab with its current settings and potholes, or with those of the open
     /// challenge.
-    fn search_base_run(&self) -> Run {
+    fn base_run_for_search(&self) -> Run {
         if let Some(challenge) = self.exercise_search_base_run() {
             return challenge;
         }
@@ -271,7 +271,7 @@ impl State {
     }
 
     /// Restarts a running search if the settings, potholes, faults or goal have changed.
-    fn restart_search_if_changed(&mut self) {
+    fn restart_search_if_inputs_changed(&mut self) {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
         };
@@ -279,30 +279,30 @@ impl State {
         if search.lab().about().id != self.lab().about().id || shows_preview {
             return;
         }
-        if search.base_run != self.search_base_run() || search.goal != self.search_goal() {
+        if search.base_run != self.base_run_for_search() || search.goal != self.search_goal() {
             self.start_violation_search();
         }
     }
 
     /// Starts the search that a lesson's button has requested.
     pub(super) fn start_lesson_search(&mut self) {
-        if self.lesson.as_ref().is_some_and(|course| course.session().is_search_action_next())
+        if self.lesson.as_ref().is_some_and(|course| course.session().is_next_action_a_search())
             && !self.search.is_running()
         {
-            self.start_search_if_allowed();
+            self.start_violation_search_if_allowed();
         }
     }
 
     /// Follows the search. Its first failure is opened at once, and replaced by the shrunken one when the search ends, unless
     /// the learner has turned to something else.
     pub(super) fn poll_search(&mut self) {
-        self.restart_search_if_changed();
+        self.restart_search_if_inputs_changed();
         let ended = self
             .search
             .latest_search
             .as_mut()
-            .is_some_and(|search| search.is_running() && search.poll_just_ended());
-        self.record_passing_run_count();
+            .is_some_and(|search| search.is_running() && search.poll_returning_whether_ended());
+        self.report_survived_runs_to_playback();
         let is_first = (self.search.latest_search.as_mut()).is_some_and(|search| {
             search.best_failure().is_some() && !std::mem::replace(&mut search.is_failure_announced, true)
         });
@@ -337,7 +337,7 @@ impl State {
     }
 
     /// Tells the playback how many runs the program has survived. In a challenge, only the challenge's own search counts.
-    fn record_passing_run_count(&mut self) {
+    fn report_survived_runs_to_playback(&mut self) {
         let Some(search) =
             self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
         else {
@@ -384,7 +384,7 @@ impl State {
         };
         if run.lab_id() == self.playback.run().lab_id() {
             // The summary describes the previous run.
-            self.narration.summary = None;
+            self.narration.shared_run_summary = None;
             self.playback.open_on_new_branch(run, moment, &name);
         } else {
             self.open_run(Playback::new(run));
@@ -427,7 +427,7 @@ mod tests {
 
     /// The pothole to search for. The first takes dozens of attempts to find, and the second thousands.
     fn pothole() -> &'static str {
-        testkit::quick_or_deep("ack_before_majority=on", "ack_before_fsync=on")
+        testkit::pick_by_test_depth("ack_before_majority=on", "ack_before_fsync=on")
     }
 
     fn until_ended(state: &mut State) {
@@ -521,7 +521,7 @@ mod tests {
 
     #[test]
     fn changing_a_setting_or_the_goal_restarts_the_search() {
-        let mut state = state(testkit::quick_or_deep("nodes=5", "nodes=3"));
+        let mut state = state(testkit::pick_by_test_depth("nodes=5", "nodes=3"));
         state.apply_action(UiAction::Search(action::ViolationSearchAction::StartSearch));
         state.tick(0.1);
         assert!(state.search.is_running());

@@ -15,7 +15,7 @@ pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&Operation
 
 /// The name of the anomaly, if the usual name of this guarantee's violation would misdescribe it. A read of a value that
 /// nobody wrote violates every consistency model, but it is not stale or out of order.
-pub(crate) fn anomaly_name_override(
+pub(crate) fn more_accurate_anomaly_name(
     guarantee_id: &str,
     operations: &[OperationRecord],
     proof: &[sim::OperationId],

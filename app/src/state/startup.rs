@@ -37,7 +37,7 @@ impl State {
         if let Some(Ok((course, playback))) = open {
             let mut state = State::new(playback, saved);
             state.lesson = Some(course);
-            state.reveal_lesson_panels();
+            state.reveal_panels_for_lesson_step();
             return state;
         }
         match saved.parse_run() {

@@ -4,7 +4,7 @@ use sim::RunPosition;
 
 use super::playback_speed::PlaybackDirection;
 use super::saved_state::ThemeChoice;
-use super::{State, UiShellRequest, faults};
+use super::{AppShellRequest, State, faults};
 use crate::action::{AppPage, SidePanelTab, WindowLayoutMode};
 use crate::command::{Command as Key, CommandCategory};
 
@@ -14,15 +14,15 @@ impl State {
         match ui_command.entry().topic {
             CommandCategory::Playback => match &mut self.history {
                 Some(history) => history.handle_playback_command(ui_command),
-                None => self.run_playback_command(ui_command),
+                None => self.handle_playback_ui_command(ui_command),
             },
-            CommandCategory::Faults => self.run_fault_command(ui_command),
+            CommandCategory::Faults => self.inject_fault_for_key(ui_command),
             CommandCategory::WholeRun => self.run_edit_command(ui_command),
-            CommandCategory::Window => self.run_window_command(ui_command),
+            CommandCategory::Window => self.execute_ui_command(ui_command),
         }
     }
 
-    fn run_playback_command(&mut self, ui_command: Key) {
+    fn handle_playback_ui_command(&mut self, ui_command: Key) {
         let forwards = self.pace.motion == PlaybackDirection::Forwards;
         match ui_command {
             Key::PlayOrPause if self.pace.is_playing() => self.pause_playback(),
@@ -39,7 +39,7 @@ impl State {
                 self.pause_playback();
                 let moved = match ui_command {
                     Key::StepBack => self.playback.step_back(),
-                    _ => self.playback.step_to_previous_significant(),
+                    _ => self.playback.step_to_previous_significant_event(),
                 };
                 if !moved {
                     self.toasts.show_message("You are at the start of the run");
@@ -52,12 +52,12 @@ impl State {
     fn step_forward(&mut self, ui_command: Key) {
         self.pause_playback();
         if self.is_prediction_pending() {
-            return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
+            return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
         let from = self.playback.view().events;
         let moved = match ui_command {
-            Key::StepForward => self.playback.step(),
-            _ => self.playback.step_to_next_significant(),
+            Key::StepForward => self.playback.step_one_event(),
+            _ => self.playback.try_seek_next_significant_event(),
         };
         if moved {
             self.pause_at_violation(from);
@@ -69,7 +69,7 @@ impl State {
 
     pub(super) fn start_playing(&mut self, motion: PlaybackDirection) {
         if self.is_prediction_pending() {
-            return self.toasts.show_message(super::PREDICT_FIRST_MESSAGE);
+            return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
         if motion == PlaybackDirection::Forwards && self.is_playback_at_end() {
             return self.toasts.show_message("The run has ended. You can make it longer in the settings");
@@ -83,7 +83,7 @@ impl State {
         self.saved.preferences.pace = self.pace.factor;
     }
 
-    fn run_fault_command(&mut self, ui_command: Key) {
+    fn inject_fault_for_key(&mut self, ui_command: Key) {
         match faults::commands_for_fault_key(ui_command, &self.selection, self.playback.view(), self.lab()) {
             Ok(commands) => commands.into_iter().for_each(|command| self.run_sim_command(command)),
             Err(error) => self.toasts.show_message(error),
@@ -104,19 +104,19 @@ impl State {
             },
             Key::CopyLink => match self.self_contained_link() {
                 Some(link) => {
-                    self.requests.push(UiShellRequest::Copy(link));
+                    self.requests.push(AppShellRequest::Copy(link));
                     self.show_copied_toast("Link copied. It opens this run at this moment");
                 }
                 None => {
-                    self.requests.push(UiShellRequest::Copy(self.share_link()));
+                    self.requests.push(AppShellRequest::Copy(self.share_link()));
                     self.show_copied_toast(
                         "Link copied. The program's output does not fit, so it opens only with --bin",
                     );
                 }
             },
             Key::AddCaption => self.apply_summary_action(crate::action::RunSummaryAction::EditCaption),
-            Key::RunUntil => self.requests.push(UiShellRequest::OpenRunUntilDialog),
-            Key::Export => self.requests.push(UiShellRequest::OpenExportDialog),
+            Key::RunUntil => self.requests.push(AppShellRequest::OpenRunUntilDialog),
+            Key::Export => self.requests.push(AppShellRequest::OpenExportDialog),
             Key::ShowCommandList => self.show_tab(SidePanelTab::Commands),
             Key::ShowLabSettings => self.show_tab(SidePanelTab::Settings),
             Key::SendRequest => self.show_tab(SidePanelTab::ClientRequests),
@@ -142,13 +142,13 @@ impl State {
         }
     }
 
-    fn run_window_command(&mut self, ui_command: Key) {
+    fn execute_ui_command(&mut self, ui_command: Key) {
         match ui_command {
-            Key::OpenCommandPalette => self.requests.push(UiShellRequest::OpenPalette),
+            Key::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
             Key::GoHome => self.open_page(Some(AppPage::Home)),
             Key::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
             Key::BrowseLabs => self.open_page(Some(AppPage::Labs)),
-            Key::ShowCausedFailures => self.page = Some(AppPage::CausedFailures),
+            Key::ShowCausedFailures => self.page = Some(AppPage::ViolationsCausedByLearner),
             Key::ShowGlossary => self.page = Some(AppPage::Glossary),
             Key::ShowPreferences => self.page = Some(AppPage::Settings),
             Key::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),
@@ -163,7 +163,7 @@ impl State {
             Key::ShowConsistencyModels => self.page = Some(AppPage::ConsistencyModels),
             Key::ShowFigures => self.page = Some(AppPage::Figures),
             Key::NextLabView => self.show_next_view(),
-            Key::ToggleNodePointOfView => self.toggle_point_of_view(),
+            Key::ToggleNodePointOfView => self.toggle_actor_point_of_view(),
             Key::ToggleInspector => {
                 let (shown, wide) = (self.is_inspector_shown(), self.wide);
                 let layout = &mut self.saved.layout;
@@ -176,7 +176,7 @@ impl State {
                     ThemeChoice::System | ThemeChoice::Dark => ThemeChoice::Light,
                     ThemeChoice::Light => ThemeChoice::Dark,
                 };
-                self.requests.push(UiShellRequest::ApplyPreferences);
+                self.requests.push(AppShellRequest::ApplyPreferences);
             }
             Key::ShowWelcomeScreen => self.return_to_welcome_screen(),
             _ => {}

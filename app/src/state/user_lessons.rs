@@ -7,7 +7,7 @@ use lessons::folder::{COURSE_FILE_NAME, CourseManifest, LessonFile, is_sibling_m
 use lessons::{Assignment, Lesson, LessonFolder, TeachingFileKind};
 
 use super::lesson::{self, ActiveLesson};
-use super::{State, UiShellRequest};
+use super::{AppShellRequest, State};
 
 /// The contents of a user-written file or folder.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,7 +59,7 @@ pub(super) struct LinkedFileDownload {
 /// The result of receiving one file of a download.
 enum LessonDownloadProgress {
     /// The course also needs the file with this name.
-    NeedsFile(String),
+    CourseNeedsFile(String),
     /// The file is a single lesson, to be opened at this step.
     SingleLesson(LessonFolder, usize),
     /// An assignment or a whole course has arrived.
@@ -87,7 +87,7 @@ impl LinkedFileDownload {
             self.lessons_downloaded_so_far.files.push(LessonFile::new(name, text));
         }
         Ok(match self.remaining_files.front() {
-            Some(next) => LessonDownloadProgress::NeedsFile(next.clone()),
+            Some(next) => LessonDownloadProgress::CourseNeedsFile(next.clone()),
             None => LessonDownloadProgress::Complete(UserLessonContent::Lessons(
                 std::mem::take(self).lessons_downloaded_so_far,
             )),
@@ -170,10 +170,10 @@ impl State {
             remaining_files: VecDeque::from([name.to_owned()]),
             lessons_downloaded_so_far: LessonFolder::default(),
         };
-        self.requests.push(UiShellRequest::Fetch(name.to_owned()));
+        self.requests.push(AppShellRequest::Fetch(name.to_owned()));
     }
 
-    /// Receives the result of a [`UiShellRequest::Fetch`].
+    /// Receives the result of a [`AppShellRequest::Fetch`].
     pub fn on_file_fetched(&mut self, name: &str, bytes: Result<Vec<u8>, String>) {
         if self.linked_file_download.remaining_files.front().is_none_or(|download| download != name) {
             return;
@@ -181,7 +181,9 @@ impl State {
         self.linked_file_download.remaining_files.pop_front();
         let text = bytes.and_then(|bytes| lessons::text_decoding::decode_text_file(&bytes));
         match text.and_then(|text| self.linked_file_download.receive_file(name, &text)) {
-            Ok(LessonDownloadProgress::NeedsFile(next)) => self.requests.push(UiShellRequest::Fetch(next)),
+            Ok(LessonDownloadProgress::CourseNeedsFile(next)) => {
+                self.requests.push(AppShellRequest::Fetch(next))
+            }
             Ok(LessonDownloadProgress::SingleLesson(folder, step)) => {
                 self.open_lesson_in_folder(folder, name, step)
             }
@@ -268,7 +270,7 @@ mod tests {
         assert_eq!(open(&state), ("a.md", 1));
         let asked = |state: &mut State| {
             state.requests.drain(..).find_map(|request| match request {
-                UiShellRequest::Fetch(name) => Some(name),
+                AppShellRequest::Fetch(name) => Some(name),
                 _ => None,
             })
         };

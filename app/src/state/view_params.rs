@@ -14,7 +14,7 @@ use sim::{ActorId, EventId, MessageId, OperationId, RunPosition, Time};
 
 use super::State;
 use super::percent_encoding::{percent_decode, percent_encode};
-use super::saved_state::MAX_CHARTS;
+use super::saved_state::MAX_CHARTS_SHOWN;
 use super::view_tabs::to_kebab_case;
 use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
 
@@ -25,7 +25,7 @@ const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
     ("settings", SidePanelTab::Settings),
 ];
 /// A link selects at most this many actors.
-const MAX_SELECTED_ACTORS: usize = 100;
+const MAX_ACTORS_SELECTED_BY_LINK: usize = 100;
 
 /// The part of the view that the state shares with the timeline.
 #[derive(Default)]
@@ -33,7 +33,7 @@ pub(crate) struct LinkableViewState {
     /// The range that the user or a link has chosen.
     pub timeline_range: Option<(Time, Time)>,
     /// Whether that range comes from a link, and has not been passed to the timeline yet.
-    pub has_unapplied_link_range: bool,
+    pub is_linked_range_pending: bool,
     /// The moment at which a link opened this run, if the run has commands for the timeline to fit itself to.
     pub run_time_when_link_opened: Option<Time>,
     /// The tab that a link names, until it is opened.
@@ -53,7 +53,7 @@ fn format_selection(selection: &Selection) -> String {
 
 fn parse_selection(text: &str) -> Option<Selection> {
     let Some((kind, number)) = text.split_once('-') else {
-        let mut actors = text.split(',').take(MAX_SELECTED_ACTORS);
+        let mut actors = text.split(',').take(MAX_ACTORS_SELECTED_BY_LINK);
         return actors
             .try_fold(Selection::None, |all, actor| Some(all.with_actor_toggled(actor.parse().ok()?)));
     };
@@ -87,7 +87,7 @@ impl State {
             && self.view_tab_ids().first().is_some_and(|first| *first != view)
         {
             add("view", &to_kebab_case(self.view_title(view)));
-            let shelf = layout.tab_selection(self.lab());
+            let shelf = layout.chosen_tab_for_lab(self.lab());
             if let Some(plots) =
                 shelf.and_then(|shelf| shelf.plots.as_ref()).filter(|_| self.is_charts_tab_shown())
             {
@@ -134,19 +134,19 @@ impl State {
             "view" => self.linkable_view.pending_view_name = Some(text.to_owned()),
             "charts" => {
                 self.saved.layout.tab_selection_mut(self.playback.lab()).plots =
-                    Some(text.split(',').take(MAX_CHARTS).map(str::to_owned).collect());
+                    Some(text.split(',').take(MAX_CHARTS_SHOWN).map(str::to_owned).collect());
             }
             "pov" if self.point_of_view_actor().is_none() => {
                 let selection =
                     std::mem::replace(&mut self.selection, Selection::Actor(text.parse::<ActorId>().ok()?));
-                self.toggle_point_of_view();
+                self.toggle_actor_point_of_view();
                 self.selection = selection;
             }
             "select" => self.apply_action(UiAction::Select(parse_selection(text)?)),
             "why" => self.apply_action(UiAction::OpenWhy(EventId(text.parse::<u32>().ok()?.into()))),
             "panel" => self.show_tab(LINKABLE_PANELS_BY_NAME.iter().find(|(name, _)| *name == text)?.1),
             "range" => {
-                (self.linkable_view.timeline_range, self.linkable_view.has_unapplied_link_range) =
+                (self.linkable_view.timeline_range, self.linkable_view.is_linked_range_pending) =
                     (Some(parse_time_range(text)?), true)
             }
             _ => {}
@@ -155,14 +155,14 @@ impl State {
     }
 
     /// Opens the tab that a link names, once the run has arrived at its moment: some tabs do not exist before that.
-    pub(super) fn open_linked_view(&mut self) {
+    pub(super) fn open_tab_named_in_link(&mut self) {
         let Some(name) = self.linkable_view.pending_view_name.take_if(|_| self.working.is_none()) else {
             return;
         };
         match self.view_tab_ids().into_iter().find(|id| self.view_matches_name(id, &name)) {
             Some(id) => {
                 self.show_view(id);
-                self.saved.layout.sheet = SidePanelTab::LabViews;
+                self.saved.layout.sheet = SidePanelTab::LabSpecificViews;
             }
             None => self.toasts.show_message("The tab that this link names does not exist in this run"),
         }

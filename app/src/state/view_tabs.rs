@@ -6,7 +6,7 @@ use sim::names::{Name, NameKind};
 use sim::view::StatePanel;
 
 use super::State;
-use super::saved_state::MAX_CHARTS;
+use super::saved_state::MAX_CHARTS_SHOWN;
 use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab};
 
 /// The name of a view as it is typed in links and lessons: `open-rows`.
@@ -33,7 +33,8 @@ impl State {
     /// The ID of the tab that is shown, or an empty string if there are no tabs.
     pub fn active_view_id(&self) -> &'static str {
         let tabs = self.view_tab_ids();
-        let chosen = self.saved.layout.tab_selection(self.lab()).map_or("", |shelf| shelf.strip.as_str());
+        let chosen =
+            self.saved.layout.chosen_tab_for_lab(self.lab()).map_or("", |shelf| shelf.strip.as_str());
         let chosen = self.lecture_view_id().unwrap_or(chosen);
         // A lesson that names no view describes the lab's first strip.
         let default = tabs
@@ -92,7 +93,7 @@ impl State {
         if self.lab().has_whiteboard() {
             self.show_view(OVERVIEW_TAB_ID);
             if self.program_text().is_none() {
-                self.saved.layout.sheet = SidePanelTab::LabViews;
+                self.saved.layout.sheet = SidePanelTab::LabSpecificViews;
             }
         }
     }
@@ -114,7 +115,7 @@ impl State {
 
     /// The IDs of the charts that are shown.
     pub fn selected_chart_ids(&self) -> Vec<String> {
-        match self.saved.layout.tab_selection(self.lab()).and_then(|shelf| shelf.plots.clone()) {
+        match self.saved.layout.chosen_tab_for_lab(self.lab()).and_then(|shelf| shelf.plots.clone()) {
             Some(chosen) => chosen,
             None => plot::default_plots(self.lab()).into_iter().map(|plot| plot.id).collect(),
         }
@@ -125,9 +126,9 @@ impl State {
         let mut chosen = self.selected_chart_ids();
         match chosen.iter().position(|known| known == id) {
             Some(index) => drop(chosen.remove(index)),
-            None if chosen.len() >= MAX_CHARTS => {
+            None if chosen.len() >= MAX_CHARTS_SHOWN => {
                 return self.toasts.show_message(format!(
-                    "You can show at most {MAX_CHARTS} charts at once. Remove one first"
+                    "You can show at most {MAX_CHARTS_SHOWN} charts at once. Remove one first"
                 ));
             }
             None => chosen.push(id.to_owned()),
@@ -186,10 +187,10 @@ mod tests {
         state.apply_action(UiAction::TogglePlot("latency".to_owned()));
         state.apply_action(UiAction::TogglePlot("measure elections".to_owned()));
         assert_eq!(state.selected_chart_ids(), ["operations", "measure elections"]);
-        for number in 0..MAX_CHARTS + 3 {
+        for number in 0..MAX_CHARTS_SHOWN + 3 {
             state.apply_action(UiAction::TogglePlot(format!("fact x {number}")));
         }
-        assert_eq!(state.selected_chart_ids().len(), MAX_CHARTS);
+        assert_eq!(state.selected_chart_ids().len(), MAX_CHARTS_SHOWN);
     }
 
     #[test]

@@ -23,7 +23,7 @@ const BAR_WIDTH_TO_SPACING_RATIO: f32 = 0.56;
 /// The maximum width of a bar.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// Below this width, the reference line's name and value go on separate lines.
-const NARROW_WIDTH_THRESHOLD: f32 = 480.0;
+const REFERENCE_LABEL_WRAP_WIDTH: f32 = 480.0;
 /// The height reserved under the bars for their names.
 const NAME_LABEL_HEIGHT: f32 = 20.0;
 /// The height reserved above the tallest bar for its value.
@@ -60,7 +60,7 @@ impl<'a> BarChartLayout<'a> {
     pub fn new(rect: Rect, bars: &'a BarChart, scroll_offset: Vec2) -> Self {
         let axis_gutter_width = (rect.width() * 0.09).within(56.0, 60.0);
         // The reference line's label goes to the right of the bars.
-        let is_narrow_layout = rect.width() < NARROW_WIDTH_THRESHOLD;
+        let is_narrow_layout = rect.width() < REFERENCE_LABEL_WRAP_WIDTH;
         let letters = |(value, name): (f64, &str)| {
             let (one, other) = (name.chars().count(), format_number(value).chars().count());
             if is_narrow_layout { one.max(other) } else { one + other + 1 }

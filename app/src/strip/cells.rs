@@ -28,7 +28,7 @@ use crate::within::Within;
 #[derive(Default)]
 pub(super) struct LogGridView {
     /// How many columns the view is scrolled back from the newest.
-    columns_scrolled_back: f32,
+    columns_scrolled_from_newest: f32,
     vertical_scroll: f32,
     /// The lab's display titles, from which the strip's title is looked up.
     pub(super) lab_names: DisplayNames,
@@ -172,12 +172,12 @@ impl LogGridView {
         actions: &mut Vec<UiAction>,
     ) {
         self.handle_scroll(ui, rows, rect, response);
-        let grid = CellGridLayout::new(rect, rows, self.columns_scrolled_back, self.vertical_scroll);
+        let grid = CellGridLayout::new(rect, rows, self.columns_scrolled_from_newest, self.vertical_scroll);
         let mut paint = ChartPainter::new(ui.painter_at(rect), theme::palette(ui), labels);
         paint_column_numbers(&mut paint, rect, &grid);
         paint.clip_to(Rect::from_min_max(pos2(rect.left(), grid.cells_area.top()), rect.max));
         for (index, row) in rows.iter().enumerate() {
-            paint_row(&mut paint, &grid, index, row, inputs.selection.contains_actor(row.actor));
+            paint_log_row(&mut paint, &grid, index, row, inputs.selection.contains_actor(row.actor));
         }
         paint.flush_shapes();
         let title = super::tab_title(self.lab_names, inputs.strip.title);
@@ -200,9 +200,9 @@ impl LogGridView {
     }
 
     fn handle_scroll(&mut self, ui: &Ui, rows: &[LogRow], rect: Rect, response: &Response) {
-        let grid = CellGridLayout::new(rect, rows, self.columns_scrolled_back, self.vertical_scroll);
+        let grid = CellGridLayout::new(rect, rows, self.columns_scrolled_from_newest, self.vertical_scroll);
         if response.dragged() {
-            self.columns_scrolled_back += response.drag_delta().x / grid.cell_width;
+            self.columns_scrolled_from_newest += response.drag_delta().x / grid.cell_width;
             self.vertical_scroll -= response.drag_delta().y;
         }
         if response.contains_pointer() {
@@ -211,18 +211,19 @@ impl LogGridView {
             if tall {
                 self.vertical_scroll -= scroll.y;
             }
-            self.columns_scrolled_back += (scroll.x + if tall { 0.0 } else { scroll.y }) / grid.cell_width;
+            self.columns_scrolled_from_newest +=
+                (scroll.x + if tall { 0.0 } else { scroll.y }) / grid.cell_width;
         }
         if response.has_focus() {
             let arrows = EventFilter { horizontal_arrows: true, ..EventFilter::default() };
             ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
-            self.columns_scrolled_back += ui.input(|input| {
+            self.columns_scrolled_from_newest += ui.input(|input| {
                 let pressed = |key| f32::from(u8::from(input.key_pressed(key)));
                 pressed(Key::ArrowLeft) - pressed(Key::ArrowRight)
             });
         }
-        self.columns_scrolled_back =
-            self.columns_scrolled_back.within(0.0, grid.max_scrollback_columns(rows).max(0.0));
+        self.columns_scrolled_from_newest =
+            self.columns_scrolled_from_newest.within(0.0, grid.max_scrollback_columns(rows).max(0.0));
         let max_scroll = (grid.row_height * rows.len() as f32 - grid.cells_area.height()).max(0.0);
         self.vertical_scroll = self.vertical_scroll.within(0.0, max_scroll);
     }
@@ -240,7 +241,7 @@ fn paint_column_numbers(paint: &mut ChartPainter<'_>, rect: Rect, grid: &CellGri
     }
 }
 
-fn paint_row(
+fn paint_log_row(
     paint: &mut ChartPainter<'_>,
     grid: &CellGridLayout,
     index: usize,
@@ -330,7 +331,7 @@ fn paint_cell(paint: &mut ChartPainter<'_>, rect: Rect, cell: &LogCell) {
 fn cell_tooltip(row: &LogRow, column: u64, version_word: &str) -> Option<String> {
     let cell = row.cells.binary_search_by_key(&column, |cell| cell.column).ok();
     match cell.and_then(|at| row.cells.get(at)) {
-        Some(cell) => Some(describe_cell(row.actor, cell, version_word)),
+        Some(cell) => Some(describe_log_cell(row.actor, cell, version_word)),
         None if column < row.first => {
             Some(format!("Entry {column} has been compacted into {}'s snapshot", row.actor))
         }
@@ -351,7 +352,7 @@ fn describe_cell_state(state: LogCellState) -> &'static str {
 }
 
 /// Describes a cell in a sentence: `Entry 4 on n2 (term 2, milk) is known to be committed`.
-fn describe_cell(actor: ActorId, cell: &LogCell, version_word: &str) -> String {
+fn describe_log_cell(actor: ActorId, cell: &LogCell, version_word: &str) -> String {
     let LogCell { column, version, text, state } = cell;
     let text = if text.is_empty() { String::new() } else { format!(", {text}") };
     let version_word = if version_word.is_empty() { "version" } else { version_word };
@@ -384,7 +385,7 @@ fn add_row_name_button(
     ui.ctx().accesskit_node_builder(response.id, |node| {
         let cells = visible_cells(row, &grid.visible_columns)
             .iter()
-            .map(|cell| describe_cell(row.actor, cell, inputs.version_word));
+            .map(|cell| describe_log_cell(row.actor, cell, inputs.version_word));
         node.set_description(cells.collect::<Vec<_>>().join("; "));
     });
     if response.has_focus() {
@@ -450,7 +451,7 @@ mod tests {
     fn a_cell_explains_itself() {
         let strip = desk();
         let cell = strip.rows()[1].cells.last().unwrap();
-        let words = describe_cell(strip.rows()[1].actor, cell, "term");
+        let words = describe_log_cell(strip.rows()[1].actor, cell, "term");
         assert_eq!(words, "Entry 5 on n2 (term 2, salt) is durable, but not known to be committed");
     }
 }

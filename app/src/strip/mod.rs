@@ -71,7 +71,7 @@ impl<'a> LabViewPanelInputs<'a> {
 pub struct LabViewPanel {
     /// The ID of the strip that this state belongs to. The state is reset when it changes.
     lab_view_id: &'static str,
-    cell_rows: LogGridView,
+    log_grid_view: LogGridView,
     /// The scroll offset for every form except cells.
     scroll_offset: Vec2,
     element_interaction: ElementInteractionState,
@@ -129,7 +129,7 @@ impl LabViewPanel {
 
     /// Scrolls back to the newest columns.
     pub fn scroll_to_newest(&mut self) {
-        self.cell_rows = LogGridView::default();
+        self.log_grid_view = LogGridView::default();
     }
 
     /// Paints the strip and returns the actions that the user requested. Clicking a row selects its node, and clicking a tab
@@ -159,8 +159,8 @@ impl LabViewPanel {
             ViewTabs { lab_names: self.lab_names, view_ids: inputs.tabs, active_view_id: inputs.strip.title };
         tabs.show(ui, &mut self.label_cache, header_rect, inputs.strip.legend, &mut actions);
         if let StatePanelBody::Cells(rows) = &inputs.strip.body {
-            self.cell_rows.lab_names = self.lab_names;
-            self.cell_rows.show(ui, &mut self.label_cache, body, &response, rows, &inputs, &mut actions);
+            self.log_grid_view.lab_names = self.lab_names;
+            self.log_grid_view.show(ui, &mut self.label_cache, body, &response, rows, &inputs, &mut actions);
         } else {
             self.show_body(ui, body, &response, &inputs, &mut actions);
         }
@@ -251,13 +251,8 @@ pub fn show_header(
     tabs: &[&str],
     actions: &mut Vec<UiAction>,
 ) {
-    ViewTabs { lab_names: DisplayNames::COMMON_ONLY, view_ids: tabs, active_view_id: title }.show(
-        ui,
-        labels,
-        header_rect,
-        legend,
-        actions,
-    );
+    ViewTabs { lab_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, view_ids: tabs, active_view_id: title }
+        .show(ui, labels, header_rect, legend, actions);
 }
 
 crate::deprecated::aliases!(strip);

@@ -38,7 +38,7 @@ const REPLICA_LABEL_WIDTH: f32 = 32.0;
 /// The width of a node's legend line.
 const NODE_LEGEND_WIDTH: f32 = 152.0;
 /// The gap between a key's owners and its stray nodes.
-const STRAY_NODES_GAP: f32 = 12.0;
+const OWNERS_TO_NON_OWNERS_GAP: f32 = 12.0;
 /// The gap between two columns of keys.
 const LEGEND_COLUMN_GAP: f32 = 22.0;
 
@@ -166,7 +166,8 @@ fn layout_legend(
 ) -> (Vec<Rect>, Vec2) {
     let name = ring.keys.iter().map(|key| key.name.chars().count()).max().unwrap_or(0).min(14) as f32;
     let replicas = ring.keys.iter().map(|key| key.owners.len() + key.strays.len()).max().unwrap_or(0) as f32;
-    let apart = if ring.keys.iter().any(|key| !key.strays.is_empty()) { STRAY_NODES_GAP } else { 0.0 };
+    let apart =
+        if ring.keys.iter().any(|key| !key.strays.is_empty()) { OWNERS_TO_NON_OWNERS_GAP } else { 0.0 };
     let key = name * CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
     let tall = ((legend_area.height() / LEGEND_LINE_HEIGHT).floor() as usize).max(1);
     let single = legend_area.width() < NODE_LEGEND_WIDTH + key;
@@ -447,7 +448,7 @@ fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRin
     let middle = line.center().y;
     let values = LabelStyle::monospace(TextSize::Label);
     let replicas = (key.owners.len() + key.strays.len()) as f32 * REPLICA_LABEL_WIDTH;
-    let apart = if key.strays.is_empty() { 0.0 } else { STRAY_NODES_GAP };
+    let apart = if key.strays.is_empty() { 0.0 } else { OWNERS_TO_NON_OWNERS_GAP };
     let mut left = (line.right() - LEGEND_COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
     let width = left - line.left() - 4.0;
     paint.draw_truncated_text(

@@ -286,7 +286,7 @@ impl TableLayout<'_> {
 
 fn paint_entry(paint: &mut ChartPainter<'_>, rect: Rect, entry: &TableEntry, is_numeric: bool) {
     let palette = paint.palette;
-    let mut ink = paint.text_colour(entry.tone);
+    let mut ink = paint.text_colour_for_emphasis(entry.tone);
     if let Some(version) = entry.version {
         let tint = palette.term_fill_colour(version);
         match entry.tone {

@@ -182,7 +182,7 @@ fn painted(size: [f32; 2], theme: Theme, strip: &StatePanel, tabs: &[&str]) -> C
     let mut panel = LabViewPanel::default();
     let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, ..ScreenshotOptions::default() };
     take_screenshot(shot, |ui| {
-        theme::canvas_frame(ui).show(ui, |ui| {
+        theme::canvas_background_frame(ui).show(ui, |ui| {
             let selection = Selection::Actor(n(1));
             let shown =
                 LabViewPanelInputs { tabs, ..LabViewPanelInputs::without_tabs(strip, &selection, "term") };

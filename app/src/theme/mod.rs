@@ -122,7 +122,7 @@ pub fn divider_stroke(ui: &Ui) -> Stroke {
 
 /// The stroke for the ring around the focused or selected element.
 pub fn focus_ring_stroke(ui: &Ui) -> Stroke {
-    Stroke::new(spacing::RING_STROKE_WIDTH, palette(ui).act)
+    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette(ui).act)
 }
 
 /// The frame of a side panel.
@@ -136,7 +136,7 @@ pub fn top_bar_frame(ui: &Ui) -> Frame {
 }
 
 /// The frame behind the canvas and the strips under it.
-pub fn canvas_frame(ui: &Ui) -> Frame {
+pub fn canvas_background_frame(ui: &Ui) -> Frame {
     Frame::new().fill(palette(ui).canvas)
 }
 

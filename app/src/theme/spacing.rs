@@ -32,7 +32,7 @@ pub const HAIRLINE_WIDTH: f32 = 1.0;
 /// The width of a meaningful line.
 pub const LINE_WIDTH: f32 = 1.5;
 /// The width of a leader's ring, and of the selection and focus rings.
-pub const RING_STROKE_WIDTH: f32 = 2.5;
+pub const HIGHLIGHT_RING_STROKE_WIDTH: f32 = 2.5;
 /// The ring width for discs with a radius of 30 points or more.
 pub const LARGE_RING_STROKE_WIDTH: f32 = 3.5;
 

@@ -17,12 +17,12 @@ use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::theme::blend_colours;
 
 /// The most arrows per point of width that remain legible: `[all messages, significant messages only]`.
-const MAX_ARROW_DENSITIES: [f32; 2] = [0.22, 0.3];
+const MAX_ARROWS_PER_POINT: [f32; 2] = [0.22, 0.3];
 /// With more arrows per point of width than this, any kind with more than `FREQUENT_KIND_MIN_DENSITY` per point is dimmed.
 const MIN_ARROW_DENSITY_FOR_DIMMING: f32 = 0.12;
 const FREQUENT_KIND_MIN_DENSITY: f32 = 0.02;
 /// A narrower timeline counts as this wide, so that a phone does not dim a single round of a protocol.
-const DENSITY_WIDTH_FLOOR: f32 = 600.0;
+const MIN_WIDTH_FOR_ARROW_DENSITY: f32 = 600.0;
 /// How far a routine message fades into the background, out of 255.
 const ROUTINE_MESSAGE_FADE_AMOUNT: u16 = 175;
 /// Hysteresis: the current level of detail is kept until its limit is exceeded by this factor, so that it does not flicker
@@ -40,7 +40,7 @@ pub enum ArrowDetailLevel {
     #[default]
     AllMessages,
     /// Significant messages, and those that the selection or the lens highlights.
-    SignificantOnly,
+    SignificantOrHighlightedMessages,
     /// Only the messages that the selection or the lens highlights.
     HighlightedOnly,
 }
@@ -70,12 +70,12 @@ impl ArrowFilter {
         let max_arrows = |detail: ArrowDetailLevel| {
             let hysteresis = if previous_level <= detail { DETAIL_LEVEL_HYSTERESIS_FACTOR } else { 1.0 };
             (area.width()
-                * MAX_ARROW_DENSITIES[usize::from(detail != ArrowDetailLevel::AllMessages)]
+                * MAX_ARROWS_PER_POINT[usize::from(detail != ArrowDetailLevel::AllMessages)]
                 * hysteresis) as usize
         };
         let some = Self {
             among: among.clone(),
-            detail: ArrowDetailLevel::SignificantOnly,
+            detail: ArrowDetailLevel::SignificantOrHighlightedMessages,
             of: selected_actors.to_vec(),
         };
         if among.len() <= max_arrows(ArrowDetailLevel::AllMessages) {
@@ -86,7 +86,7 @@ impl ArrowFilter {
             among.len() <= MAX_SCANNED_MESSAGES
                 && all().filter(|(_, arrow)| filter.includes(viewport, arrow)).nth(max_arrows).is_none()
         };
-        if fits(&some, max_arrows(ArrowDetailLevel::SignificantOnly)) {
+        if fits(&some, max_arrows(ArrowDetailLevel::SignificantOrHighlightedMessages)) {
             return some;
         }
         let asked = Self { detail: ArrowDetailLevel::HighlightedOnly, ..some };
@@ -111,7 +111,7 @@ impl ArrowFilter {
         };
         match self.detail {
             ArrowDetailLevel::AllMessages => true,
-            ArrowDetailLevel::SignificantOnly => !is_background_traffic(arrow) || asked(),
+            ArrowDetailLevel::SignificantOrHighlightedMessages => !is_background_traffic(arrow) || asked(),
             ArrowDetailLevel::HighlightedOnly => asked(),
         }
     }
@@ -138,7 +138,7 @@ impl TimelineViewport<'_> {
             if arrow.sent > self.shown { blend_colours(colour, self.palette.canvas, 170) } else { colour };
         match self.arrow_visibility(arrow) {
             CausalVisibility::Normal => colour,
-            CausalVisibility::OutcomeUnknown => blend_colours(colour, self.palette.canvas, 120),
+            CausalVisibility::StartedButOutcomeUnseen => blend_colours(colour, self.palette.canvas, 120),
             CausalVisibility::Dimmed | CausalVisibility::Hidden => {
                 blend_colours(colour, self.palette.canvas, DIMMED_ARROW_FADE_AMOUNT)
             }
@@ -149,7 +149,7 @@ impl TimelineViewport<'_> {
     pub fn arrows_mesh(&self, story: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape {
         let mut lines = LineBatch::with_capacity(filter.among.len().min(2_000) * 2);
         let arrows: Vec<(usize, MessageArrow)> = filter.included_arrows(self, story).collect();
-        let frequent = message_kinds_to_dim(&arrows, area.width());
+        let frequent = dimming_mask_by_message_kind(&arrows, area.width());
         // Among dense arrows, a frequent kind counts as routine too, unless the message is lost or highlighted.
         let is_routine = |arrow: &MessageArrow| {
             let asked =
@@ -192,7 +192,8 @@ impl TimelineViewport<'_> {
         let long = way.length();
         let light = self.arrow_visibility(arrow);
         // The observer may not know the message's outcome yet.
-        let over = (self.future || arrow.ended <= self.shown) && light != CausalVisibility::OutcomeUnknown;
+        let over =
+            (self.future || arrow.ended <= self.shown) && light != CausalVisibility::StartedButOutcomeUnseen;
         let dim = light == CausalVisibility::Dimmed;
         if arrow.end.is_lost() && over && dim {
             lines.add_cross(
@@ -253,7 +254,7 @@ impl TimelineViewport<'_> {
 }
 
 /// For each kind of message, whether it should be dimmed because arrows are dense and this kind is frequent.
-fn message_kinds_to_dim(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 64] {
+fn dimming_mask_by_message_kind(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 64] {
     let mut counts = [0.0_f32; 64];
     for (_, arrow) in arrows.iter().filter(|(_, arrow)| !is_background_traffic(arrow)) {
         if let Some(count) = counts.get_mut(usize::from(arrow.kind)) {
@@ -261,8 +262,8 @@ fn message_kinds_to_dim(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 
         }
     }
     let is_dense =
-        counts.iter().sum::<f32>() > width.max(DENSITY_WIDTH_FLOOR) * MIN_ARROW_DENSITY_FOR_DIMMING;
-    counts.map(|count| is_dense && count > width.max(DENSITY_WIDTH_FLOOR) * FREQUENT_KIND_MIN_DENSITY)
+        counts.iter().sum::<f32>() > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * MIN_ARROW_DENSITY_FOR_DIMMING;
+    counts.map(|count| is_dense && count > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * FREQUENT_KIND_MIN_DENSITY)
 }
 
 /// Whether a message is drawn faintly: a heartbeat, or a client's request or response, which its operation box shows better.
@@ -347,11 +348,11 @@ mod tests {
         let story = sample::busy(9, 300, Time::millis(10_000));
         assert_eq!(
             drawn(&story, 10.0, &[], ArrowDetailLevel::HighlightedOnly),
-            (ArrowDetailLevel::SignificantOnly, 150)
+            (ArrowDetailLevel::SignificantOrHighlightedMessages, 150)
         );
         let (detail, asked) = drawn(&story, 10.0, &[sample::n(3)], ArrowDetailLevel::HighlightedOnly);
         assert!(
-            detail == ArrowDetailLevel::SignificantOnly && (151..200).contains(&asked),
+            detail == ArrowDetailLevel::SignificantOrHighlightedMessages && (151..200).contains(&asked),
             "{detail:?} {asked}"
         );
         // Hysteresis keeps the level of detail from flickering.
@@ -359,7 +360,7 @@ mod tests {
         assert_eq!(drawn(&story, 10.0, &[], ArrowDetailLevel::AllMessages).0, ArrowDetailLevel::AllMessages);
         assert_eq!(
             drawn(&story, 10.0, &[], ArrowDetailLevel::HighlightedOnly).0,
-            ArrowDetailLevel::SignificantOnly
+            ArrowDetailLevel::SignificantOrHighlightedMessages
         );
     }
 
@@ -373,8 +374,8 @@ mod tests {
             ]
             .concat()
         };
-        assert_eq!(message_kinds_to_dim(&arrows(150), 640.0)[..2], [true, false]);
-        assert_eq!(message_kinds_to_dim(&arrows(40), 640.0)[..2], [false, false]);
+        assert_eq!(dimming_mask_by_message_kind(&arrows(150), 640.0)[..2], [true, false]);
+        assert_eq!(dimming_mask_by_message_kind(&arrows(40), 640.0)[..2], [false, false]);
     }
 
     #[test]

@@ -30,9 +30,9 @@ pub struct VisibleRange {
 }
 
 /// During playback, the playhead is kept at this fraction of the width.
-const PLAYHEAD_ANCHOR_FRACTION: f64 = 0.8;
+const PLAYHEAD_X_FRACTION_DURING_PLAYBACK: f64 = 0.8;
 /// The smallest span of a window: `[seconds, messages]`.
-const MIN_VISIBLE_SPANS: [f64; 2] = [1e-4, 0.5];
+const MIN_VISIBLE_SECONDS_AND_MESSAGES: [f64; 2] = [1e-4, 0.5];
 
 /// Converts between times, positions and screen x coordinates.
 #[derive(Clone, Copy)]
@@ -52,14 +52,15 @@ impl TimeAxis<'_> {
     pub fn time_to_axis_position(&self, time: Time) -> f64 {
         match self.spacing {
             AxisSpacing::ByTime => time.seconds(),
-            AxisSpacing::ByEvent => {
-                self.event_spaced_position(self.arrows.partition_point(|arrow| arrow.sent <= time), time)
-            }
+            AxisSpacing::ByEvent => self.position_on_message_count_axis(
+                self.arrows.partition_point(|arrow| arrow.sent <= time),
+                time,
+            ),
         }
     }
 
     /// The event-spaced position of `time`, given that exactly `sent_count` messages had been sent by then.
-    fn event_spaced_position(&self, sent_count: usize, time: Time) -> f64 {
+    fn position_on_message_count_axis(&self, sent_count: usize, time: Time) -> f64 {
         let from = sent_count
             .checked_sub(1)
             .and_then(|at| self.arrows.get(at))
@@ -158,8 +159,8 @@ impl VisibleRange {
         };
         let wanted = end * 1.15;
         let span = steps.iter().copied().find(|step| *step >= wanted).unwrap_or(max_span);
-        let from = if playhead > PLAYHEAD_ANCHOR_FRACTION * span {
-            playhead - PLAYHEAD_ANCHOR_FRACTION * span
+        let from = if playhead > PLAYHEAD_X_FRACTION_DURING_PLAYBACK * span {
+            playhead - PLAYHEAD_X_FRACTION_DURING_PLAYBACK * span
         } else {
             0.0
         };
@@ -168,7 +169,7 @@ impl VisibleRange {
 
     /// Shows the key events between two times, in seconds, with a margin. It includes the playhead at `playhead`, unless that
     /// is so much later that it would squeeze them.
-    pub(super) fn fit_to_key_events(from: f64, to: f64, playhead: f64) -> Self {
+    pub(super) fn fit_to_interval_and_playhead(from: f64, to: f64, playhead: f64) -> Self {
         let to = if playhead - to <= 1.25 * (to - from) { to.max(playhead) } else { to };
         let from = from.min(playhead);
         let margin = (to - from).max(0.01) * 0.07;
@@ -194,7 +195,7 @@ impl VisibleRange {
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
-        let min_span = MIN_VISIBLE_SPANS[usize::from(spacing == AxisSpacing::ByEvent)];
+        let min_span = MIN_VISIBLE_SECONDS_AND_MESSAGES[usize::from(spacing == AxisSpacing::ByEvent)];
         let fixed = self.from + anchor_fraction * self.span;
         self.span = (self.span / factor).within(min_span, (run_end * 1.2).max(min_span * 10.0));
         self.from = fixed - anchor_fraction * self.span;
@@ -209,7 +210,7 @@ impl VisibleRange {
 
     /// Whether a position is in the last fifth of the window, or beyond it.
     pub fn is_near_right_edge(&self, position: f64) -> bool {
-        position > self.from + PLAYHEAD_ANCHOR_FRACTION * self.span
+        position > self.from + PLAYHEAD_X_FRACTION_DURING_PLAYBACK * self.span
     }
 
     /// Returns the window shifted to keep the playhead visible as it moves from `previous_playhead` to `playhead`. A playhead that advances
@@ -223,9 +224,9 @@ impl VisibleRange {
     ) -> Self {
         let end = self.from + self.span;
         if playhead < self.from {
-            self.from = playhead - (1.0 - PLAYHEAD_ANCHOR_FRACTION) * self.span;
+            self.from = playhead - (1.0 - PLAYHEAD_X_FRACTION_DURING_PLAYBACK) * self.span;
         } else if self.is_near_right_edge(playhead) {
-            let wanted = playhead - PLAYHEAD_ANCHOR_FRACTION * self.span;
+            let wanted = playhead - PLAYHEAD_X_FRACTION_DURING_PLAYBACK * self.span;
             let goes_on = playhead > previous_playhead && (self.from..=end).contains(&previous_playhead);
             self.from = match (goes_on, playhead > end) {
                 (true, _) => wanted.min(self.from + playhead - previous_playhead),
@@ -293,7 +294,7 @@ mod tests {
         window.zoom(1e-9, 0.5, AxisSpacing::ByTime, 30.0);
         assert_eq!(window.span, 36.0);
         window.zoom(1e99, 0.0, AxisSpacing::ByTime, 30.0);
-        assert_eq!(window.span, MIN_VISIBLE_SPANS[0]);
+        assert_eq!(window.span, MIN_VISIBLE_SECONDS_AND_MESSAGES[0]);
         window.zoom(f64::NAN, 0.0, AxisSpacing::ByTime, 30.0);
         window.pan(-1e99, 30.0);
         assert_eq!(window.from, 0.0);
@@ -312,9 +313,12 @@ mod tests {
 
     #[test]
     fn a_fitted_window_is_filled_by_its_events_and_widens_for_the_playhead() {
-        let window = VisibleRange::fit_to_key_events(3.0, 3.2, 30.0);
+        let window = VisibleRange::fit_to_interval_and_playhead(3.0, 3.2, 30.0);
         assert!(window.from > 2.9 && window.span < 0.25, "{window:?}");
-        assert!(VisibleRange::fit_to_key_events(1.0, 5.0, 6.0).span > 5.0, "a playhead nearby is included");
+        assert!(
+            VisibleRange::fit_to_interval_and_playhead(1.0, 5.0, 6.0).span > 5.0,
+            "a playhead nearby is included"
+        );
         assert_eq!(window.widened_to_include(3.2), Some(window));
         let wider = window.widened_to_include(3.5).unwrap();
         assert!(wider.from == window.from && wider.from + wider.span > 3.7);

@@ -150,7 +150,7 @@ fn command_tooltip_details(names: DisplayNames, mark: &ExecutedCommand) -> Strin
 }
 
 /// A lane's state, as words that follow "n1 is".
-fn describe_band_state(inputs: &TimelineInputs<'_>, names: DisplayNames, state: TimelineState) -> String {
+fn describe_lane_state(inputs: &TimelineInputs<'_>, names: DisplayNames, state: TimelineState) -> String {
     match state {
         TimelineState::Role(role) => {
             let noun = role_with_article(names, role);
@@ -222,7 +222,7 @@ pub(super) fn tooltip_heading_and_body(
         HoverTarget::StateBand(actor, at) => {
             let band = story.state_period_at(actor, at)?;
             Some((
-                format!("{actor} is {}", describe_band_state(inputs, names, band.state)),
+                format!("{actor} is {}", describe_lane_state(inputs, names, band.state)),
                 format!("Since {}", band.from),
             ))
         }
@@ -230,7 +230,7 @@ pub(super) fn tooltip_heading_and_body(
             let bands =
                 story.lanes.iter().flat_map(|lane| lane.bands.iter().map(move |band| (lane.actor, band)));
             let (actor, band) = bands.into_iter().find(|(_, band)| band.event == event)?;
-            let head = format!("From here on, {actor} is {}", describe_band_state(inputs, names, band.state));
+            let head = format!("From here on, {actor} is {}", describe_lane_state(inputs, names, band.state));
             Some((head, format!("At {}. Click to see why.", band.from)))
         }
     }

@@ -46,7 +46,7 @@ impl Timeline {
 
     /// The range that the user has chosen by panning or zooming, or that a link has asked for.
     pub(crate) fn user_chosen_range(&self) -> Option<(Time, Time)> {
-        self.requested_range.or(self.visible_time_range.filter(|_| self.is_range_user_chosen))
+        self.requested_range.or(self.visible_time_range.filter(|_| self.has_user_zoomed_or_panned))
     }
 
     /// Shows this range once any seek in progress has finished, as if the user had chosen it.
@@ -81,12 +81,14 @@ impl Timeline {
     /// Scrolls the selected and focused lanes into view, once each time that they or the available height change.
     pub(super) fn scroll_lanes_into_view(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
         let actors = [inputs.selection.actors(), &self.auto_fit_target.actors].concat();
-        if self.lane_reveal_cache_key.0 != actors || self.lane_reveal_cache_key.1 != available_height {
+        if self.last_revealed_actors_and_height.0 != actors
+            || self.last_revealed_actors_and_height.1 != available_height
+        {
             // The most important lane comes last, so it stays in view if they do not all fit.
             self.lane_scroll_offset = actors.iter().rev().fold(self.lane_scroll_offset, |scroll, actor| {
                 self.lane_layout.scroll_offset_to_reveal(*actor, scroll, available_height)
             });
-            self.lane_reveal_cache_key = (actors, available_height);
+            self.last_revealed_actors_and_height = (actors, available_height);
         }
     }
 }

@@ -15,7 +15,7 @@ pub struct LaneLayout {
     /// The distance between the lines of adjacent nodes.
     pub step: f32,
     /// Whether the clients' lanes lack room for labels above their boxes.
-    pub(super) client_lanes_cramped: bool,
+    pub(super) client_lanes_lack_label_space: bool,
     /// The nodes whose lanes are too thin for a heading of their own.
     pub(super) folded_nodes: Vec<ActorId>,
     /// The y offset of each lane's bottom edge.
@@ -110,10 +110,10 @@ impl LaneLayout {
         [node_height, client_height, folded_height]: [f32; 3],
         folded: &[ActorId],
     ) -> Self {
-        let client_lanes_cramped = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
+        let client_lanes_lack_label_space = client_height < MIN_CLIENT_LANE_HEIGHT - 4.0;
         let mut rows = Self {
             step: node_height,
-            client_lanes_cramped,
+            client_lanes_lack_label_space,
             folded_nodes: folded.to_vec(),
             ..Self::default()
         };

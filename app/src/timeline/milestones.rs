@@ -20,7 +20,7 @@ use crate::theme::{FontWeight, TextSize};
 /// A kind of fact gets markers only while at most this many facts of that kind are in view.
 const MAX_MARKERS_PER_FACT_KIND: usize = 6;
 /// A kind of fact that occurs this often in a run is routine, and is never marked.
-const ROUTINE_FACT_THRESHOLD: usize = 2_000;
+const MIN_OCCURRENCES_FOR_ROUTINE_FACT: usize = 2_000;
 /// Half the width of a diamond.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
 
@@ -40,7 +40,7 @@ pub(super) struct MilestoneIndex {
     /// The number of the trace's facts that have been scanned for milestones.
     scanned_fact_count: usize,
     /// Identifies the trace that was scanned: its revision, and the time of the last fact scanned.
-    trace_fingerprint: (u64, Option<Time>),
+    scanned_revision_and_fact_time: (u64, Option<Time>),
 }
 
 impl MilestoneIndex {
@@ -49,11 +49,12 @@ impl MilestoneIndex {
         let facts = &playback.trace().facts;
         let source =
             |read: usize| (playback.trace_version(), facts.get(read.wrapping_sub(1)).map(|fact| fact.at));
-        if self.trace_fingerprint != source(self.scanned_fact_count) {
+        if self.scanned_revision_and_fact_time != source(self.scanned_fact_count) {
             *self = Self::default();
         }
-        while let Some((fact_index, fact)) =
-            facts.next_significant_index(self.scanned_fact_count).and_then(|at| Some((at, facts.get(at)?)))
+        while let Some((fact_index, fact)) = facts
+            .next_significant_fact_index(self.scanned_fact_count)
+            .and_then(|at| Some((at, facts.get(at)?)))
         {
             self.scanned_fact_count = fact_index + 1;
             let bands = playback.timeline().lane(fact.actor).map_or(&[][..], |lane| &lane.bands);
@@ -64,19 +65,19 @@ impl MilestoneIndex {
             let milestone =
                 Milestone { occurred_at: fact.at, event: fact.event, actor: fact.actor, fact_index };
             match self.milestones_by_fact_id.iter_mut().find(|(name, _)| *name == fact.name) {
-                Some((_, all)) if all.len() < ROUTINE_FACT_THRESHOLD => all.push(milestone),
+                Some((_, all)) if all.len() < MIN_OCCURRENCES_FOR_ROUTINE_FACT => all.push(milestone),
                 Some(_) => {}
                 None => self.milestones_by_fact_id.push((fact.name, vec![milestone])),
             }
         }
-        (self.scanned_fact_count, self.trace_fingerprint) = (facts.len(), source(facts.len()));
+        (self.scanned_fact_count, self.scanned_revision_and_fact_time) = (facts.len(), source(facts.len()));
     }
 
     /// Returns the milestones to mark between two times, grouped by fact ID, with the rarest kind first.
-    fn rare_milestones_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
+    fn milestones_to_mark_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
-            self.milestones_by_fact_id.iter().filter(|(_, all)| all.len() < ROUTINE_FACT_THRESHOLD)
+            self.milestones_by_fact_id.iter().filter(|(_, all)| all.len() < MIN_OCCURRENCES_FOR_ROUTINE_FACT)
         {
             let all = &all[..all.partition_point(|milestone| milestone.occurred_at <= last)];
             let seen = &all[all.partition_point(|milestone| milestone.occurred_at < first)..];
@@ -92,7 +93,7 @@ impl MilestoneIndex {
         let (first, last) = painter.sight.axis.visible_time_range();
         let last = if painter.sight.future { last } else { last.min(painter.sight.shown) };
         let (palette, mut diamonds, mut titles) = (painter.palette(), Vec::new(), Vec::new());
-        for (name, seen) in self.rare_milestones_between(first, last) {
+        for (name, seen) in self.milestones_to_mark_between(first, last) {
             // The latest of a kind gets the first chance of a title.
             for milestone in seen.iter().rev() {
                 let light = painter
@@ -200,14 +201,14 @@ mod tests {
             playback.jump_to(RunPosition::end_of(moment));
             milestones.scan_new_facts(&playback);
         }
-        let marked = milestones.rare_milestones_between(Time::ZERO, end);
+        let marked = milestones.milestones_to_mark_between(Time::ZERO, end);
         let count = |id| marked.iter().find(|(name, _)| *name == id).map_or(0, |(_, seen)| seen.len());
         assert!(count("generation") > 0 && count("answered") == 0);
 
         playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
         milestones.scan_new_facts(&playback);
         assert!(
-            milestones.rare_milestones_between(Time::ZERO, end).is_empty(),
+            milestones.milestones_to_mark_between(Time::ZERO, end).is_empty(),
             "another run starts from scratch"
         );
     }

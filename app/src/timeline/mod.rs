@@ -127,7 +127,7 @@ impl<'a> TimelineInputs<'a> {
 pub struct Timeline {
     axis_spacing: AxisSpacing,
     /// Whether the user has zoomed or panned. Otherwise the window is chosen automatically.
-    is_range_user_chosen: bool,
+    has_user_zoomed_or_panned: bool,
     /// The last window shown, and the story's end time in that frame.
     last_range_and_end_time: Option<(VisibleRange, Time)>,
     lane_scroll_offset: f32,
@@ -142,7 +142,7 @@ pub struct Timeline {
     causal_chain_cache_key: (Option<MessageId>, usize),
     previous_playhead: Time,
     /// Where the user dropped the playhead. The window does not move while the playhead stays there.
-    playhead_drop_time: Option<Time>,
+    time_where_playhead_dropped: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
     lab_names: DisplayNames,
@@ -157,7 +157,7 @@ pub struct Timeline {
     /// A range that a link asks for, until it is applied.
     requested_range: Option<(Time, Time)>,
     /// The actors that were last scrolled into view, and the height that was available to the lanes then.
-    lane_reveal_cache_key: (Vec<ActorId>, f32),
+    last_revealed_actors_and_height: (Vec<ActorId>, f32),
 }
 
 /// What a drag is doing: moving the playhead or, on a touch screen, scrolling lanes that overflow.
@@ -165,7 +165,7 @@ pub struct Timeline {
 enum DragMode {
     /// There is no drag, or its direction is not yet clear.
     #[default]
-    DirectionUnknown,
+    IdleOrDirectionUnknown,
     Seeking,
     Scrolling,
 }
@@ -230,12 +230,13 @@ impl Timeline {
 
     /// Returns to the automatic window: all of a short run, or the latest seconds of a long one.
     pub fn follow_playhead(&mut self) {
-        (self.is_range_user_chosen, self.last_range_and_end_time, self.is_range_auto_fitted) =
+        (self.has_user_zoomed_or_panned, self.last_range_and_end_time, self.is_range_auto_fitted) =
             (false, None, false);
     }
 
     fn set_user_chosen_range(&mut self, window: VisibleRange, inputs: &TimelineInputs<'_>) {
-        (self.is_range_user_chosen, self.last_range_and_end_time) = (true, Some((window, inputs.story.end)));
+        (self.has_user_zoomed_or_panned, self.last_range_and_end_time) =
+            (true, Some((window, inputs.story.end)));
         self.previous_playhead = inputs.moment.at;
     }
 
@@ -411,15 +412,15 @@ impl Timeline {
         }
         self.drag_mode = match response.total_drag_delta() {
             Some(way) if max_scroll > 0.0 && theme::is_touch_mode(ui) => match self.drag_mode {
-                DragMode::DirectionUnknown if way.length() < DRAG_DIRECTION_THRESHOLD => {
-                    DragMode::DirectionUnknown
+                DragMode::IdleOrDirectionUnknown if way.length() < DRAG_DIRECTION_THRESHOLD => {
+                    DragMode::IdleOrDirectionUnknown
                 }
-                DragMode::DirectionUnknown if way.y.abs() > way.x.abs() => DragMode::Scrolling,
-                DragMode::DirectionUnknown => DragMode::Seeking,
+                DragMode::IdleOrDirectionUnknown if way.y.abs() > way.x.abs() => DragMode::Scrolling,
+                DragMode::IdleOrDirectionUnknown => DragMode::Seeking,
                 decided => decided,
             },
             Some(_) => DragMode::Seeking,
-            None => DragMode::DirectionUnknown,
+            None => DragMode::IdleOrDirectionUnknown,
         };
         if self.drag_mode == DragMode::Scrolling {
             self.lane_scroll_offset -= response.drag_delta().y;
@@ -442,10 +443,10 @@ impl Timeline {
         let mut window =
             self.next_visible_range(inputs, unit_axis, ui.input(|input| input.pointer.any_down()));
         if self.previous_playhead != inputs.moment.at
-            && self.playhead_drop_time != Some(inputs.moment.at)
+            && self.time_where_playhead_dropped != Some(inputs.moment.at)
             && inputs.going_to.is_none()
         {
-            self.playhead_drop_time = None;
+            self.time_where_playhead_dropped = None;
         }
         self.previous_playhead = inputs.moment.at;
         let at = ui.input(|input| input.pointer.hover_pos()).filter(|_| response.contains_pointer());
@@ -465,7 +466,7 @@ impl Timeline {
                 changed.pan(-f64::from(response.drag_delta().x / lanes.width()) * window.span, run_end);
             }
             if changed != window {
-                (self.is_range_user_chosen, window) = (true, changed);
+                (self.has_user_zoomed_or_panned, window) = (true, changed);
             }
         }
         self.last_range_and_end_time = Some((window, inputs.story.end));
@@ -488,43 +489,43 @@ impl Timeline {
         // A story that has become shorter is a new one, so only a range that the user chose is kept.
         let previous_range = self
             .last_range_and_end_time
-            .filter(|(_, end)| self.is_range_user_chosen || *end <= inputs.story.end)
+            .filter(|(_, end)| self.has_user_zoomed_or_panned || *end <= inputs.story.end)
             .map(|previous_range| previous_range.0);
         if previous_range.is_none() && self.last_range_and_end_time.is_some() {
             (self.last_auto_fit_range, self.is_range_auto_fitted) = (None, false);
         }
         if inputs.going_to.is_none() && !is_pressed {
             if let Some((from, to)) = self.requested_range.take() {
-                self.is_range_user_chosen = true;
+                self.has_user_zoomed_or_panned = true;
                 let from = unit_axis.time_to_axis_position(from);
                 let mut window =
                     VisibleRange { from, span: (unit_axis.time_to_axis_position(to) - from).max(1e-4) };
                 window.pan(0.0, run_end);
                 return window;
             }
-            let is_due = !self.is_range_user_chosen
+            let is_due = !self.has_user_zoomed_or_panned
                 && self.axis_spacing == AxisSpacing::ByTime
                 && self.auto_fit_target.range != self.last_auto_fit_range;
             if let Some((from, to)) = self.auto_fit_target.range.filter(|_| is_due) {
                 (self.last_auto_fit_range, self.is_range_auto_fitted) = (self.auto_fit_target.range, true);
-                return VisibleRange::fit_to_key_events(from.seconds(), to.seconds(), now);
+                return VisibleRange::fit_to_interval_and_playhead(from.seconds(), to.seconds(), now);
             }
         }
         // Keep the window still during a drag, and while the playhead stays where it was dropped.
         let stays_still = self.previous_playhead == inputs.moment.at
-            || self.playhead_drop_time == Some(inputs.moment.at)
-            || self.playhead_drop_time.is_some() && is_pressed;
+            || self.time_where_playhead_dropped == Some(inputs.moment.at)
+            || self.time_where_playhead_dropped.is_some() && is_pressed;
         match previous_range {
             None => usual,
             Some(window) if stays_still => window,
-            Some(window) if self.is_range_auto_fitted && !self.is_range_user_chosen => {
+            Some(window) if self.is_range_auto_fitted && !self.has_user_zoomed_or_panned => {
                 window.widened_to_include(now).unwrap_or_else(|| {
                     self.is_range_auto_fitted = false;
                     window.scrolled_to_follow_playhead(before, now, run_end)
                 })
             }
             Some(window)
-                if !self.is_range_user_chosen
+                if !self.has_user_zoomed_or_panned
                     && usual.span > window.span
                     && window.is_near_right_edge(now) =>
             {
@@ -624,7 +625,7 @@ impl Timeline {
         let time = time.min(axis_end_time(inputs));
         // The scrubber can move the playhead out of view, in which case the window follows it.
         let in_sight = self.visible_time_range.is_some_and(|(first, last)| (first..=last).contains(&time));
-        self.playhead_drop_time = in_sight.then_some(time);
+        self.time_where_playhead_dropped = in_sight.then_some(time);
         if time != inputs.going_to.unwrap_or(inputs.moment.at) {
             actions.push(UiAction::Seek(RunPosition::end_of(time)));
         }
@@ -680,12 +681,12 @@ impl Timeline {
         let scrubber = RunScrubber {
             rail: areas.scrubber_track,
             whole: axis_end_time(inputs),
-            known: last_drawn_time(inputs),
+            known: drawn_until_time(inputs),
             story: inputs.story,
             shown: inputs.moment.at,
             marker: inputs.going_to.unwrap_or(inputs.moment.at),
             window: axis.visible_time_range(),
-            broken_at: inputs.broken_at.filter(|at| *at <= last_drawn_time(inputs)),
+            broken_at: inputs.broken_at.filter(|at| *at <= drawn_until_time(inputs)),
         };
         let id = ui.scope_id().with("scrubber");
         let reach =
@@ -741,12 +742,12 @@ impl Timeline {
                     ("Show the whole run", false, TimelineMenuAction::ShowWholeRun),
                     (
                         "Follow the playhead",
-                        !self.is_range_user_chosen && !self.is_range_auto_fitted,
+                        !self.has_user_zoomed_or_panned && !self.is_range_auto_fitted,
                         TimelineMenuAction::FollowPlayhead,
                     ),
                     (
                         "Fit to the key events",
-                        !self.is_range_user_chosen && self.is_range_auto_fitted,
+                        !self.has_user_zoomed_or_panned && self.is_range_auto_fitted,
                         TimelineMenuAction::FitToKeyEvents,
                     ),
                 ] {
@@ -767,7 +768,7 @@ impl Timeline {
             Some(TimelineMenuAction::ShowWholeRun) => self.zoom_to_whole_run(inputs),
             Some(TimelineMenuAction::FollowPlayhead) => self.follow_playhead(),
             Some(TimelineMenuAction::FitToKeyEvents) => {
-                (self.axis_spacing, self.is_range_user_chosen, self.last_auto_fit_range) =
+                (self.axis_spacing, self.has_user_zoomed_or_panned, self.last_auto_fit_range) =
                     (AxisSpacing::ByTime, false, None)
             }
             None => {}
@@ -801,7 +802,7 @@ fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
 }
 
 /// The time up to which the story is drawn.
-fn last_drawn_time(inputs: &TimelineInputs<'_>) -> Time {
+fn drawn_until_time(inputs: &TimelineInputs<'_>) -> Time {
     if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
 }
 
@@ -839,9 +840,13 @@ fn paint_timeline(
     );
     let peak = if has_load { paint_message_rate_row(painter, inputs, load) } else { 0.0 };
     // The most important labels claim their space first.
-    let broken_at = inputs.broken_at.filter(|at| *at <= last_drawn_time(inputs));
+    let broken_at = inputs.broken_at.filter(|at| *at <= drawn_until_time(inputs));
     let marker = inputs.going_to.unwrap_or(inputs.moment.at);
-    let broken = painter.reserve_marker_space(rect.top() + 22.0, (!inputs.bare).then_some(marker), broken_at);
+    let broken = painter.reserve_playhead_and_violation_space(
+        rect.top() + 22.0,
+        (!inputs.bare).then_some(marker),
+        broken_at,
+    );
     // Lines go under all text.
     if let (Some(at), Some(sign)) = (broken_at, broken) {
         painter.paint_violation_marker(at, sign, bottom);
@@ -866,7 +871,7 @@ fn paint_timeline(
         let lines = painter.sight.arrows_mesh(story, &drawn, lanes);
         painter.shapes.push(lines);
         for lane in &story.lanes {
-            painter.paint_lane(lane, last_drawn_time(inputs));
+            painter.paint_lane(lane, drawn_until_time(inputs));
         }
         painter.flush_shapes_and_icons();
         painter.paint_causal_filter_dimming(story);

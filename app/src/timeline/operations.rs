@@ -178,7 +178,7 @@ impl TimelinePainter<'_> {
             primitives::push_cross(&mut self.shapes, at, 2.5, Stroke::new(spacing::LINE_WIDTH, colour));
         }
         if selected {
-            let ring = Stroke::new(spacing::RING_STROKE_WIDTH, palette.act);
+            let ring = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act);
             self.shapes.push(Shape::rect_stroke(
                 rect.expand(3.0),
                 CornerRadius::same(6),
@@ -190,7 +190,7 @@ impl TimelinePainter<'_> {
 
     /// Whether an operation's result must be hidden, because it is in the hidden future or unknown through the lens.
     fn is_result_hidden(&self, operation: &OperationRecord) -> bool {
-        let begun = self.operation_visibility(operation) == CausalVisibility::OutcomeUnknown;
+        let begun = self.operation_visibility(operation) == CausalVisibility::StartedButOutcomeUnseen;
         begun || !self.sight.future && operation.completed.is_some_and(|at| at > self.sight.shown)
     }
 
@@ -230,7 +230,7 @@ impl TimelinePainter<'_> {
             });
             return;
         }
-        if self.sight.rows.client_lanes_cramped {
+        if self.sight.rows.client_lanes_lack_label_space {
             // Above the box is another lane, so the label goes beside it, if the operation is worth one.
             let beside = [
                 (rect.right_center() + vec2(4.0, 0.0), Align2::LEFT_CENTER),

@@ -21,7 +21,7 @@ use crate::within::Within;
 /// The thickness of the band for a leader, a candidate or a paused node.
 const STATE_BAND_THICKNESS: f32 = 7.5;
 /// The playhead's handle: `[half-width, extent up, extent down]`.
-const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
+const PLAYHEAD_HALF_WIDTH_UP_DOWN: [f32; 3] = [6.5, 4.0, 10.0];
 /// The minimum distance between two crowns on a lane.
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
@@ -64,7 +64,7 @@ impl<'a> TimelinePainter<'a> {
             shapes: Vec::with_capacity(512),
             things,
             queued_icons: Vec::new(),
-            lab_names: DisplayNames::COMMON_ONLY,
+            lab_names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
 
@@ -218,7 +218,7 @@ impl<'a> TimelinePainter<'a> {
         }
         let thickness =
             if self.sight.rows.folded_nodes.contains(&lane.actor) { 2.5 } else { STATE_BAND_THICKNESS };
-        let bands = self.known_state_periods(lane);
+        let bands = self.state_periods_known_to_observer(lane);
         let (first, last) = self.sight.axis.visible_time_range();
         let start = bands.partition_point(|band| band.from <= first).saturating_sub(1);
         let mut crown_after = f32::MIN;
@@ -258,7 +258,7 @@ impl<'a> TimelinePainter<'a> {
 
     /// The state bands of a lane that the observing node knows about under a knowledge lens. The last known state is assumed
     /// to continue. Without a lens, returns all bands.
-    fn known_state_periods<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
+    fn state_periods_known_to_observer<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
         match self.sight.lens {
             Some(lens) if lens.dimmed_lane_interval(lane.actor).is_some() => {
                 let known = lane
@@ -275,7 +275,7 @@ impl<'a> TimelinePainter<'a> {
     pub(super) fn dimmed_colour(&self, colour: Color32, highlight: CausalVisibility) -> Color32 {
         match highlight {
             CausalVisibility::Normal => colour,
-            CausalVisibility::OutcomeUnknown => {
+            CausalVisibility::StartedButOutcomeUnseen => {
                 blend_colours(colour, self.palette().canvas, DIMMED_ARROW_FADE_AMOUNT / 2)
             }
             CausalVisibility::Dimmed | CausalVisibility::Hidden => {
@@ -313,7 +313,7 @@ impl<'a> TimelinePainter<'a> {
             self.shapes.push(Shape::circle_stroke(
                 at,
                 7.0,
-                Stroke::new(spacing::RING_STROKE_WIDTH, self.palette().act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette().act),
             ));
         }
     }
@@ -430,7 +430,7 @@ impl<'a> TimelinePainter<'a> {
             let word = self.lab_names.display_command_word(&mark.word);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
-            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
+            let beside = PLAYHEAD_HALF_WIDTH_UP_DOWN[0] + 3.0;
             let places = [x - size.x / 2.0, x + beside, x - beside - size.x].map(|left| {
                 let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
                 Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
@@ -468,13 +468,13 @@ impl<'a> TimelinePainter<'a> {
 
     /// Reserves space for the playhead's handle and the violation icon, so that labels avoid them. Returns the icon's
     /// position, if it is visible.
-    pub fn reserve_marker_space(
+    pub fn reserve_playhead_and_violation_space(
         &mut self,
         top: f32,
         playhead: Option<Time>,
         violated_at: Option<Time>,
     ) -> Option<Pos2> {
-        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
+        let [half, up, down] = PLAYHEAD_HALF_WIDTH_UP_DOWN;
         let x = playhead.map_or(f32::NAN, |playhead| self.sight.axis.time_to_x(playhead));
         if self.room.expand(6.0).x_range().contains(x) {
             let rect = Rect::from_min_max(pos2(x - half, top - up), pos2(x + half, top + down));
@@ -510,7 +510,7 @@ impl<'a> TimelinePainter<'a> {
             return;
         }
         self.shapes.push(Shape::vline(x, top..=bottom, Stroke::new(2.0, act)));
-        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
+        let [half, up, down] = PLAYHEAD_HALF_WIDTH_UP_DOWN;
         let handle = vec![
             pos2(x - half, top - up),
             pos2(x + half, top - up),
@@ -645,7 +645,7 @@ impl RunScrubber<'_> {
             shapes.push(Shape::circle_stroke(
                 at,
                 rail.height() * 0.62 + 3.0,
-                Stroke::new(spacing::RING_STROKE_WIDTH, palette.act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
             ));
         }
     }

@@ -190,7 +190,7 @@ fn painted(
     let selection = Selection::None;
     let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, ..ScreenshotOptions::default() };
     take_screenshot(shot, |ui| {
-        theme::canvas_frame(ui).show(ui, |ui| {
+        theme::canvas_background_frame(ui).show(ui, |ui| {
             let mut shown = TimelineInputs::new(
                 story,
                 RunPosition::end_of(Time::millis(2690)),

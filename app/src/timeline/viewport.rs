@@ -12,7 +12,7 @@ use crate::theme::Palette;
 use crate::within::Within;
 
 /// A lost message's arrow stops this fraction of a lane's height short of its receiver.
-const LOST_ARROW_GAP_IN_LANES: f32 = 0.45;
+const LOST_ARROW_SHORTFALL_LANE_FRACTION: f32 = 0.45;
 /// The flight time that is assumed when the real one is unknown, in nanoseconds.
 const ASSUMED_MESSAGE_LATENCY_NANOS: u64 = 60_000_000;
 
@@ -43,11 +43,11 @@ impl TimelineViewport<'_> {
         let from = self.top + self.rows.lane_y(arrow.from)?;
         let to = self.top + self.rows.lane_y(arrow.to)?;
         // A lost message ends between two lanes, near its receiver. On a line, it would seem to have reached that actor.
-        let short = self.rows.step * LOST_ARROW_GAP_IN_LANES * (to - from).signum();
+        let short = self.rows.step * LOST_ARROW_SHORTFALL_LANE_FRACTION * (to - from).signum();
         let (until, y) = match self.arrow_visibility(arrow) {
             CausalVisibility::Hidden => return None,
             // The observer does not know whether the message arrived.
-            CausalVisibility::OutcomeUnknown => {
+            CausalVisibility::StartedButOutcomeUnseen => {
                 let usual = Time(arrow.sent.0.saturating_add(ASSUMED_MESSAGE_LATENCY_NANOS));
                 (arrow.ended.min(usual), to - short)
             }

@@ -14,7 +14,7 @@ const Y_AXIS_LABEL_WIDTH: f32 = 40.0;
 /// The length of a curve's sample in the legend.
 const LEGEND_SAMPLE_LENGTH: f32 = 14.0;
 
-pub(super) const SIZE_HINT: DiagramSizeHint =
+pub(super) const CHART_SIZE_HINT: DiagramSizeHint =
     DiagramSizeHint { min_size: vec2(270.0, 150.0), preferred_width: 460.0 };
 
 /// Returns a scale that covers `values`, unless the axis has a fixed range.

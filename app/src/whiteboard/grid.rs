@@ -27,7 +27,7 @@ struct GridDimensions {
 }
 
 /// The height of the pointers (labelled triangles that mark a column) below a row.
-fn row_markers_height(row: &GridRow) -> f32 {
+fn column_pointers_height(row: &GridRow) -> f32 {
     row.column_pointers.len().min(3) as f32 * LABEL_LINE_HEIGHT
 }
 
@@ -50,7 +50,7 @@ fn measure_grid(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f32) -> Gr
         column_width: (widest + 9.0).ceil().within(COLUMN_WIDTH_RANGE[0], COLUMN_WIDTH_RANGE[1]),
         min_row_height: if two_lines { 32.0 } else { 19.0 },
         column_header_height: (1 + grid.column_markers.len().min(2)) as f32 * LABEL_LINE_HEIGHT + 2.0,
-        total_markers_height: grid.rows.iter().map(row_markers_height).sum(),
+        total_markers_height: grid.rows.iter().map(column_pointers_height).sum(),
     }
 }
 
@@ -136,7 +136,7 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
             }
         }
         y += row_height;
-        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + row_markers_height(min_row_height));
+        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointers_height(min_row_height));
         draw_row_markers(pen, min_row_height, below, &column_left_x, &visible_range);
         y = below.bottom();
     }

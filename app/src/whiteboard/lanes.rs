@@ -39,7 +39,7 @@ fn lane_height(lane: &Lane, bars: &[(&IntervalBar, usize)]) -> f32 {
         .max(heading)
 }
 
-fn markers_height(lanes: &Swimlanes) -> f32 {
+fn time_marker_labels_height(lanes: &Swimlanes) -> f32 {
     lanes.time_markers.len().min(2) as f32 * LABEL_LINE_HEIGHT + 2.0
 }
 
@@ -47,7 +47,7 @@ pub(super) fn size_hint(lanes: &Swimlanes) -> DiagramSizeHint {
     let height: f32 =
         lanes.lanes.iter().map(|lane| lane_height(lane, &visible_bars_with_levels(lane, lanes))).sum();
     DiagramSizeHint {
-        min_size: vec2(320.0, height + markers_height(lanes) + AXIS_HEIGHT),
+        min_size: vec2(320.0, height + time_marker_labels_height(lanes) + AXIS_HEIGHT),
         preferred_width: 640.0,
     }
 }
@@ -62,7 +62,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     let x = |time: Time| scale.value_to_x(time.seconds()).within(across.min, across.max);
     let in_view = |time: &Time| (lanes.start_time..=lanes.end_time).contains(time);
 
-    let top = rect.top() + markers_height(lanes);
+    let top = rect.top() + time_marker_labels_height(lanes);
     let mut y = top;
     // Each label is placed after all shapes are drawn, at the first of its places that is free.
     let mut labels: Vec<(Vec<(Pos2, Align2)>, &DiagramItem)> = Vec::new();
@@ -79,7 +79,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
                 pos2(left, upper),
                 pos2(x(bar.to).max(left + 3.0), upper + BAR_HEIGHT - 2.0),
             );
-            labels.extend(draw_bar(pen, bar_rect, &bar.item).map(|places| (places, &bar.item)));
+            labels.extend(draw_interval_bar(pen, bar_rect, &bar.item).map(|places| (places, &bar.item)));
         }
         let line = if bars.is_empty() {
             band.center().y
@@ -127,7 +127,7 @@ fn label_positions_beside(rect: Rect) -> [(Pos2, Align2); 2] {
 }
 
 /// Draws an interval as a bar. If its label does not fit inside, returns the candidate positions for the label.
-fn draw_bar<'a>(
+fn draw_interval_bar<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     bar_rect: Rect,
     item: &'a DiagramItem,

@@ -62,9 +62,9 @@ pub struct OverviewTab {
     /// The size of the whole picture.
     whiteboard_size: Vec2,
     /// The conditions and moment for which the panels were composed, and the UI time in seconds when that happened.
-    last_layout_stamp: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
+    last_layout_key_and_times: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
     /// The moment shown in the last frame, with the run's digest at that moment.
-    last_shown_moment: Option<(RunPosition, u64)>,
+    last_shown_position_and_digest: Option<(RunPosition, u64)>,
     /// The font atlas's fill ratio in the last frame. If it drops, the atlas was rebuilt and cached text shapes are invalid.
     font_atlas_fill_ratio: f32,
 }
@@ -112,7 +112,7 @@ impl OverviewTab {
                 self.show_panels(ui, area.min, (playback, selection), &mut actions);
             });
         }
-        self.interaction.show_prompt(ui, playback, &mut actions);
+        self.interaction.show_command_prompt(ui, playback, &mut actions);
         actions
     }
 
@@ -130,17 +130,21 @@ impl OverviewTab {
                 .count(),
         };
         let (shown, now) = ((playback.shown_moment(), playback.trace_digest()), ui.input(|input| input.time));
-        let is_moving = self.last_shown_moment.replace(shown) != Some(shown);
+        let is_moving = self.last_shown_position_and_digest.replace(shown) != Some(shown);
         let fill = ui.fonts(|fonts| fonts.font_atlas_fill_ratio());
         let is_atlas_new = fill < std::mem::replace(&mut self.font_atlas_fill_ratio, fill);
-        match self.last_layout_stamp.as_ref().filter(|(before, ..)| *before == cache_key && !is_atlas_new) {
+        match self
+            .last_layout_key_and_times
+            .as_ref()
+            .filter(|(before, ..)| *before == cache_key && !is_atlas_new)
+        {
             Some((_, moment, _)) if *moment == shown => {}
             Some((.., at)) if is_moving && now - at < REDRAW_INTERVAL_SECONDS => ui.ctx().request_repaint(),
             _ => {
                 let compose =
                     |picture| panel_layout::lay_out_panels(ui, &mut self.label_cache, picture, view_size);
                 (self.panels, self.whiteboard_size) = playback.whiteboard().map(compose).unwrap_or_default();
-                self.last_layout_stamp = Some((cache_key, shown, now));
+                self.last_layout_key_and_times = Some((cache_key, shown, now));
             }
         }
     }

@@ -215,7 +215,7 @@ fn diagram_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width:
             min_size: vec2(340.0, strip::ring::preferred_height(ring)),
             preferred_width: 420.0,
         },
-        _ => chart::SIZE_HINT,
+        _ => chart::CHART_SIZE_HINT,
     }
 }
 

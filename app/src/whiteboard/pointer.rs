@@ -118,7 +118,7 @@ impl WhiteboardInteraction {
 
     /// Shows the prompt, if one is open. If the command is rejected, the typed text stays in the field with the error below
     /// it.
-    pub fn show_prompt(&mut self, ui: &Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    pub fn show_command_prompt(&mut self, ui: &Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
         let Some(prompt) = &mut self.prompt else { return };
         let (mut is_open, mut is_done) = (true, false);
         let is_new = std::mem::take(&mut prompt.was_just_opened);

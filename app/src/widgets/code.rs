@@ -148,7 +148,9 @@ impl<'a> CodeEditor<'a> {
             .event_filter(keys)
             .layouter(&mut layouter)
             .show(ui);
-        if let Some(selection) = output.cursor_range.and_then(|cursor| buffer.selection_to_restore(&cursor)) {
+        if let Some(selection) =
+            output.cursor_range.and_then(|cursor| buffer.selection_after_reindent(&cursor))
+        {
             output.state.cursor.set_char_range(Some(selection));
             output.state.clone().store(ui.ctx(), self.id);
         }

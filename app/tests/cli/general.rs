@@ -220,7 +220,7 @@ fn a_broken_pipe_is_not_an_error_but_a_full_disk_is() {
         &["labs"],
         &["lab", "raft"],
         &["run", "raft", "--for", "1s"],
-        &["lesson", "check", testkit::quick_or_deep("moving-picture", "lost-write")],
+        &["lesson", "check", testkit::pick_by_test_depth("moving-picture", "lost-write")],
         &["--help"],
     ];
     for words in all {

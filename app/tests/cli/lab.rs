@@ -38,8 +38,12 @@ fn lab_listings_have_the_expected_format() {
 #[test]
 fn lessons_are_checked() {
     // The lessons crate checks every lesson. This only tests the report for one.
-    let said =
-        say(&["lesson", "check", testkit::quick_or_deep("moving-picture", "leader-nobody-hears"), "--json"]);
+    let said = say(&[
+        "lesson",
+        "check",
+        testkit::pick_by_test_depth("moving-picture", "leader-nobody-hears"),
+        "--json",
+    ]);
     assert_eq!((said.code, said.err.as_str()), (EXIT_OK, ""), "{}", said.out);
     let documents = lines(&said);
     assert_eq!(documents.len(), 1);

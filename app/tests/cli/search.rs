@@ -6,7 +6,7 @@ use super::*;
 fn a_violation_is_found_shrunk_and_replayable() {
     let folder = Folder::new();
     let (pothole, length) =
-        testkit::quick_or_deep(("ack_before_majority=on", "4s"), ("read_without_asking=on", "30s"));
+        testkit::pick_by_test_depth(("ack_before_majority=on", "4s"), ("read_without_asking=on", "30s"));
     // The budget is long enough that a busy machine cannot cut the search short.
     let words =
         ["break", "raft", "--guarantee", "linearizable", "--set", pothole, "--for", length, "--budget", "1h"];

@@ -10,7 +10,7 @@ use sim::RunPosition;
 
 #[test]
 fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
-    let pothole = testkit::quick_or_deep("ack_before_majority=on", "ack_before_fsync=on");
+    let pothole = testkit::pick_by_test_depth("ack_before_majority=on", "ack_before_fsync=on");
     let mut window = harness(DESK, lab("raft", 8, &[pothole]));
     window.run();
     window.key_press(Key::B);

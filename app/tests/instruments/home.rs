@@ -59,7 +59,7 @@ fn every_item_has_a_name_and_opens() {
             .collect();
         let titles = lessons::all().iter().map(|lesson| lesson.title.clone());
         let labs = catalog::LABS.iter().map(|lab| lab.about().title.to_owned());
-        let failures = gallery::all_failures().map(|failure| format!("Play {}", failure.title));
+        let failures = gallery::all_gallery_failures().map(|failure| format!("Play {}", failure.title));
         for name in titles.chain(labs).chain(failures) {
             let found: Vec<Rect> =
                 buttons.iter().filter(|(label, _)| *label == name).map(|(_, rect)| *rect).collect();

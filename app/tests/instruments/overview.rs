@@ -15,13 +15,13 @@ const SIZES: [Vec2; 3] = [DESK, PHONE, vec2(1920.0, 1080.0)];
 /// The overlaps between texts in the picture of a state, at each size.
 fn overlaps(name: &str, mut state: State) -> Vec<String> {
     state.apply_action(UiAction::ShowStrip(OVERVIEW_TAB_ID.to_owned()));
-    state.saved.layout.sheet = SidePanelTab::LabViews;
+    state.saved.layout.sheet = SidePanelTab::LabSpecificViews;
     let mut window = harness(DESK, state);
     let mut found = Vec::new();
     for size in SIZES {
         window.set_size(size);
         window.run_steps(3);
-        let texts = window.state().overview_tab().text_rects();
+        let texts = window.state().last_painted_overview_tab().text_rects();
         assert!(texts.len() >= 2, "{name} has no picture at {size}");
         for (index, text) in texts.iter().enumerate() {
             let others = texts[..index].iter().filter(|other| other.shrink(1.5).intersects(text.shrink(1.5)));

@@ -137,7 +137,7 @@ fn an_assignment_is_created_shared_solved_and_submitted() {
 #[test]
 fn a_failure_of_the_gallery_plays_to_where_it_breaks() {
     let failure =
-        gallery::all_failures().find(|failure| failure.title.starts_with("Data residency")).unwrap();
+        gallery::all_gallery_failures().find(|failure| failure.title.starts_with("Data residency")).unwrap();
     let FailureSymptom::Breaks(broken) = failure.outcome else { panic!("it should violate a guarantee") };
     let mut state = lab("pbft", 8, &[]);
     state.apply_action(UiAction::Open(Some(AppPage::FailureGallery)));

@@ -203,7 +203,7 @@ fn window(_: &Path) {
     assert!(state.playback.has_violation());
     let tabs = [
         SidePanelTab::Inspector,
-        SidePanelTab::LabViews,
+        SidePanelTab::LabSpecificViews,
         SidePanelTab::Verdict,
         SidePanelTab::Commands,
         SidePanelTab::Settings,
@@ -212,8 +212,9 @@ fn window(_: &Path) {
     ];
     let strips = state.view_tab_ids().into_iter().map(|strip| UiAction::ShowStrip(strip.to_owned()));
     let actors = [ActorId::node(1), ActorId::client(1)].map(|id| UiAction::Select(Selection::Actor(id)));
-    let pages = [AppPage::CausedFailures, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
-        .map(|page| UiAction::Open(Some(page)));
+    let pages =
+        [AppPage::ViolationsCausedByLearner, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
+            .map(|page| UiAction::Open(Some(page)));
     for action in actors.into_iter().chain(tabs.map(UiAction::ShowTab)).chain(strips).chain(pages) {
         window.state_mut().state_mut().apply_action(action);
         window.run_steps(2);

@@ -42,7 +42,7 @@ use std::ops::Range;
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: [&str; 2] = ["at", "solution"];
 /// The categories that `change:` accepts besides the names of individual settings and potholes.
-const CHANGE_PERMISSION_CATEGORIES: &[&str] = &["seed", "settings", "mistakes", "program"];
+const STUDENT_CHANGEABLE_CATEGORIES: &[&str] = &["seed", "settings", "mistakes", "program"];
 /// The built-in commands that are not faults. A `set` that enables a pothole still counts as one.
 const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
 /// The upper limit for `survives:`, because every one of these runs is simulated for every student.
@@ -125,7 +125,8 @@ impl Assignment {
                 .map(|program| (program.source_line_range.start + 1, program.code.clone()));
             assignment.solution = Some(parse_solution(&header, &given, solving).map_err(to_error)?);
         }
-        let task_line = |(index, line): (usize, _)| if programs.contains_line(index) { "" } else { line };
+        let task_line =
+            |(index, line): (usize, _)| if programs.is_line_in_any_program(index) { "" } else { line };
         let task: Vec<&str> = lines.iter().copied().enumerate().map(task_line).collect();
         assignment.task = parse_task_description(&task, end + 1).map_err(to_error)?;
         assignment.given = Some(given);
@@ -203,7 +204,7 @@ impl Assignment {
             "change" => {
                 let settings = run.lab().parameters().iter().map(|parameter| parameter.id);
                 let known: Vec<&'static str> =
-                    CHANGE_PERMISSION_CATEGORIES.iter().copied().chain(settings).collect();
+                    STUDENT_CHANGEABLE_CATEGORIES.iter().copied().chain(settings).collect();
                 for word in value.split(is_list_separator).filter(|word| !word.is_empty()) {
                     let shown = |id| {
                         if id == "mistakes" {

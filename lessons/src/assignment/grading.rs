@@ -1,8 +1,8 @@
 //! Grades a run against an assignment. The work is done in slices, so that the UI or a batch grader stays responsive.
 
 use super::{Assignment, ReferenceSolution};
-use crate::condition::ConditionEventScope;
-use run::failure_search::{CandidateRunGenerator, GoalCheckedExecution, SearchGoal};
+use crate::condition::EventsVisibleToCondition;
+use run::failure_search::{CandidateRunGenerator, ExecutionUntilViolation, SearchGoal};
 use run::guarantee_status::GuaranteeOfferStatus;
 use run::{Playback, PlaybackProgress, Run};
 use serde::{Deserialize, Serialize};
@@ -11,9 +11,9 @@ use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
 
 /// The maximum number of work slices that the consistency checkers get at one point in a run. Later results count as undecided.
-const MAX_CHECKER_TIME_SLICES: u32 = 200;
+const MAX_CHECKER_SLICES_PER_MOMENT: u32 = 200;
 /// The maximum number of commands in a run that must be minimal. Testing each command takes another run.
-const MAX_MINIMALITY_COMMANDS: usize = 30;
+const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
 /// A submitted run is stopped after this many events.
 const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
 
@@ -55,17 +55,17 @@ enum GradingCheck {
 }
 
 enum RunningGradingCheck {
-    MeetsRequirements(Box<RequirementsCheck>),
-    SubmittedRunHasNoViolation(Box<GoalCheckedExecution>),
-    FaultSearchRun(Box<GoalCheckedExecution>),
+    CheckingGoalRequirements(Box<GoalCheckPlayback>),
+    CheckingSubmittedRunForViolations(Box<ExecutionUntilViolation>),
+    FaultSearchRun(Box<ExecutionUntilViolation>),
 }
 
 /// A run that is played to the submitted moment and then, if necessary, to its end.
-struct RequirementsCheck {
+struct GoalCheckPlayback {
     grading_check: GradingCheck,
     playback: Playback,
     /// Whether the goal held at the submitted moment, once that is known.
-    goal_held_at_submission: Option<bool>,
+    was_goal_met_at_submission: Option<bool>,
     checker_time_slices_used: u32,
 }
 
@@ -87,10 +87,12 @@ impl Grader {
             assignment.goal.is_some() || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
         if grade.why.is_empty() {
             pending_checks.extend(plays.then_some(GradingCheck::MeetsRequirements));
-            if assignment.smallest && checked.student_command_indices.len() > MAX_MINIMALITY_COMMANDS {
+            if assignment.smallest
+                && checked.student_command_indices.len() > MAX_COMMANDS_FOR_MINIMALITY_CHECK
+            {
                 let many = checked.student_command_indices.len();
                 grade.why.push(format!(
-                    "the run has {many} commands, but a minimal run can have at most {MAX_MINIMALITY_COMMANDS}"
+                    "the run has {many} commands, but a minimal run can have at most {MAX_COMMANDS_FOR_MINIMALITY_CHECK}"
                 ));
             } else if assignment.smallest {
                 pending_checks.extend(
@@ -102,10 +104,10 @@ impl Grader {
             }
             pending_checks.extend((0..assignment.survives).map(GradingCheck::SurvivesFaultSearchRun));
         }
-        let submitted_at = submitted_at.min(RunPosition::end_of(checked.run.end));
+        let submitted_at = submitted_at.min(RunPosition::end_of(checked.run_with_assigned_length.end));
         Self {
             assignment: assignment.clone(),
-            run: checked.run,
+            run: checked.run_with_assigned_length,
             submitted_at,
             pending_checks,
             running_check: None,
@@ -116,15 +118,15 @@ impl Grader {
     /// Simulates about `event_budget` more events. Returns true when grading is complete.
     pub fn advance(&mut self, event_budget: u64) -> bool {
         match self.running_check.take() {
-            Some(RunningGradingCheck::MeetsRequirements(mut played)) => {
+            Some(RunningGradingCheck::CheckingGoalRequirements(mut played)) => {
                 match played.advance(&self.assignment, self.submitted_at, event_budget) {
                     Some(outcome) => self.record_outcome(played.grading_check, outcome),
-                    None => self.running_check = Some(RunningGradingCheck::MeetsRequirements(played)),
+                    None => self.running_check = Some(RunningGradingCheck::CheckingGoalRequirements(played)),
                 }
             }
-            Some(RunningGradingCheck::SubmittedRunHasNoViolation(mut look)) => {
+            Some(RunningGradingCheck::CheckingSubmittedRunForViolations(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(RunningGradingCheck::SubmittedRunHasNoViolation(look));
+                    self.running_check = Some(RunningGradingCheck::CheckingSubmittedRunForViolations(look));
                 } else if let Some(found) = look.violation() {
                     self.record_failure_reason(format!(
                         "the submitted run violates a guarantee: {}",
@@ -139,7 +141,7 @@ impl Grader {
                     let told =
                         format!("another run of the same program violates a guarantee: {}", found.sentence);
                     self.record_failure_reason(told);
-                } else if !look.is_goal_upheld() {
+                } else if !look.is_goal_known_to_hold() {
                     self.grade.why.push(format!(
                         "{UNDECIDED_REASON_PREFIX}the checker could not tell whether another run of the same program violates a guarantee"
                     ));
@@ -153,8 +155,8 @@ impl Grader {
         }
         match self.pending_checks.pop_front() {
             Some(GradingCheck::SubmittedRunHasNoViolation) => {
-                self.running_check = Some(RunningGradingCheck::SubmittedRunHasNoViolation(Box::new(
-                    GoalCheckedExecution::new(self.run.clone(), SearchGoal::AnyViolation),
+                self.running_check = Some(RunningGradingCheck::CheckingSubmittedRunForViolations(Box::new(
+                    ExecutionUntilViolation::new(self.run.clone(), SearchGoal::AnyViolation),
                 )));
                 false
             }
@@ -164,7 +166,7 @@ impl Grader {
                 let candidate =
                     CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number);
                 self.running_check = Some(RunningGradingCheck::FaultSearchRun(Box::new(
-                    GoalCheckedExecution::new(candidate, SearchGoal::AnyViolation),
+                    ExecutionUntilViolation::new(candidate, SearchGoal::AnyViolation),
                 )));
                 false
             }
@@ -177,10 +179,10 @@ impl Grader {
                 playback.set_max_events(MAX_EVENTS_PER_RUN);
                 playback.seek(self.submitted_at);
                 self.running_check =
-                    Some(RunningGradingCheck::MeetsRequirements(Box::new(RequirementsCheck {
+                    Some(RunningGradingCheck::CheckingGoalRequirements(Box::new(GoalCheckPlayback {
                         grading_check: check,
                         playback,
-                        goal_held_at_submission: None,
+                        was_goal_met_at_submission: None,
                         checker_time_slices_used: 0,
                     })));
                 false
@@ -188,7 +190,7 @@ impl Grader {
             None => {
                 if self.grade.done.is_none() {
                     self.grade.done =
-                        Some(self.grade.why.is_empty()).filter(|done| *done || !self.is_undecided());
+                        Some(self.grade.why.is_empty()).filter(|done| *done || !self.has_undecided_check());
                 }
                 true
             }
@@ -206,7 +208,7 @@ impl Grader {
         self.grade
     }
 
-    fn is_undecided(&self) -> bool {
+    fn has_undecided_check(&self) -> bool {
         self.grade.why.iter().any(|reason| reason.starts_with(UNDECIDED_REASON_PREFIX))
     }
 
@@ -245,7 +247,7 @@ impl Grader {
 /// The prefix of a message about something that could not be decided.
 const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
-impl RequirementsCheck {
+impl GoalCheckPlayback {
     /// Continues for about `event_budget` events. Returns the outcome once it is known.
     fn advance(
         &mut self,
@@ -255,19 +257,19 @@ impl RequirementsCheck {
     ) -> Option<GradingCheckOutcome> {
         let working = self.playback.advance_pending_work(event_budget) != PlaybackProgress::Done;
         self.checker_time_slices_used += u32::from(working && self.playback.seek_target().is_none());
-        if working && self.checker_time_slices_used < MAX_CHECKER_TIME_SLICES {
+        if working && self.checker_time_slices_used < MAX_CHECKER_SLICES_PER_MOMENT {
             return None;
         }
         let holds = || {
             assignment
                 .goal
                 .as_ref()
-                .is_none_or(|goal| goal.holds(&self.playback, ConditionEventScope::default()))
+                .is_none_or(|goal| goal.holds(&self.playback, EventsVisibleToCondition::default()))
         };
         let end = RunPosition::end_of(self.playback.run().end);
-        let Some(held_at_submission) = self.goal_held_at_submission else {
+        let Some(held_at_submission) = self.was_goal_met_at_submission else {
             let held_at_submission = holds();
-            self.goal_held_at_submission = Some(held_at_submission);
+            self.was_goal_met_at_submission = Some(held_at_submission);
             let goes_on =
                 !held_at_submission || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
             if goes_on && submitted_at < end {
@@ -343,12 +345,14 @@ impl RequirementsCheck {
 
 impl Assignment {
     /// A cheap test, using only results that are already computed, of whether the run is worth grading at the current time.
-    pub fn might_meet_requirements(&self, playback: &Playback) -> bool {
+    pub fn is_run_worth_grading(&self, playback: &Playback) -> bool {
         let broken = |name: &&str| playback.violation_time_and_event(name).is_some();
-        self.goal.as_ref().is_none_or(|goal| goal.holds(playback, ConditionEventScope { since: EventId(0) }))
+        self.goal
+            .as_ref()
+            .is_none_or(|goal| goal.holds(playback, EventsVisibleToCondition { since: EventId(0) }))
             && self.breaks.iter().all(&broken)
             && !self.keeps.iter().any(broken)
-            && playback.violation_free_run_count() >= self.survives.min(1)
+            && playback.other_runs_without_violation_count() >= self.survives.min(1)
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
@@ -382,7 +386,7 @@ impl Assignment {
         let goal = self.goal.as_ref()?;
         let mut playback = Playback::new(run.clone());
         let is_met = playback.run_until(
-            &|now| goal.holds(now, ConditionEventScope::default()),
+            &|now| goal.holds(now, EventsVisibleToCondition::default()),
             run.end,
             MAX_EVENTS_PER_RUN,
         );

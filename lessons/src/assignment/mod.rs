@@ -9,7 +9,7 @@ mod programs;
 mod rules;
 pub mod similarity;
 
-pub use crate::header::GRADED_REQUIREMENT_KEYS;
+pub use crate::header::REQUIREMENT_KEYS;
 pub use grading::{Grade, Grader};
 pub use rules::fault_count;
 

@@ -56,7 +56,7 @@ impl StarterAndSolutionBlocks {
     }
 
     /// Whether a line belongs to one of the programs.
-    pub fn contains_line(&self, index: usize) -> bool {
+    pub fn is_line_in_any_program(&self, index: usize) -> bool {
         self.starter.iter().chain(&self.solution).any(|program| program.source_line_range.contains(&index))
     }
 

@@ -53,14 +53,14 @@ fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
             let is_pothole = run.parameters.find(parameter).is_ok_and(|(_, spec)| {
                 spec.pothole && spec.parse_value(value).is_ok_and(|value| value != spec.default)
             });
-            is_pothole && !is_change_allowed(run, parameter, allowed_changes)
+            is_pothole && !may_student_change_setting(run, parameter, allowed_changes)
         }
         other => other.is_fault(),
     }
 }
 
 /// Whether a setting may be changed, because `allowed_changes` lists its ID or its category.
-fn is_change_allowed(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
+fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
     let is_pothole = run.lab().potholes().iter().any(|pothole| pothole.id == id);
     let kind = if is_pothole { "mistakes" } else { "settings" };
     allowed_changes.iter().any(|word| word == id || word == kind)
@@ -69,7 +69,7 @@ fn is_change_allowed(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
 /// A submitted run, normalised for grading, and the rules that it breaks.
 pub(super) struct SubmissionRuleReport {
     /// The run, with the length that the assignment specifies.
-    pub run: Run,
+    pub run_with_assigned_length: Run,
     /// The indices of the commands that the student added.
     pub student_command_indices: Vec<usize>,
     pub fault_count: u32,
@@ -81,11 +81,11 @@ pub(super) struct SubmissionRuleReport {
 impl Assignment {
     /// If the assignment asks for a program that survives a search, returns the run to search from. That is the learner's run
     /// without its commands if it follows the rules, and otherwise the given run with the learner's program.
-    pub fn fault_search_starting_run(&self, learner_run: &Run) -> Option<Run> {
-        let mut run = self.starting_run_with_program(learner_run).filter(|_| self.survives > 0)?;
+    pub fn base_run_for_survival_search(&self, learner_run: &Run) -> Option<Run> {
+        let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
         if checked.broken_rules.is_empty() {
-            run = checked.run;
+            run = checked.run_with_assigned_length;
         }
         run.commands.clear();
         Some(run)
@@ -98,12 +98,12 @@ impl Assignment {
             self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();
         let replaced = only_program && !self.check_submission_rules(learner_run).broken_rules.is_empty();
         replaced
-            .then(|| self.starting_run_with_program(learner_run))
+            .then(|| self.starting_run_with_learner_program(learner_run))
             .flatten()
             .unwrap_or_else(|| learner_run.clone())
     }
 
-    fn starting_run_with_program(&self, learner_run: &Run) -> Option<Run> {
+    fn starting_run_with_learner_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run =
             self.given.as_ref().filter(|given| given.run.lab_id() == learner_run.lab_id())?.run.clone();
         run.parameters.set_code(learner_run.parameters.code().cloned());
@@ -112,16 +112,16 @@ impl Assignment {
 
     /// Normalises a submitted run and checks it against the rules.
     pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
-        let mut run = submitted.clone();
-        run.commands.retain(|timed| !timed.disabled);
-        run.resolve_aliases();
-        let student_command_indices = (0..run.commands.len()).collect();
+        let mut run_with_assigned_length = submitted.clone();
+        run_with_assigned_length.commands.retain(|timed| !timed.disabled);
+        run_with_assigned_length.resolve_aliases();
+        let student_command_indices = (0..run_with_assigned_length.commands.len()).collect();
         let mut checked = SubmissionRuleReport {
             student_command_indices,
             fault_count: 0,
             broken_rules: Vec::new(),
             ignored_input_notes: Vec::new(),
-            run,
+            run_with_assigned_length,
         };
         let allowed_changes = match &self.given {
             Some(given) => {
@@ -130,11 +130,18 @@ impl Assignment {
             }
             None => &[],
         };
-        let SubmissionRuleReport { run, student_command_indices, broken_rules, fault_count, .. } =
-            &mut checked;
-        let commands: Vec<&TimedCommand> =
-            student_command_indices.iter().filter_map(|at| run.commands.get(*at)).collect();
-        *fault_count = count_faults(run, commands.iter().copied(), allowed_changes);
+        let SubmissionRuleReport {
+            run_with_assigned_length,
+            student_command_indices,
+            broken_rules,
+            fault_count,
+            ..
+        } = &mut checked;
+        let commands: Vec<&TimedCommand> = student_command_indices
+            .iter()
+            .filter_map(|at| run_with_assigned_length.commands.get(*at))
+            .collect();
+        *fault_count = count_faults(run_with_assigned_length, commands.iter().copied(), allowed_changes);
         if let Some(limit) = self.faults.filter(|limit| *fault_count > *limit) {
             broken_rules.push(format!(
                 "the run has {fault_count}, but {at_most_n_are_allowed}",
@@ -149,8 +156,11 @@ impl Assignment {
                 at_most_n_are_allowed = describe_count_limit(limit)
             ));
         }
-        for timed in commands.iter().filter(|timed| is_fault(run, &timed.command, allowed_changes)) {
-            let words = run.lab().names().format_with_aliases(&timed.command);
+        for timed in commands
+            .iter()
+            .filter(|timed| is_fault(run_with_assigned_length, &timed.command, allowed_changes))
+        {
+            let words = run_with_assigned_length.lab().names().format_with_aliases(&timed.command);
             let kind = sim::command::command_id_for_alias(words.split(' ').next().unwrap_or_default());
             if !self.kinds.is_empty() && !self.kinds.iter().any(|allowed| allowed == kind) {
                 broken_rules.push(format!(
@@ -166,37 +176,46 @@ impl Assignment {
 impl SubmissionRuleReport {
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
     fn check_against_starting_run(&mut self, given: &AssignmentStartingRun) {
-        let SubmissionRuleReport { run, student_command_indices, broken_rules, ignored_input_notes, .. } =
-            self;
-        if run.lab_id() != given.run.lab_id() {
+        let SubmissionRuleReport {
+            run_with_assigned_length,
+            student_command_indices,
+            broken_rules,
+            ignored_input_notes,
+            ..
+        } = self;
+        if run_with_assigned_length.lab_id() != given.run.lab_id() {
             broken_rules.push(format!(
                 "the run uses the lab “{}” instead of “{}”",
-                run.lab_id(),
+                run_with_assigned_length.lab_id(),
                 given.run.lab_id()
             ));
             return;
         }
-        let names = run.lab().names();
-        run.end = given.run.end;
-        let before = run.commands.len();
-        run.commands.retain(|timed| timed.at.at <= given.run.end);
-        let late = before - run.commands.len();
+        let names = run_with_assigned_length.lab().names();
+        run_with_assigned_length.end = given.run.end;
+        let before = run_with_assigned_length.commands.len();
+        run_with_assigned_length.commands.retain(|timed| timed.at.at <= given.run.end);
+        let late = before - run_with_assigned_length.commands.len();
         if late > 0 {
             let (late_commands, end) = (pluralize(late as u64, "command"), Span(given.run.end.0));
             ignored_input_notes.push(format!("ignored {late_commands} issued after the time limit of {end}"));
         }
         let may = |word: &str| given.change.iter().any(|allowed| allowed == word);
-        if run.seed != given.run.seed && !may("seed") {
-            broken_rules.push(format!("the seed is {} instead of {}", run.seed, given.run.seed));
+        if run_with_assigned_length.seed != given.run.seed && !may("seed") {
+            broken_rules
+                .push(format!("the seed is {} instead of {}", run_with_assigned_length.seed, given.run.seed));
         }
-        if run.chaos != given.run.chaos {
-            broken_rules.push(format!("the chaos level is {} instead of {}", run.chaos, given.run.chaos));
+        if run_with_assigned_length.chaos != given.run.chaos {
+            broken_rules.push(format!(
+                "the chaos level is {} instead of {}",
+                run_with_assigned_length.chaos, given.run.chaos
+            ));
         }
-        if run.parameters.code() != given.run.parameters.code() && !may("program") {
+        if run_with_assigned_length.parameters.code() != given.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
         }
-        for (id, is, was) in differing_settings(&run.parameters, &given.run.parameters) {
-            if !is_change_allowed(run, id, &given.change) {
+        for (id, is, was) in differing_settings(&run_with_assigned_length.parameters, &given.run.parameters) {
+            if !may_student_change_setting(run_with_assigned_length, id, &given.change) {
                 broken_rules.push(format!(
                     "{setting} is {actual_value} instead of {required_value}",
                     setting = names.alias_or_id(NameKind::Setting, id),
@@ -205,12 +224,12 @@ impl SubmissionRuleReport {
                 ));
             }
         }
-        for timed in &run.commands {
+        for timed in &run_with_assigned_length.commands {
             let Command::Set { parameter, value } = &timed.command else { continue };
             let mut set = given.run.parameters.clone();
             let changes = set.set(parameter, value).is_ok() && set != given.run.parameters;
             if changes
-                && !is_change_allowed(run, parameter, &given.change)
+                && !may_student_change_setting(run_with_assigned_length, parameter, &given.change)
                 && !given.run.commands.contains(timed)
             {
                 broken_rules.push(format!(
@@ -222,7 +241,7 @@ impl SubmissionRuleReport {
         // Each given command matches only once, so a repeat counts as the student's own.
         let mut left = given.run.commands.clone();
         student_command_indices.clear();
-        for (at, timed) in run.commands.iter().enumerate() {
+        for (at, timed) in run_with_assigned_length.commands.iter().enumerate() {
             match left.iter().position(|given| given == timed) {
                 Some(given) => drop(left.remove(given)),
                 None => student_command_indices.push(at),

@@ -15,15 +15,15 @@ use sim::{ActorId, Span, Time, TimedCommand};
 const MAX_MATCHING_COMMAND_TIME_GAP: Span = Span::millis(10);
 /// To detect a run that was shifted in time, its first command is aligned with each of this many leading commands of the other
 /// run.
-const MAX_TIME_SHIFT_CANDIDATES: usize = 8;
+const MAX_COMMANDS_TRIED_FOR_ALIGNMENT: usize = 8;
 /// The bits deducted when two runs match only after a time shift, because two students may simply work at the same pace.
-const TIME_SHIFT_PENALTY_BITS: u32 = 4;
+const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
 /// The maximum number of commands compared per submission.
 const MAX_COMPARED_COMMANDS: usize = 300;
 /// The safety margin in bits, chosen so that about one class in sixteen has a false match.
-const CHANCE_MATCH_MARGIN_BITS: u32 = 4;
+const FALSE_MATCH_SAFETY_BITS: u32 = 4;
 /// The minimum score to report, however small the class is.
-const MIN_REPORTED_IMPROBABILITY_BITS: u32 = 7;
+const MIN_REPORTED_SIMILARITY_BITS: u32 = 7;
 /// Programs are compared as sets of n-grams of this many tokens.
 const TOKENS_PER_NGRAM: usize = 5;
 /// Programs with fewer original n-grams than this are too short to compare.
@@ -42,7 +42,7 @@ pub struct SubmissionFingerprint {
     /// The canonical text of the run as it is graded.
     #[serde(rename = "run")]
     canonical_run_text: String,
-    commands: Vec<ComparedCommand>,
+    commands: Vec<CommandSimilarityFeatures>,
     /// The hashed n-grams of the program, excluding those of the starter program.
     #[serde(rename = "program")]
     program_ngrams: SortedSet<u64>,
@@ -50,7 +50,7 @@ pub struct SubmissionFingerprint {
 
 /// The parts of a student's command that are compared.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct ComparedCommand {
+struct CommandSimilarityFeatures {
     #[serde(rename = "at")]
     issued_at: Time,
     /// The command's first word.
@@ -76,9 +76,12 @@ impl SubmissionFingerprint {
     /// Computes the fingerprint of a run submitted for `assignment`.
     pub fn new(assignment: &Assignment, submitted: &Run) -> Self {
         let mut checked = assignment.check_submission_rules(submitted);
-        let own = checked.student_command_indices.iter().filter_map(|at| checked.run.commands.get(*at));
-        let mut commands: Vec<ComparedCommand> =
-            own.take(MAX_COMPARED_COMMANDS).map(ComparedCommand::from_command).collect();
+        let own = checked
+            .student_command_indices
+            .iter()
+            .filter_map(|at| checked.run_with_assigned_length.commands.get(*at));
+        let mut commands: Vec<CommandSimilarityFeatures> =
+            own.take(MAX_COMPARED_COMMANDS).map(CommandSimilarityFeatures::from_command).collect();
         commands.sort_by_key(|command| command.issued_at);
         let program =
             |run: &Run| run.parameters.code().map(|code| hashed_ngrams(code.text())).unwrap_or_default();
@@ -88,30 +91,38 @@ impl SubmissionFingerprint {
             own_program.retain(|piece| !given.contains(piece));
         }
         // The order of simultaneous commands must not affect the comparison.
-        checked.run.commands.sort_by_cached_key(|timed| (timed.at, timed.to_string()));
-        Self { canonical_run_text: checked.run.to_text(None, None), commands, program_ngrams: own_program }
+        checked.run_with_assigned_length.commands.sort_by_cached_key(|timed| (timed.at, timed.to_string()));
+        Self {
+            canonical_run_text: checked.run_with_assigned_length.to_text(None, None),
+            commands,
+            program_ngrams: own_program,
+        }
     }
 
     /// Compares this submission with an earlier one, in a class with `submission_count` submissions. Returns `None` if the runs differ
     /// and any similarity could be chance.
     pub fn similarity_to(&self, earlier: &Self, submission_count: usize) -> Option<SubmissionSimilarity> {
         let pairs = submission_count * submission_count.saturating_sub(1) / 2;
-        let needed = (pairs.max(1).ilog2() + CHANCE_MATCH_MARGIN_BITS).max(MIN_REPORTED_IMPROBABILITY_BITS);
+        let needed = (pairs.max(1).ilog2() + FALSE_MATCH_SAFETY_BITS).max(MIN_REPORTED_SIMILARITY_BITS);
         if self.commands.is_empty() && self.program_ngrams.is_empty() {
             // An empty submission cannot be a copy.
             return None;
         }
-        let CommandSequenceMatch { matched_count, improbability_bits, max_time_difference, time_shift_ns } =
-            self.best_command_match(earlier);
+        let CommandSequenceMatch {
+            matched_count,
+            chance_match_surprisal_bits,
+            max_time_difference,
+            time_shift_ns,
+        } = self.best_command_match(earlier);
         let own = self.program_ngrams.len().min(earlier.program_ngrams.len());
         let share = self.program_ngrams.intersection(&earlier.program_ngrams).count() * 100 / own.max(1);
         let is_copied = own >= MIN_NGRAMS_TO_COMPARE && share >= MIN_NGRAM_OVERLAP_PERCENT;
-        let is_chance = improbability_bits < needed && !is_copied;
+        let is_chance = chance_match_surprisal_bits < needed && !is_copied;
         if self.canonical_run_text == earlier.canonical_run_text {
             let how = if is_chance { "the run is so simple that this may be a coincidence" } else { "" };
             return Some(SubmissionSimilarity {
                 same: true,
-                match_improbability_bits: improbability_bits,
+                match_improbability_bits: chance_match_surprisal_bits,
                 how: how.to_owned(),
             });
         }
@@ -134,7 +145,7 @@ impl SubmissionFingerprint {
                 }
             }
         };
-        Some(SubmissionSimilarity { same: false, match_improbability_bits: improbability_bits, how })
+        Some(SubmissionSimilarity { same: false, match_improbability_bits: chance_match_surprisal_bits, how })
     }
 
     /// Finds the best match between the two command lists, with or without a constant time shift.
@@ -144,34 +155,36 @@ impl SubmissionFingerprint {
         let firsts = other
             .commands
             .iter()
-            .take(MAX_TIME_SHIFT_CANDIDATES)
+            .take(MAX_COMMANDS_TRIED_FOR_ALIGNMENT)
             .filter(|theirs| first.is_same_action(theirs));
         let moves = firsts
             .map(|theirs| first.issued_at.0.cast_signed().wrapping_sub(theirs.issued_at.0.cast_signed()));
         let moved = moves.filter(|by| by.unsigned_abs() > MAX_MATCHING_COMMAND_TIME_GAP.0).map(|by| {
-            let later = |command: &ComparedCommand| ComparedCommand {
+            let later = |command: &CommandSimilarityFeatures| CommandSimilarityFeatures {
                 issued_at: Time(command.issued_at.0.saturating_add_signed(by)),
                 ..command.clone()
             };
-            let theirs: Vec<ComparedCommand> = other.commands.iter().map(later).collect();
+            let theirs: Vec<CommandSimilarityFeatures> = other.commands.iter().map(later).collect();
             let common = self.match_commands(&theirs);
             CommandSequenceMatch {
-                improbability_bits: common.improbability_bits.saturating_sub(TIME_SHIFT_PENALTY_BITS),
+                chance_match_surprisal_bits: common
+                    .chance_match_surprisal_bits
+                    .saturating_sub(TIME_SHIFTED_MATCH_PENALTY_BITS),
                 time_shift_ns: by,
                 ..common
             }
         });
-        moved.fold(
-            as_it_is,
-            |best, moved| if moved.improbability_bits > best.improbability_bits { moved } else { best },
-        )
+        moved.fold(as_it_is, |best, moved| {
+            if moved.chance_match_surprisal_bits > best.chance_match_surprisal_bits { moved } else { best }
+        })
     }
 
-    fn match_commands(&self, theirs: &[ComparedCommand]) -> CommandSequenceMatch {
-        let (mut matched_count, mut improbability_bits, mut max_difference) = (0, 0, Span::ZERO);
+    fn match_commands(&self, theirs: &[CommandSimilarityFeatures]) -> CommandSequenceMatch {
+        let (mut matched_count, mut chance_match_surprisal_bits, mut max_difference) = (0, 0, Span::ZERO);
         let mut taken = vec![false; theirs.len()];
         for ours in &self.commands {
-            let apart = |theirs: &ComparedCommand| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
+            let apart =
+                |theirs: &CommandSimilarityFeatures| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
             let from = theirs
                 .partition_point(|theirs| theirs.issued_at + MAX_MATCHING_COMMAND_TIME_GAP < ours.issued_at);
             let near = theirs.iter().enumerate().skip(from);
@@ -181,12 +194,12 @@ impl SubmissionFingerprint {
             let Some((at, theirs)) = alike.min_by_key(|(_, theirs)| apart(theirs)) else { continue };
             taken[at] = true;
             matched_count += 1;
-            improbability_bits += match_improbability_bits(ours.issued_at, apart(theirs));
+            chance_match_surprisal_bits += timing_coincidence_surprisal_bits(ours.issued_at, apart(theirs));
             max_difference = max_difference.max(apart(theirs));
         }
         CommandSequenceMatch {
             matched_count,
-            improbability_bits,
+            chance_match_surprisal_bits,
             max_time_difference: max_difference,
             time_shift_ns: 0,
         }
@@ -197,7 +210,7 @@ impl SubmissionFingerprint {
 struct CommandSequenceMatch {
     matched_count: usize,
     /// How unlikely the match is by chance, in bits.
-    improbability_bits: u32,
+    chance_match_surprisal_bits: u32,
     /// The largest time difference between two matched commands.
     max_time_difference: Span,
     /// The shift by which our commands are later than the other run's, in nanoseconds.
@@ -206,7 +219,7 @@ struct CommandSequenceMatch {
 
 /// How unlikely it is, in bits, that an independent solution has the same command `time_difference` from time `at`. One of the bits is for
 /// choosing the same command.
-fn match_improbability_bits(at: Time, time_difference: Span) -> u32 {
+fn timing_coincidence_surprisal_bits(at: Time, time_difference: Span) -> u32 {
     match time_difference.0 {
         // People type round times, and the app picks the roundest time before the next event.
         0 if at.0.is_multiple_of(100_000_000) => 3,
@@ -219,7 +232,7 @@ fn match_improbability_bits(at: Time, time_difference: Span) -> u32 {
     }
 }
 
-impl ComparedCommand {
+impl CommandSimilarityFeatures {
     fn from_command(timed: &TimedCommand) -> Self {
         let text = timed.command.to_string();
         // Ignore a request's value, which is easy to change.

@@ -10,7 +10,7 @@ use std::fmt;
 
 /// The part of a run's past that a condition can see.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ConditionEventScope {
+pub struct EventsVisibleToCondition {
     /// Events before this one are ignored.
     pub since: EventId,
 }
@@ -87,7 +87,7 @@ fn write_duration(span: Span, f: &mut fmt::Formatter<'_>) -> fmt::Result {
 pub(super) fn evaluate_expression(
     node: &Expression,
     playback: &Playback,
-    scope: ConditionEventScope,
+    scope: EventsVisibleToCondition,
 ) -> ConditionValue {
     let of = |node: &Expression| evaluate_expression(node, playback, scope);
     match node {
@@ -98,7 +98,12 @@ pub(super) fn evaluate_expression(
             let (left, right) = (of(a), of(b));
             let is_respelled = |expression, value: &ConditionValue, other: &Expression| match (value, other) {
                 (ConditionValue::Text(value), Expression::BareWords(words)) => {
-                    spelling::is_alias_of_value(playback.lab().names(), expression, value, &words.join(" "))
+                    spelling::is_alternative_spelling_of_value(
+                        playback.lab().names(),
+                        expression,
+                        value,
+                        &words.join(" "),
+                    )
                 }
                 _ => false,
             };
@@ -116,17 +121,17 @@ pub(super) fn evaluate_expression(
             parameter_value(playback, &words[1])
         }
         Expression::BareWords(words) => ConditionValue::Text(words.join(" ")),
-        Expression::Call(name, arguments) => {
+        Expression::Call(name, evaluated_arguments) => {
             let lab_names = playback.lab().names();
             let resolved = |(position, argument)| {
-                let words = evaluate_to_words(argument, playback, scope);
+                let words = evaluate_argument_as_strings(argument, playback, scope);
                 match spelling::argument_name_kind(name, position) {
                     Some(kind) => vec![lab_names.id_for_alias(kind, &words.join(" ")).to_owned()],
                     None => words,
                 }
             };
-            let arguments = arguments.iter().enumerate().map(resolved).collect();
-            FunctionCall { playback, lab_names, scope, arguments }.evaluate(name)
+            let evaluated_arguments = evaluated_arguments.iter().enumerate().map(resolved).collect();
+            FunctionCall { playback, lab_names, scope, evaluated_arguments }.evaluate(name)
         }
     }
 }
@@ -250,7 +255,11 @@ pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<Str
 }
 
 /// Evaluates an argument to a list of words.
-fn evaluate_to_words(argument: &Expression, playback: &Playback, scope: ConditionEventScope) -> Vec<String> {
+fn evaluate_argument_as_strings(
+    argument: &Expression,
+    playback: &Playback,
+    scope: EventsVisibleToCondition,
+) -> Vec<String> {
     match argument {
         Expression::BareWords(words) => words.clone(),
         Expression::Number(n) => vec![n.to_string()],
@@ -263,9 +272,9 @@ fn evaluate_to_words(argument: &Expression, playback: &Playback, scope: Conditio
 struct FunctionCall<'a> {
     playback: &'a Playback,
     lab_names: DisplayNames,
-    scope: ConditionEventScope,
+    scope: EventsVisibleToCondition,
     /// The evaluated arguments. They are computed once, because functions read them repeatedly and calls can be nested.
-    arguments: Vec<Vec<String>>,
+    evaluated_arguments: Vec<Vec<String>>,
 }
 
 impl FunctionCall<'_> {
@@ -310,10 +319,10 @@ impl FunctionCall<'_> {
             "broken" => ConditionValue::Happened(
                 self.violation_time_and_event(&self.argument_text(0)).map(|(at, _)| at),
             ),
-            "count" => ConditionValue::Number(self.matching_fact_times().count() as i64),
-            "fact" => ConditionValue::Happened(self.matching_fact_times().last()),
+            "count" => ConditionValue::Number(self.times_of_matching_facts().count() as i64),
+            "fact" => ConditionValue::Happened(self.times_of_matching_facts().last()),
             "did" => self.last_matching_command_time(),
-            "survived" => saturating_value_from_u64(self.playback.violation_free_run_count()),
+            "survived" => saturating_value_from_u64(self.playback.other_runs_without_violation_count()),
             "messages_per_request" => self.messages_per_request(),
             "sent" | "received" | "lost" => self.last_matching_message_time(function),
             _ => self.last_matching_operation_time(function),
@@ -322,7 +331,7 @@ impl FunctionCall<'_> {
 
     /// The words of the argument at index `index`. Empty if there is no such argument.
     fn argument_words(&self, index: usize) -> &[String] {
-        self.arguments.get(index).map_or(&[], Vec::as_slice)
+        self.evaluated_arguments.get(index).map_or(&[], Vec::as_slice)
     }
 
     fn argument_text(&self, index: usize) -> String {
@@ -331,7 +340,7 @@ impl FunctionCall<'_> {
 
     /// The released and the current wordings of a text argument, any of which may match.
     fn accepted_spellings(&self, index: usize) -> Vec<String> {
-        self.lab_names.released_and_current_wordings(&self.argument_text(index))
+        self.lab_names.wordings_across_releases(&self.argument_text(index))
     }
 
     /// The actors that an argument names. `*` means all of them.
@@ -424,12 +433,12 @@ impl FunctionCall<'_> {
         event >= self.scope.since && event < self.playback.shown_event_count()
     }
 
-    fn matching_fact_times(&self) -> impl Iterator<Item = Time> {
+    fn times_of_matching_facts(&self) -> impl Iterator<Item = Time> {
         let (name, anybody) =
-            (self.argument_text(0), self.argument_words(1) == ["*"] || self.arguments.len() < 2);
+            (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = self.actors_named_by_argument(1);
         let wanted: Vec<Vec<String>> =
-            (2..self.arguments.len()).map(|at| self.accepted_spellings(at)).collect();
+            (2..self.evaluated_arguments.len()).map(|at| self.accepted_spellings(at)).collect();
         self.playback.trace().facts.iter().filter_map(move |fact| {
             let fits = fact.name == name
                 && self.is_in_scope(fact.event)
@@ -443,7 +452,7 @@ impl FunctionCall<'_> {
     }
 
     fn last_matching_command_time(&self) -> ConditionValue {
-        let words = self.arguments.iter().flatten().enumerate();
+        let words = self.evaluated_arguments.iter().flatten().enumerate();
         let words: Vec<_> =
             words.map(|(at, word)| spelling::command_word_spellings(self.lab_names, at, word)).collect();
         let marks = self.playback.timeline().marks.iter().rev().filter(|mark| self.is_in_scope(mark.event));
@@ -505,13 +514,13 @@ impl FunctionCall<'_> {
         let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
         let words: Vec<Vec<String>> =
-            (first + 1..self.arguments.len()).map(|at| self.accepted_spellings(at)).collect();
+            (first + 1..self.evaluated_arguments.len()).map(|at| self.accepted_spellings(at)).collect();
         let mut last: Option<Time> = None;
         for operation in &self.playback.timeline().operations {
             if !clients.contains(&operation.client)
                 || !words
                     .iter()
-                    .all(|wordings| wordings.iter().any(|word| operation_mentions(operation, word)))
+                    .all(|wordings| wordings.iter().any(|word| operation_matches_word(operation, word)))
             {
                 continue;
             }
@@ -540,7 +549,7 @@ impl FunctionCall<'_> {
 }
 
 /// Whether a word is an operation's function, key, or one of its values.
-fn operation_mentions(operation: &OperationRecord, word: &str) -> bool {
+fn operation_matches_word(operation: &OperationRecord, word: &str) -> bool {
     word == "*"
         || operation.function == word
         || *operation.key == *word

@@ -27,9 +27,9 @@ mod spelling;
 pub(crate) mod validation;
 pub(crate) mod vocabulary;
 
-pub use eval::{ConditionEventScope, ConditionValue};
+pub use eval::{ConditionValue, EventsVisibleToCondition};
 pub use parse::ConditionSyntaxError;
-pub use validation::{NamesInSampleRuns, collect_sample_run_names};
+pub use validation::{NamesSeenInSampleRuns, collect_names_from_sample_runs};
 
 use run::{Playback, Run};
 use sim::Span;
@@ -101,12 +101,12 @@ impl Condition {
     }
 
     /// Whether the condition is true at the current time, considering only the events in `scope`.
-    pub fn holds(&self, playback: &Playback, scope: ConditionEventScope) -> bool {
+    pub fn holds(&self, playback: &Playback, scope: EventsVisibleToCondition) -> bool {
         eval::evaluate_expression(&self.root, playback, scope).is_truthy()
     }
 
     /// Evaluates the expression at the current time, considering only the events in `scope`.
-    pub fn evaluate(&self, playback: &Playback, scope: ConditionEventScope) -> ConditionValue {
+    pub fn evaluate(&self, playback: &Playback, scope: EventsVisibleToCondition) -> ConditionValue {
         eval::evaluate_expression(&self.root, playback, scope)
     }
 

@@ -24,7 +24,7 @@ enum ConditionToken {
     Word(String),
     Quoted(String),
     Number(i64),
-    Span(Span),
+    DurationLiteral(Span),
     Symbol(&'static str),
 }
 
@@ -101,7 +101,7 @@ fn classify_word(text: String) -> ConditionToken {
     if text.starts_with(|c: char| c.is_ascii_digit())
         && let Ok(span) = text.parse::<Span>()
     {
-        return ConditionToken::Span(span);
+        return ConditionToken::DurationLiteral(span);
     }
     ConditionToken::Word(text)
 }
@@ -206,7 +206,7 @@ impl ConditionParser {
                 self.token_index += 1;
                 Ok(Expression::Number(n))
             }
-            Some(ConditionToken::Span(span)) => {
+            Some(ConditionToken::DurationLiteral(span)) => {
                 self.token_index += 1;
                 Ok(Expression::Span(span))
             }

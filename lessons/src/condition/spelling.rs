@@ -18,7 +18,7 @@ pub(super) fn argument_name_kind(function: &str, position: usize) -> Option<Name
 }
 
 /// The setting that `param(ID)` or `param ID` asks for, as it is written.
-pub(super) fn setting_read_by_expression(node: &Expression) -> Option<&str> {
+pub(super) fn setting_name_in_param_call(node: &Expression) -> Option<&str> {
     match node {
         Expression::Call(name, arguments) if name == "param" => match arguments.first() {
             Some(Expression::BareWords(words)) => words.first().map(String::as_str),
@@ -30,20 +30,20 @@ pub(super) fn setting_read_by_expression(node: &Expression) -> Option<&str> {
 }
 
 /// Whether `word` is another spelling of `value`, which is the result of `expression`.
-pub(super) fn is_alias_of_value(
+pub(super) fn is_alternative_spelling_of_value(
     names: DisplayNames,
     expression: &Expression,
     value: &str,
     word: &str,
 ) -> bool {
-    match (setting_read_by_expression(expression), expression) {
+    match (setting_name_in_param_call(expression), expression) {
         (Some(setting), _) => {
             names.choice_id_for_alias(names.id_for_alias(NameKind::Setting, setting), word) == value
         }
         (None, Expression::Call(function, _)) if function == "role" => {
             names.id_for_alias(NameKind::Role, word) == value
         }
-        (None, Expression::Call(..)) => names.is_same_in_any_wording(word, value),
+        (None, Expression::Call(..)) => names.matches_released_or_current_wording(word, value),
         _ => false,
     }
 }

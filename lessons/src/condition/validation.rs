@@ -69,11 +69,11 @@ fn function_signature(name: &str) -> (&'static [FunctionArgumentType], usize, Fu
 }
 
 /// The error for using `now` as a condition.
-const BARE_NOW_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
+const NOW_USED_AS_CONDITION_ERROR: &str = "“now” is not a condition by itself. Compare it, as in now > 5s";
 
 /// The names that sample runs of a lab contain, and that conditions can therefore use.
 #[derive(Clone, Debug, Default)]
-pub struct NamesInSampleRuns {
+pub struct NamesSeenInSampleRuns {
     /// The fact names for `fact(…)` and `count(…)`.
     pub facts: SortedSet<&'static str>,
     /// The message types for `sent(n1, n2, …)`, `received` and `lost`.
@@ -88,7 +88,7 @@ pub struct NamesInSampleRuns {
 pub(crate) struct ConditionValidator<'a> {
     run: Option<&'a Run>,
     guarantee_ids: OnceCell<Vec<&'static str>>,
-    sampled_names: OnceCell<NamesInSampleRuns>,
+    sampled_names: OnceCell<NamesSeenInSampleRuns>,
 }
 
 impl<'a> ConditionValidator<'a> {
@@ -120,14 +120,14 @@ impl<'a> ConditionValidator<'a> {
                     FunctionReturnType::BareWord => Err(format!(
                         "“{name}(…)” returns a word, not true or false. Compare it, as in {name}(n1) = leader"
                     )),
-                    _ if name == "now" => Err(BARE_NOW_ERROR.to_owned()),
+                    _ if name == "now" => Err(NOW_USED_AS_CONDITION_ERROR.to_owned()),
                     _ => Ok(()),
                 }
             }
             Expression::BareWords(words) if words.len() == 2 && words[0] == "param" => {
                 self.validate_expression(node)
             }
-            Expression::BareWords(words) if *words == ["now"] => Err(BARE_NOW_ERROR.to_owned()),
+            Expression::BareWords(words) if *words == ["now"] => Err(NOW_USED_AS_CONDITION_ERROR.to_owned()),
             Expression::BareWords(words) => {
                 let word = words.join(" ");
                 Err(match closest_match(&word, eval::FUNCTION_NAMES.iter().copied()) {
@@ -185,7 +185,7 @@ impl<'a> ConditionValidator<'a> {
     /// The setting that `node` reads, if it has the form `param(ID)` or `param ID`.
     fn setting_read_by_expression(&self, node: &Expression) -> Option<(&'a Run, &'static sim::Parameter)> {
         let run = self.run?;
-        Some((run, run.parameters.find(spelling::setting_read_by_expression(node)?).ok()?.1))
+        Some((run, run.parameters.find(spelling::setting_name_in_param_call(node)?).ok()?.1))
     }
 
     /// Checks the functions and names in an expression of any type.
@@ -276,13 +276,13 @@ impl<'a> ConditionValidator<'a> {
                 if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &shown)) }
             }
             FunctionArgumentType::FactName => {
-                self.validate_sampled_name(IdKind::Fact, "fact", &word, |seen| &seen.facts)
+                self.require_name_in_sample_runs(IdKind::Fact, "fact", &word, |seen| &seen.facts)
             }
             FunctionArgumentType::MessageType => {
-                self.validate_sampled_name(IdKind::Message, "message", &word, |seen| &seen.messages)
+                self.require_name_in_sample_runs(IdKind::Message, "message", &word, |seen| &seen.messages)
             }
             FunctionArgumentType::ActorField => {
-                self.validate_sampled_name(IdKind::Field, "field", &word, |seen| &seen.fields)
+                self.require_name_in_sample_runs(IdKind::Field, "field", &word, |seen| &seen.fields)
             }
         }
     }
@@ -293,15 +293,15 @@ impl<'a> ConditionValidator<'a> {
         check_known_id(run, IdKind::Setting, "setting", id, &known)
     }
 
-    fn validate_sampled_name(
+    fn require_name_in_sample_runs(
         &self,
         kind: IdKind,
         noun: &str,
         word: &str,
-        select_names: fn(&NamesInSampleRuns) -> &SortedSet<&'static str>,
+        select_names: fn(&NamesSeenInSampleRuns) -> &SortedSet<&'static str>,
     ) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
-        let known = select_names(self.sampled_names.get_or_init(|| collect_sample_run_names(run)));
+        let known = select_names(self.sampled_names.get_or_init(|| collect_names_from_sample_runs(run)));
         let names = run.lab().names();
         if known.contains(word) || names.get(kind, names.id_for_alias(kind, word)).is_some() {
             return Ok(());
@@ -371,8 +371,8 @@ pub(crate) fn checked_guarantee_ids(run: &Run) -> Vec<&'static str> {
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 
 /// Collects the names in two samples of `run`, one with chaos and one without. Rare names may be missing.
-pub fn collect_sample_run_names(run: &Run) -> NamesInSampleRuns {
-    let mut seen = NamesInSampleRuns::default();
+pub fn collect_names_from_sample_runs(run: &Run) -> NamesSeenInSampleRuns {
+    let mut seen = NamesSeenInSampleRuns::default();
     for chaos in [ChaosLevel::None, ChaosLevel::High] {
         let mut sample = run.clone();
         (sample.chaos, sample.end) = (chaos, SAMPLE_RUN_DURATION);

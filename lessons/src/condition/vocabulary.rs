@@ -16,11 +16,11 @@ use sim::timeline_data::TimelineState;
 use sim::trace::Trace;
 
 /// How many sample runs, besides one for each pothole, are tried before a name counts as unknown.
-const SAMPLE_RUN_COUNT: u64 = 24;
+const MAX_RUNS_SAMPLED_FOR_NAMES: u64 = 24;
 /// The length of a sample run.
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 /// A sample run stops after this many events.
-const MAX_SAMPLE_EVENTS: u64 = 10_000;
+const MAX_EVENTS_PER_SAMPLE_RUN: u64 = 10_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum VocabularyCategory {
@@ -46,7 +46,7 @@ pub(crate) struct LabVocabulary {
     run: Run,
     known_names: SortedSet<(VocabularyCategory, &'static str)>,
     /// The text of the programs that the nodes may run. A program invents its own messages and fields.
-    node_programs_text: String,
+    node_program_source_text: String,
     sample_run_count: u64,
 }
 
@@ -54,30 +54,30 @@ impl LabVocabulary {
     /// An empty vocabulary for the lab and the settings of `run`.
     pub(crate) fn new(run: &Run) -> LabVocabulary {
         let own = run.parameters.code().map(|code| code.text()).or(run.lab().code(&run.parameters));
-        let node_programs_text = own.unwrap_or_default().to_owned();
+        let node_program_source_text = own.unwrap_or_default().to_owned();
         LabVocabulary {
             run: run.clone(),
             known_names: SortedSet::new(),
-            node_programs_text,
+            node_program_source_text,
             sample_run_count: 0,
         }
     }
 
-    pub(crate) fn add_program(&mut self, text: &str) {
-        self.node_programs_text.push('\n');
-        self.node_programs_text.push_str(text);
+    pub(crate) fn append_node_program_text(&mut self, text: &str) {
+        self.node_program_source_text.push('\n');
+        self.node_program_source_text.push_str(text);
     }
 
     /// Adds the names in the beginning of a run.
-    pub(crate) fn add_run(&mut self, run: &Run) {
+    pub(crate) fn add_names_from_run(&mut self, run: &Run) {
         let mut execution = RunExecution::new(run);
-        execution.advance_and_check_ended(MAX_SAMPLE_EVENTS);
-        self.add_trace(execution.trace());
+        execution.advance_and_check_ended(MAX_EVENTS_PER_SAMPLE_RUN);
+        self.learn_names_from_trace(execution.trace());
     }
 
     /// Adds the names in what has been played so far, and the fields that are shown.
     pub(crate) fn add_playback(&mut self, playback: &Playback) {
-        self.add_trace(playback.trace());
+        self.learn_names_from_trace(playback.trace());
         for actor in &playback.view().actors {
             self.known_names
                 .extend(actor.fields.iter().map(|field| (VocabularyCategory::ActorField, field.id)));
@@ -85,7 +85,7 @@ impl LabVocabulary {
         }
     }
 
-    fn add_trace(&mut self, trace: &Trace) {
+    fn learn_names_from_trace(&mut self, trace: &Trace) {
         self.known_names.extend(trace.facts.iter().map(|fact| (VocabularyCategory::Fact, fact.name)));
         self.known_names
             .extend(trace.story.kinds.iter().map(|kind| (VocabularyCategory::MessageType, *kind)));
@@ -98,7 +98,7 @@ impl LabVocabulary {
 
     /// Plays one more sample: first the run itself, then the run under chaos, then the lab with random settings and
     /// faults, and last the lab with each of its potholes.
-    fn add_sample_run(&mut self) {
+    fn add_names_from_sample_run(&mut self) {
         let mut sample = self.run.clone();
         sample.end = SAMPLE_RUN_DURATION;
         if self.sample_run_count > 0 {
@@ -107,7 +107,7 @@ impl LabVocabulary {
         if self.sample_run_count > 1 {
             sample.commands.clear();
             sample.parameters = Run::new(sample.lab()).parameters;
-            match self.sample_run_count.checked_sub(SAMPLE_RUN_COUNT) {
+            match self.sample_run_count.checked_sub(MAX_RUNS_SAMPLED_FOR_NAMES) {
                 None => sample = randomize::randomized_run(&sample, self.sample_run_count),
                 // The conformance tests check that every pothole's assignment is valid.
                 Some(index) => {
@@ -118,7 +118,7 @@ impl LabVocabulary {
         }
         self.sample_run_count += 1;
         let mut playback = Playback::new(sample);
-        playback.set_max_events(MAX_SAMPLE_EVENTS);
+        playback.set_max_events(MAX_EVENTS_PER_SAMPLE_RUN);
         for millis in [0, 1_000, 3_000, 7_000, 15_000] {
             playback.advance_to(Time::millis(millis));
             self.add_playback(&playback);
@@ -126,9 +126,9 @@ impl LabVocabulary {
     }
 
     fn is_known(&self, category: VocabularyCategory, name: &str) -> bool {
-        let mut words = self.node_programs_text.split(|c: char| !c.is_alphanumeric() && c != '_');
+        let mut words = self.node_program_source_text.split(|c: char| !c.is_alphanumeric() && c != '_');
         let in_program =
-            words.any(|word| word == name) || self.node_programs_text.contains(&format!("\"{name}\""));
+            words.any(|word| word == name) || self.node_program_source_text.contains(&format!("\"{name}\""));
         let id = self.run.lab().names().id_for_alias(category.to_name_kind(), name);
         self.known_names.iter().any(|known| known.0 == category && known.1 == id)
             || category != VocabularyCategory::Fact && in_program
@@ -139,10 +139,10 @@ impl LabVocabulary {
         let mut names = Vec::new();
         collect_referenced_names(&condition.root, &mut names);
         let mut warnings = Vec::new();
-        let max_samples = SAMPLE_RUN_COUNT + self.run.lab().potholes().len() as u64;
+        let max_samples = MAX_RUNS_SAMPLED_FOR_NAMES + self.run.lab().potholes().len() as u64;
         for (category, name) in names {
             while !self.is_known(category, &name) && self.sample_run_count < max_samples {
-                self.add_sample_run();
+                self.add_names_from_sample_run();
             }
             if !self.is_known(category, &name)
                 && !warnings.contains(&self.unknown_name_warning(category, &name))
@@ -168,7 +168,7 @@ impl LabVocabulary {
             None => format!("The sample runs have these {noun}s: {}", known.join(", ")),
         };
         let lab = self.run.lab_id();
-        let invented = category != VocabularyCategory::Fact && !self.node_programs_text.is_empty();
+        let invented = category != VocabularyCategory::Fact && !self.node_program_source_text.is_empty();
         let exception = if invented {
             "a student's program defines this name"
         } else {

@@ -16,8 +16,9 @@ use std::sync::Arc;
 
 use check::check::{HistoryCheck, HistoryCheckOptions};
 use check::isolation::{
-    EventPosition, FormatConventions, IsolationCheck, IsolationReport, KeyDataType, MicroOpInput, Model,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, IsolationCheck, IsolationReport, KeyDataType, Model,
     ModelStatus, ModelsToDecide, TransactionDraft, TransactionHistory, TransactionHistoryBuilder,
+    TransactionStepInput,
 };
 use check::read::{HistoryReadOptions, read_history_from_bytes};
 use check::{Outcome, Value};
@@ -51,7 +52,7 @@ impl Store {
         Self { random: Random(seed), lists, keys: (0..16).map(|key| (key, Vec::new())).collect(), value: 0 }
     }
 
-    fn step(&mut self) -> MicroOpInput {
+    fn step(&mut self) -> TransactionStepInput {
         let at = self.random.below(self.keys.len() as u64) as usize;
         let writes = self.random.percent(50);
         let newest = self.keys.iter().map(|(key, _)| *key).max().unwrap_or(0);
@@ -62,7 +63,7 @@ impl Store {
                 true => Value::from(held.clone()),
                 false => held.last().cloned().unwrap_or_default(),
             };
-            return MicroOpInput::Read { key: name, seen: Some(seen) };
+            return TransactionStepInput::Read { key: name, seen: Some(seen) };
         }
         self.value += 1;
         let value = Value::Int(self.value);
@@ -71,13 +72,18 @@ impl Store {
             (*key, *held) = (newest + 1, Vec::new());
         }
         match self.lists {
-            true => MicroOpInput::Append { key: name, value },
-            false => MicroOpInput::Write { key: name, value },
+            true => TransactionStepInput::Append { key: name, value },
+            false => TransactionStepInput::Write { key: name, value },
         }
     }
 }
 
-fn history(count: u64, lists: bool, conventions: FormatConventions, timed: bool) -> Arc<TransactionHistory> {
+fn history(
+    count: u64,
+    lists: bool,
+    conventions: HistoryFormatAssumptions,
+    timed: bool,
+) -> Arc<TransactionHistory> {
     let objects = if lists { KeyDataType::Lists } else { KeyDataType::Registers };
     let mut store = Store::new(count, lists);
     let mut builder = TransactionHistoryBuilder::new(objects, conventions);
@@ -91,7 +97,7 @@ fn history(count: u64, lists: bool, conventions: FormatConventions, timed: bool)
             continue;
         };
         let steps = (0..1 + store.random.below(4)).map(|_| store.step()).collect();
-        let moment = |at| timed.then(|| EventPosition::at_position(at));
+        let moment = |at| timed.then(|| EventPositionAndTimestamp::at_position(at));
         let draft = TransactionDraft {
             label: done,
             process,
@@ -114,7 +120,7 @@ fn judged(history: &Arc<TransactionHistory>, goal: ModelsToDecide) -> IsolationR
 
 #[divan::bench(args = [10_000, 100_000, 1_000_000], sample_count = 1, sample_size = 1)]
 fn list_append_all_levels(bencher: Bencher, count: u64) {
-    let history = history(count, true, FormatConventions::jepsen(), true);
+    let history = history(count, true, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
         let report = judged(&history, ModelsToDecide::All);
         assert_eq!(report.statuses.get(Model::StrictSerializable), ModelStatus::Holds);
@@ -123,7 +129,7 @@ fn list_append_all_levels(bencher: Bencher, count: u64) {
 
 #[divan::bench(args = [1_000_000], sample_count = 1, sample_size = 1)]
 fn list_append_serializable(bencher: Bencher, count: u64) {
-    let history = history(count, true, FormatConventions::jepsen(), true);
+    let history = history(count, true, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
         let report = judged(&history, ModelsToDecide::One(Model::Serializable));
         assert_eq!(report.statuses.get(Model::Serializable), ModelStatus::Holds);
@@ -132,7 +138,7 @@ fn list_append_serializable(bencher: Bencher, count: u64) {
 
 #[divan::bench(args = [10_000, 100_000], sample_count = 1, sample_size = 1)]
 fn registers_all_levels(bencher: Bencher, count: u64) {
-    let history = history(count, false, FormatConventions::jepsen(), true);
+    let history = history(count, false, HistoryFormatAssumptions::jepsen(), true);
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
         let report = judged(&history, ModelsToDecide::All);
         assert_eq!(report.statuses.get(Model::StrictSerializable), ModelStatus::Holds);
@@ -142,7 +148,7 @@ fn registers_all_levels(bencher: Bencher, count: u64) {
 /// Matches AWDIT's benchmarks: sessions without timestamps, and initially empty keys.
 #[divan::bench(args = ["read-committed", "read-atomic", "causal"], sample_count = 1, sample_size = 1)]
 fn registers_without_times_100_000(bencher: Bencher, level: &str) {
-    let history = history(100_000, false, FormatConventions::dbcop(), false);
+    let history = history(100_000, false, HistoryFormatAssumptions::dbcop(), false);
     let model = Model::from_guarantee_name(level, history.conventions()).unwrap();
     bencher.counter(ItemsCount::new(100_000_u64)).bench_local(|| {
         assert_eq!(judged(&history, ModelsToDecide::One(model)).statuses.get(model), ModelStatus::Holds);

@@ -31,7 +31,7 @@ use crate::value::Value;
 /// The most assignments of repeated pieces to try on one key.
 const MAX_FRAGMENT_ASSIGNMENTS: usize = 256;
 /// The limit on assignments times operations for one key.
-const MAX_ASSIGNMENT_SEARCH_WORK: usize = 20_000_000;
+const MAX_ASSIGNMENTS_TIMES_OPERATIONS: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
 #[derive(Clone, Debug)]
@@ -96,7 +96,7 @@ struct AppendedFragment {
 /// The pieces and observed values of one key.
 #[derive(Debug)]
 struct PerKeyAppendRewriter<'a> {
-    fragment_dictionary: FragmentDictionary<'a>,
+    fragment_dictionary: AppendFragmentInterner<'a>,
     fragments: Vec<AppendedFragment>,
     /// The trie. Node 0 is the empty value.
     trie_nodes: Vec<TrieNode>,
@@ -104,18 +104,18 @@ struct PerKeyAppendRewriter<'a> {
 
 /// A dictionary that numbers the pieces of a key.
 #[derive(Clone, Debug)]
-pub(crate) enum FragmentDictionary<'a> {
+pub(crate) enum AppendFragmentInterner<'a> {
     Texts(BTreeMap<&'a str, u32>),
     /// Elements of lists.
     Elements(BTreeMap<&'a Value, u32>),
 }
 
-impl<'a> FragmentDictionary<'a> {
+impl<'a> AppendFragmentInterner<'a> {
     /// Creates an empty dictionary of the right kind for `value`: string pieces or list elements.
     pub(crate) fn empty_for_value(value: &Value) -> Self {
         match value {
-            Value::Text(_) => FragmentDictionary::Texts(BTreeMap::new()),
-            _ => FragmentDictionary::Elements(BTreeMap::new()),
+            Value::Text(_) => AppendFragmentInterner::Texts(BTreeMap::new()),
+            _ => AppendFragmentInterner::Elements(BTreeMap::new()),
         }
     }
 
@@ -123,11 +123,13 @@ impl<'a> FragmentDictionary<'a> {
     /// kind.
     pub(crate) fn intern_fragment(&mut self, piece: &'a Value, next_id: u32) -> Option<u32> {
         match (self, piece) {
-            (FragmentDictionary::Texts(texts), Value::Text(text)) if !text.is_empty() => {
+            (AppendFragmentInterner::Texts(texts), Value::Text(text)) if !text.is_empty() => {
                 Some(*texts.entry(text).or_insert(next_id))
             }
-            (FragmentDictionary::Elements(_), Value::Text(_)) | (FragmentDictionary::Texts(_), _) => None,
-            (FragmentDictionary::Elements(elements), piece) => {
+            (AppendFragmentInterner::Elements(_), Value::Text(_)) | (AppendFragmentInterner::Texts(_), _) => {
+                None
+            }
+            (AppendFragmentInterner::Elements(elements), piece) => {
                 Some(*elements.entry(piece).or_insert(next_id))
             }
         }
@@ -135,7 +137,7 @@ impl<'a> FragmentDictionary<'a> {
 
     /// Whether no piece is a prefix of another, so that every value splits in only one way.
     pub(crate) fn is_prefix_free(&self) -> bool {
-        let FragmentDictionary::Texts(texts) = self else { return true };
+        let AppendFragmentInterner::Texts(texts) = self else { return true };
         // In sorted order, a string comes directly before its extensions.
         texts.keys().zip(texts.keys().skip(1)).all(|(one, next)| !next.starts_with(one))
     }
@@ -144,7 +146,7 @@ impl<'a> FragmentDictionary<'a> {
     pub(crate) fn split_into_fragments(&self, value: &Value) -> Option<Vec<u32>> {
         match (self, value) {
             (_, Value::Nil) => Some(Vec::new()),
-            (FragmentDictionary::Texts(texts), Value::Text(text)) => {
+            (AppendFragmentInterner::Texts(texts), Value::Text(text)) => {
                 let mut rest: &str = text;
                 let mut parts = Vec::new();
                 while !rest.is_empty() {
@@ -155,7 +157,7 @@ impl<'a> FragmentDictionary<'a> {
                 }
                 Some(parts)
             }
-            (FragmentDictionary::Elements(elements), Value::List(list)) => {
+            (AppendFragmentInterner::Elements(elements), Value::List(list)) => {
                 list.iter().map(|element| elements.get(element).copied()).collect()
             }
             _ => None,
@@ -168,7 +170,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
     fn from_operations(operations: &[&'a Operation]) -> Option<Self> {
         let appends = |operation: &&&Operation| operation.function == "append";
         let first = operations.iter().find(appends)?;
-        let mut fragment_dictionary = FragmentDictionary::empty_for_value(first.input.first()?);
+        let mut fragment_dictionary = AppendFragmentInterner::empty_for_value(first.input.first()?);
         let mut fragments: Vec<AppendedFragment> = Vec::new();
         for (number, operation) in operations.iter().enumerate() {
             match (&*operation.function, operation.input.as_slice()) {
@@ -176,7 +178,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 ("append" | "write" | "put", [piece]) => {
                     let is_full_overwrite = operation.function != "append";
                     // A list that is written as a whole is not a piece.
-                    if is_full_overwrite && matches!(fragment_dictionary, FragmentDictionary::Elements(_)) {
+                    if is_full_overwrite && matches!(fragment_dictionary, AppendFragmentInterner::Elements(_))
+                    {
                         return None;
                     }
                     let at = fragment_dictionary.intern_fragment(piece, fragments.len() as u32)?;
@@ -212,14 +215,14 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 _ => None,
             })
             .collect();
-        let assignments = self.candidate_assignments(operations)?;
-        if assignments.len() * operations.len() > MAX_ASSIGNMENT_SEARCH_WORK {
+        let assignments = self.candidate_trie_node_assignments(operations)?;
+        if assignments.len() * operations.len() > MAX_ASSIGNMENTS_TIMES_OPERATIONS {
             return None;
         }
         let only = assignments.len() == 1;
         let mut first = None;
         for targets in assignments {
-            let rewritten = self.rewrite_under_assignment(operations, &seen, &targets);
+            let rewritten = self.rewrite_given_produced_nodes(operations, &seen, &targets);
             let is_orderable = |operations| {
                 History::from_operations(operations).is_ok_and(|one| linearize_without_search(&one).is_some())
             };
@@ -262,7 +265,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 
     /// Enumerates the possible assignments. Each gives, for every operation, the trie node that it produces.
-    fn candidate_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
+    fn candidate_trie_node_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
         let mut assignments = vec![vec![None; operations.len()]];
         for AppendedFragment { writing_ops, trie_nodes_ending_here, .. } in &self.fragments {
             if let [only] = writing_ops.as_slice() {
@@ -278,7 +281,11 @@ impl<'a> PerKeyAppendRewriter<'a> {
                         let clashes = |other: &u32| {
                             let earlier = assignment[*other as usize];
                             earlier.is_some_and(|earlier| {
-                                self.contradicts_real_time(operations, (*one, *end), (*other, earlier))
+                                self.append_order_contradicts_real_time(
+                                    operations,
+                                    (*one, *end),
+                                    (*other, earlier),
+                                )
                             })
                         };
                         if !writing_ops.iter().any(clashes) {
@@ -303,7 +310,12 @@ impl<'a> PerKeyAppendRewriter<'a> {
 
     /// Whether two (operation, node) assignments contradict real time: the longer value's append precedes that of its
     /// prefix.
-    fn contradicts_real_time(&self, operations: &[&Operation], one: (u32, u32), other: (u32, u32)) -> bool {
+    fn append_order_contradicts_real_time(
+        &self,
+        operations: &[&Operation],
+        one: (u32, u32),
+        other: (u32, u32),
+    ) -> bool {
         let contradicts = |(early, deep): (u32, u32), (late, shallow): (u32, u32)| {
             operations[early as usize].precedes_in_real_time(operations[late as usize])
                 && self.is_prefix(shallow, deep)
@@ -320,7 +332,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 
     /// Rewrites the operations under the assignment `produced_nodes`.
-    fn rewrite_under_assignment(
+    fn rewrite_given_produced_nodes(
         &self,
         operations: &[&Operation],
         observed_nodes: &[Option<u32>],

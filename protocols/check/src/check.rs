@@ -36,7 +36,7 @@
 //! | Kafka guarantees | `kafka` |
 //! | all isolation levels at once | `transactions`, then `real_time_order` if repeated values leave some undecided |
 //!
-//! Each result is a [`GuaranteeResult`] with a [`GuaranteeWitness`] if the guarantee holds, [`Counterexample`] if it is violated, or a reason
+//! Each result is a [`GuaranteeResult`] with a [`EvidenceGuaranteeHolds`] if the guarantee holds, [`Counterexample`] if it is violated, or a reason
 //! if it is undecided. [`map`] projects the results onto the hierarchy of consistency models.
 
 mod counters;
@@ -58,13 +58,13 @@ use thiserror::Error;
 use crate::consistency::StalenessBound;
 use crate::explanation::{ProofOperation, ViolationExplanation, operation_label};
 use crate::history::{History, Outcome};
-use crate::isolation::FormatConventions;
+use crate::isolation::HistoryFormatAssumptions;
 use crate::isolation::lattice::{Model, ModelHistoryKind, guarantee_name_in_prose};
 use crate::models::ModelError;
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory, OperationSourceInfo};
 
-use model_map::{DirectModelResult, ModelStatus, ModelStatusMap};
+use model_map::{DirectlyCheckedModelResult, ModelStatus, ModelStatusMap};
 
 /// What to check, and with which limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -86,7 +86,7 @@ pub struct HistoryCheckOptions {
 pub const DEFAULT_MEMORY_LIMIT_BYTES: u64 = 2_000_000_000;
 
 /// How many steps each job gets in the first round.
-const INITIAL_STEPS_PER_JOB: u64 = 250_000;
+const FIRST_ROUND_STEPS_PER_JOB: u64 = 250_000;
 
 /// The default step budget, which amounts to minutes of work.
 pub const DEFAULT_STEP_BUDGET: u64 = 2_000_000_000;
@@ -123,7 +123,7 @@ pub struct GuaranteeResult {
     pub holds: Option<bool>,
     /// The justification, if the guarantee holds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub witness: Option<GuaranteeWitness>,
+    pub witness: Option<EvidenceGuaranteeHolds>,
     /// The counterexample, if the guarantee is violated.
     pub evidence: Option<Counterexample>,
     /// Why no verdict was reached, if the guarantee is undecided.
@@ -136,7 +136,7 @@ impl GuaranteeResult {
         Self { guarantee, holds: Some(true), witness: None, evidence: None, undecided: None }
     }
 
-    fn satisfied_with_witness(guarantee: Guarantee, witness: GuaranteeWitness) -> Self {
+    fn satisfied_with_witness(guarantee: Guarantee, witness: EvidenceGuaranteeHolds) -> Self {
         Self { witness: Some(witness), ..Self::satisfied(guarantee) }
     }
 
@@ -150,7 +150,7 @@ impl GuaranteeResult {
 
     /// Renumbers the operations to match the file, by dropping the first `synthetic_count` synthetic ones that set initial
     /// values: see [`ImportedHistory::made_up`].
-    pub fn without_synthetic_operations(mut self, synthetic_count: u32) -> Self {
+    pub fn renumbered_without_synthetic_operations(mut self, synthetic_count: u32) -> Self {
         let synthetic_count = u64::from(synthetic_count);
         if synthetic_count == 0 {
             return self;
@@ -175,7 +175,7 @@ impl GuaranteeResult {
 
 /// The justification for a guarantee that holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct GuaranteeWitness {
+pub struct EvidenceGuaranteeHolds {
     /// A sentence that says why the guarantee holds: an order, a measurement or a stronger guarantee.
     pub sentence: String,
     /// The witness order, if there is one, as zero-based operation indexes. Operations that need not have taken
@@ -185,7 +185,7 @@ pub struct GuaranteeWitness {
     pub order: Vec<u64>,
 }
 
-impl GuaranteeWitness {
+impl EvidenceGuaranteeHolds {
     fn from_description(sentence: impl Into<String>) -> Self {
         Self { sentence: sentence.into(), order: Vec::new() }
     }
@@ -201,14 +201,14 @@ pub struct Counterexample {
     /// A one-sentence summary of the violation.
     pub sentence: String,
     /// The operations involved.
-    pub operations: Vec<CitedOperation>,
+    pub operations: Vec<CounterexampleOperation>,
     /// The steps of the argument. In a case analysis, the steps of each case are indented by two spaces.
     pub because: Vec<String>,
 }
 
 /// One operation of a counterexample, with its location in the file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct CitedOperation {
+pub struct CounterexampleOperation {
     /// The operation's name in the explanation, such as `T1`. If `None`, the explanation names its client instead.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
@@ -233,7 +233,7 @@ pub struct CitedOperation {
     pub source: bool,
 }
 
-impl CitedOperation {
+impl CounterexampleOperation {
     /// Describes the operation or transaction at this index of the history.
     fn from_history_index(imported: &ImportedHistory, op_index: u32) -> Self {
         let (of, label, outcome) = match &imported.subject {
@@ -293,7 +293,8 @@ fn counterexample_from_explanation(
     story: ViolationExplanation,
 ) -> Counterexample {
     let shown = |part: ProofOperation| {
-        let mut shown = CitedOperation::from_history_index(imported, history_index_of_id(imported, part.id)?);
+        let mut shown =
+            CounterexampleOperation::from_history_index(imported, history_index_of_id(imported, part.id)?);
         (shown.name, shown.source) = (part.name, part.source);
         if let HistoryContents::Objects(_) = imported.subject {
             shown.label = part.label;
@@ -323,7 +324,7 @@ trait Job {
     fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
     /// The job's results for the models in the hierarchy, including models that were not requested.
-    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
         Vec::new()
     }
 }
@@ -343,11 +344,11 @@ pub struct HistoryCheck {
     /// How many turns have ended so far.
     job_turns_taken: usize,
     /// Whether jobs take turns. Transaction jobs do not, because each builds on the previous one.
-    jobs_take_turns: bool,
+    runs_jobs_round_robin: bool,
     /// The finished jobs' results for the requested guarantees.
     finished_results: Vec<GuaranteeResult>,
     /// The finished jobs' results for the models in the hierarchy.
-    finished_model_results: Vec<DirectModelResult>,
+    finished_model_results: Vec<DirectlyCheckedModelResult>,
     /// Whether the history has no response that could have revealed a violation.
     responses_cannot_reveal_violation: bool,
     /// Whether no read could have revealed a lost write.
@@ -381,9 +382,9 @@ impl HistoryCheck {
                 transactions::plan_transaction_jobs(history, &requested_guarantees, request)
             }
         };
-        let jobs_take_turns = matches!(imported_history.subject, HistoryContents::Objects(_));
+        let runs_jobs_round_robin = matches!(imported_history.subject, HistoryContents::Objects(_));
         let responses_cannot_reveal_violation = imported_history.model != DataModelName::Kafka
-            && !vacuity::can_reveal_violation(&imported_history);
+            && !vacuity::responses_could_reveal_violation(&imported_history);
         Ok(Self {
             reads_cannot_reveal_lost_write: vacuity::reads_cannot_reveal_lost_write(&imported_history),
             imported_history,
@@ -391,9 +392,9 @@ impl HistoryCheck {
             initial_job_count: unfinished_jobs.len(),
             unfinished_jobs,
             job_steps_this_turn: 0,
-            steps_per_job_turn: INITIAL_STEPS_PER_JOB,
+            steps_per_job_turn: FIRST_ROUND_STEPS_PER_JOB,
             job_turns_taken: 0,
-            jobs_take_turns,
+            runs_jobs_round_robin,
             finished_results: Vec::new(),
             finished_model_results: Vec::new(),
             responses_cannot_reveal_violation,
@@ -414,7 +415,7 @@ impl HistoryCheck {
             self.unfinished_jobs.remove(0);
             self.unfinished_jobs.retain_mut(|job| job.narrow(&self.imported_history, &self.finished_results));
             self.job_steps_this_turn = 0;
-        } else if self.jobs_take_turns {
+        } else if self.runs_jobs_round_robin {
             self.job_steps_this_turn = self.job_steps_this_turn.saturating_add(steps);
             if self.job_steps_this_turn >= self.steps_per_job_turn {
                 self.rotate_to_next_job();
@@ -499,9 +500,9 @@ impl HistoryCheck {
 
     /// The status of every model in the hierarchy, given the results so far.
     pub fn consistency_model_statuses(&self) -> ModelStatusMap {
-        let (scope, conventions) = kind_and_conventions(&self.imported_history);
+        let (scope, conventions) = history_kind_and_format_assumptions(&self.imported_history);
         let own = |claim: GuaranteeResult| {
-            let model = model_for_guarantee(claim.guarantee, scope, &conventions)?;
+            let model = consistency_model_for_guarantee(claim.guarantee, scope, &conventions)?;
             let (standing, reason) = match claim.holds {
                 Some(true) => (ModelStatus::Holds, claim.witness.map(|witness| witness.sentence)),
                 Some(false) => {
@@ -513,13 +514,19 @@ impl HistoryCheck {
             let reason = reason.unwrap_or_else(|| {
                 "This model was checked directly, not inferred from another model.".to_owned()
             });
-            Some(DirectModelResult { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
+            Some(DirectlyCheckedModelResult {
+                model,
+                standing,
+                reason,
+                evidence: claim.evidence.map(Arc::new),
+            })
         };
         let found = self.job_results_so_far();
         let judged = found.iter().map(|claim| claim.guarantee);
         // Guarantees such as conservation are not on the map, but breaking one rules out models that are.
         let off_map = |claim: &&GuaranteeResult| {
-            claim.holds == Some(false) && model_for_guarantee(claim.guarantee, scope, &conventions).is_none()
+            claim.holds == Some(false)
+                && consistency_model_for_guarantee(claim.guarantee, scope, &conventions).is_none()
         };
         let ruled_out = found.iter().filter(off_map).flat_map(|broken| {
             Guarantee::ALL.iter().copied().filter(|stronger| guarantee_implies(*stronger, broken.guarantee))
@@ -553,9 +560,13 @@ impl HistoryCheck {
 }
 
 /// Whether the history consists of operations or transactions, and its conventions.
-fn kind_and_conventions(imported: &ImportedHistory) -> (ModelHistoryKind, FormatConventions) {
+fn history_kind_and_format_assumptions(
+    imported: &ImportedHistory,
+) -> (ModelHistoryKind, HistoryFormatAssumptions) {
     match &imported.subject {
-        HistoryContents::Objects(_) => (ModelHistoryKind::Operations, FormatConventions::jepsen()),
+        HistoryContents::Objects(_) => {
+            (ModelHistoryKind::SingleObjectOperations, HistoryFormatAssumptions::jepsen())
+        }
         HistoryContents::Transactions(history) => {
             (ModelHistoryKind::Transactions, history.conventions().clone())
         }
@@ -564,10 +575,10 @@ fn kind_and_conventions(imported: &ImportedHistory) -> (ModelHistoryKind, Format
 
 /// The model in the hierarchy that corresponds to a guarantee. A transaction counts as one operation on the whole
 /// database.
-fn model_for_guarantee(
+fn consistency_model_for_guarantee(
     guarantee: Guarantee,
     scope: ModelHistoryKind,
-    conventions: &FormatConventions,
+    conventions: &HistoryFormatAssumptions,
 ) -> Option<Model> {
     match (scope, guarantee) {
         (ModelHistoryKind::Transactions, Guarantee::Linearizable) => Some(Model::StrictSerializable),
@@ -599,7 +610,7 @@ fn infer_guarantee_result(guarantee: Guarantee, known_results: &[GuaranteeResult
     if let Some(stronger) = known_results.iter().find(stronger) {
         return GuaranteeResult::satisfied_with_witness(
             guarantee,
-            GuaranteeWitness::implied_by(stronger.guarantee),
+            EvidenceGuaranteeHolds::implied_by(stronger.guarantee),
         );
     }
     match own {
@@ -636,7 +647,7 @@ fn single_object_guarantees(
     }
     let mut include_optional = vec![Guarantee::Linearizable];
     include_optional.extend(crate::consistency::supported_guarantees(model));
-    for scanned in single_pass::single_pass_guarantees(model) {
+    for scanned in single_pass::guarantees_decidable_in_one_pass(model) {
         if !include_optional.contains(scanned) {
             include_optional.push(*scanned);
         }
@@ -712,7 +723,7 @@ fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
     use Guarantee as G;
     let is_above = |scope: ModelHistoryKind| {
         let model = |guarantee: G| {
-            model_map::model_for_guarantee_name(guarantee.name(), scope, &FormatConventions::jepsen())
+            model_map::model_for_guarantee_name(guarantee.name(), scope, &HistoryFormatAssumptions::jepsen())
         };
         model(stronger)
             .zip(model(weaker))
@@ -722,7 +733,7 @@ fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
         (G::Linearizable, G::NoLostOrStaleElement | G::CounterWithinBounds)
         | (G::Linearizable | G::Sequential, G::BalanceConservation)
         | (G::NoLostOrStaleElement, G::NoLostWrite) => true,
-        _ => is_above(ModelHistoryKind::Operations) || is_above(ModelHistoryKind::Transactions),
+        _ => is_above(ModelHistoryKind::SingleObjectOperations) || is_above(ModelHistoryKind::Transactions),
     }
 }
 

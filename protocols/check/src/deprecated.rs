@@ -13,13 +13,15 @@ macro_rules! aliases {
         const STEPS: u64 => DEFAULT_STEP_BUDGET;
         use CheckError => HistoryCheckError;
         struct Claim => GuaranteeResult;
-        struct Witness => GuaranteeWitness;
+        struct Witness => EvidenceGuaranteeHolds;
         struct Evidence => Counterexample;
-        struct Shown => CitedOperation;
+        struct Shown => CounterexampleOperation;
         struct Checking => HistoryCheck;
         const OF_TRANSACTIONS: [Guarantee; 10] => TRANSACTION_GUARANTEES;
         use map => model_map;
-        impl GuaranteeResult { fn numbered_as_in_file(self, synthetic_count: u32) -> Self => without_synthetic_operations; }
+        impl GuaranteeResult {
+            fn numbered_as_in_file(self, synthetic_count: u32) -> Self => renumbered_without_synthetic_operations;
+        }
         impl HistoryCheck {
             fn imported(&self) -> &ImportedHistory => imported_history;
             fn share(&self) -> f32 => progress_fraction;
@@ -28,13 +30,13 @@ macro_rules! aliases {
         }
     } };
     (check::model_map) => { derive::renamed! {
-        struct Known => DirectModelResult;
-        struct Node => ModelStatusEntry;
+        struct Known => DirectlyCheckedModelResult;
+        struct Node => ConsistencyModelWithStatus;
         struct ModelMap => ModelStatusMap;
         use Standing => ModelStatus;
         impl ModelStatusMap {
             fn of_promises<'a>(guarantees: impl IntoIterator<Item = (&'a str, Option<bool>)>, scope: ModelHistoryKind) -> Self => from_guarantees;
-            fn node(&self, model: Model) -> &ModelStatusEntry => entry;
+            fn node(&self, model: Model) -> &ConsistencyModelWithStatus => entry;
             fn strongest_held(&self) -> Vec<Model> => strongest_satisfied;
             fn weakest_broken(&self) -> Vec<Model> => weakest_violated;
         }
@@ -42,7 +44,7 @@ macro_rules! aliases {
     (consistency) => { derive::renamed! {
         struct Setting => ConsistencyOptions;
         struct Bound => StalenessBound;
-        struct Times => EventTimes;
+        struct Times => EventTimestampsByPosition;
         use Examination => ConsistencyCheck;
         use Finding => ConsistencyResult;
         use Witness => ConsistencyWitness;
@@ -50,7 +52,7 @@ macro_rules! aliases {
         use Explain => CounterexampleSearch;
         use Standing => GuaranteeStatus;
         use Watch => IncrementalConsistencyChecker;
-        impl EventTimes {
+        impl EventTimestampsByPosition {
             fn of_clock(clock: impl IntoIterator<Item = (u64, u64)>) -> Self => from_timestamps;
             fn is_clock(&self) -> bool => has_timestamps;
         }
@@ -68,7 +70,7 @@ macro_rules! aliases {
             fn complete(&mut self, history: &History, op_index: u32) => on_complete;
             fn standing_at(&self, guarantee: Guarantee, position: u64) -> GuaranteeStatus => status_at;
             fn explain(&self, history: &History, guarantee: Guarantee, position: u64) -> Option<CounterexampleSearch> => start_counterexample_search;
-            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_reads;
+            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_by_versions_and_time;
         }
     } };
     (crate) => { derive::renamed! {
@@ -113,7 +115,7 @@ macro_rules! aliases {
         use Shape => CycleShape;
         use Because => DependencyReason;
         use Cases => VersionOrderCaseAnalysis;
-        use Expected => ExpectedReadResult;
+        use Expected => ReadExpectedWithinTransaction;
         use Finding => AnomalyFinding;
         use Link => Dependency;
         use Proof => AnomalyProof;
@@ -124,16 +126,16 @@ macro_rules! aliases {
         use Report => IsolationReport;
         use Witness => WitnessOrder;
         use Builder => TransactionHistoryBuilder;
-        use Conventions => FormatConventions;
+        use Conventions => HistoryFormatAssumptions;
         use Draft => TransactionDraft;
         use Initial => InitialValue;
-        use List => ReadListHandle;
-        use Moment => EventPosition;
+        use List => ObservedListHandle;
+        use Moment => EventPositionAndTimestamp;
         use Mop => MicroOp;
         use Objects => KeyDataType;
         use Seen => ReadResult;
-        use Sessions => SessionOrderScope;
-        use Step => MicroOpInput;
+        use Sessions => LevelsRequiringSessionOrder;
+        use Step => TransactionStepInput;
         use Transactions => TransactionHistory;
         use TransactionsError => TransactionHistoryError;
         use Models => ModelSet;
@@ -145,7 +147,7 @@ macro_rules! aliases {
     (isolation::evidence) => { derive::renamed! {
         use Because => DependencyReason;
         struct Link => Dependency;
-        use Expected => ExpectedReadResult;
+        use Expected => ReadExpectedWithinTransaction;
         use Cases => VersionOrderCaseAnalysis;
         use Proof => AnomalyProof;
         struct Finding => AnomalyFinding;
@@ -172,20 +174,20 @@ macro_rules! aliases {
         }
     } };
     (isolation::history) => { derive::renamed! {
-        struct List => ReadListHandle;
+        struct List => ObservedListHandle;
         use Seen => ReadResult;
         use Mop => MicroOp;
         struct Transactions => TransactionHistory;
         use Builder => TransactionHistoryBuilder;
-        use Conventions => FormatConventions;
+        use Conventions => HistoryFormatAssumptions;
         use Draft => TransactionDraft;
         use Initial => InitialValue;
-        use Moment => EventPosition;
+        use Moment => EventPositionAndTimestamp;
         use Objects => KeyDataType;
-        use Sessions => SessionOrderScope;
-        use Step => MicroOpInput;
+        use Sessions => LevelsRequiringSessionOrder;
+        use Step => TransactionStepInput;
         use TransactionsError => TransactionHistoryError;
-        impl ReadListHandle { fn spine_length(self) -> Option<u32> => len_if_prefix_of_longest; }
+        impl ObservedListHandle { fn spine_length(self) -> Option<u32> => len_if_prefix_of_longest; }
         impl MicroOp { fn writes(self) -> Option<u32> => written_version; }
         impl TransactionHistory {
             fn objects(&self) -> KeyDataType => data_type;
@@ -198,7 +200,7 @@ macro_rules! aliases {
             fn step_range(&self, txn: u32) -> std::ops::Range<u32> => micro_op_range;
             fn steps(&self, txn: u32) -> impl DoubleEndedIterator<Item = MicroOp> + ExactSizeIterator + Clone + '_ => micro_ops;
             fn step(&self, step_index: u32) -> MicroOp => micro_op;
-            fn list(&self, list: ReadListHandle) -> &[u32] => list_elements;
+            fn list(&self, list: ObservedListHandle) -> &[u32] => list_elements;
             fn spine(&self, key: u32) -> &[u32] => longest_read_list;
             fn initial(&self, key: u32) -> u32 => initial_version;
             fn key_of(&self, version: u32) -> u32 => key_of_version;
@@ -210,8 +212,15 @@ macro_rules! aliases {
     } };
     (isolation::history::draft) => { derive::renamed! {
         impl InitialValue { Nothing => Empty; Unstated => InferredFromReads; }
-        impl SessionOrderScope { WhereNamed => OnlyStrongSessionLevels; Always => AllLevels; }
-        impl EventPosition { fn at(position: u64) -> Self => at_position; }
+        impl LevelsRequiringSessionOrder {
+            WhereNamed => OnlyStrongSessionLevels;
+            Always => RequiredAtAllIsolationLevels;
+        }
+        impl EventPositionAndTimestamp { fn at(position: u64) -> Self => at_position; }
+        impl HistoryFormatAssumptions {
+            fn awdit() -> Self => for_awdit_format;
+            fn plume() -> Self => for_plume_format;
+        }
     } };
     (isolation::lattice) => { derive::renamed! {
         use Shape => CycleShape;
@@ -231,17 +240,19 @@ macro_rules! aliases {
             fn words(self) -> String => description;
             fn all_implied(self) -> Vec<Anomaly> => all_implied_anomalies;
             fn rules_out(self) -> ModelSet => ruled_out_models;
-            fn rules_out_by_elle(self) -> ModelSet => ruled_out_by_elle;
+            fn rules_out_by_elle(self) -> ModelSet => models_ruled_out_per_elle;
         }
         impl ModelSet {
             const NONE: ModelSet => EMPTY;
             fn and(self, other: ModelSet) -> ModelSet => union;
             fn all_above(self) -> ModelSet => with_stronger_models;
+            fn weakest(self) -> ModelSet => weakest_models;
+            fn strongest(self) -> ModelSet => strongest_models;
         }
         impl Model {
             fn all_implied(self) -> ModelSet => all_implied_models;
             fn is_above(self, other: Model) -> bool => is_at_least_as_strong_as;
-            fn promised_by(name: &str, conventions: &FormatConventions) -> Option<Model> => from_guarantee_name;
+            fn promised_by(name: &str, conventions: &HistoryFormatAssumptions) -> Option<Model> => from_guarantee_name;
         }
         impl ModelStatus { Broken => Violated; NotDecided => Undecided; }
         impl ModelStatuses {
@@ -266,7 +277,11 @@ macro_rules! aliases {
     (isolation::lattice::models) => { derive::renamed! {
         use Availability => PartitionAvailability;
         use Scope => ModelHistoryKind;
-        impl PartitionAvailability { Total => TotallyAvailable; Sticky => StickyAvailable; }
+        impl PartitionAvailability {
+            Total => TotallyAvailable;
+            Sticky => StickyAvailable;
+            NotStated => NotStatedInLiterature;
+        }
         impl Model {
             fn number(self) -> u32 => index;
             fn is_of_elle(self) -> bool => is_elle_model;
@@ -274,9 +289,10 @@ macro_rules! aliases {
             fn scope(self) -> ModelHistoryKind => history_kind;
             fn implies(self) -> &'static [Model] => directly_implied_models;
             fn forbids(self) -> Vec<Anomaly> => anomalies_forbidden_by_elle;
-            fn forbids_also(self) -> Vec<Anomaly> => anomalies_forbidden_beyond_elle;
+            fn forbids_also(self) -> Vec<Anomaly> => forbidden_anomalies_elle_omits;
             fn availability(self) -> PartitionAvailability => availability_under_partition;
         }
+        impl ModelHistoryKind { Operations => SingleObjectOperations; }
     } };
     (linearizability_monitor) => { derive::renamed! {
         use Verdict => LinearizabilityVerdict;
@@ -309,7 +325,7 @@ macro_rules! aliases {
             fn decided_before(&self) -> u64 => linearizable_until_position;
             fn kept(&self) -> u64 => used_bytes;
             fn work(&mut self, budget: &mut u64) => advance_with_budget;
-            fn order(&self) -> Vec<u32> => last_linearization;
+            fn order(&self) -> Vec<u32> => last_found_linearization;
         }
     } };
     (linearizable::zones) => { derive::renamed! {
@@ -322,7 +338,7 @@ macro_rules! aliases {
         }
     } };
     (live) => { derive::renamed! {
-        fn knows(model: DataModelName, guarantee: Guarantee) -> bool => can_check_live;
+        fn knows(model: DataModelName, guarantee: Guarantee) -> bool => can_check_incrementally;
         struct Judges => LiveCheckers;
         struct Explaining => LiveCounterexampleSearch;
         impl LiveCheckers {
@@ -340,7 +356,7 @@ macro_rules! aliases {
         }
     } };
     (models) => { derive::renamed! {
-        use Offer => ProvidedDependencyToken;
+        use Offer => WhatCallEnables;
         use Cell => SingleValueModel;
         use CellCall => RegisterCall;
         use IdCall => GenerateIdCall;
@@ -360,14 +376,14 @@ macro_rules! aliases {
         use Queue => QueueModel;
         use Set => SetModel;
         impl ModelError { fn kind(operation: &Operation, value: &Value, expected: &'static str) -> Self => wrong_type; }
-        impl ProvidedDependencyToken { Nothing => EnablesNoCall; Anything => MayEnableAnyCall; }
+        impl WhatCallEnables { Nothing => EnablesNoCall; Anything => MayEnableAnyCall; }
     } };
     (models::any) => { derive::renamed! {
         impl Any { fn of(name: DataModelName, initial_balances: Option<Value>) -> Option<Self> => from_name; }
     } };
     (models::persistent_seq) => { derive::renamed! {
         impl<T: Clone + Ord + Hash> PersistentSeq<T> {
-            fn size(&self) -> u64 => bytes_per_version;
+            fn size(&self) -> u64 => bytes_per_additional_version;
             fn with(&self, index: usize, value: T) -> Self => with_inserted;
             fn without(&self, index: usize) -> Self => with_removed;
             fn find(&self, value: &T) -> Result<usize, usize> => binary_search;
@@ -406,7 +422,7 @@ macro_rules! aliases {
             Answered => RealTimeOrder;
             Saw => ReadsFrom;
             Replaced => CasReplacedValue;
-            FoundNothing => ReadInitialValue;
+            FoundNothing => LaterOpReadInitialValue;
             NeverWritten => ValueNeverWritten;
             DidNotHappen => OperationFailed;
         }
@@ -437,6 +453,7 @@ macro_rules! aliases {
             Bincode => DbcopBincode;
         }
         impl IndependentKeysMode { IfPlain => AutoDetect; Yes => AlwaysSplitKeys; No => NeverSplitKeys; }
+        impl NilReadMeaning { Unknown => UnknownResult; }
     } };
     (read::error) => { derive::renamed! {
         impl ReadError { fn place(&self) -> String => location_text; }

@@ -14,12 +14,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use crate::history::{History, HistoryError, Invocation, Operation, Outcome, ordered_events};
+use crate::history::{
+    History, HistoryError, Invocation, Operation, Outcome, ordered_invocations_and_completions,
+};
 use crate::intern::InternMap;
 use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
 use crate::linearizable::zones::RegisterZoneChecker;
 use crate::models::{
-    Any, Model, ModelError, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
+    Any, Model, ModelError, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::proof::{Explains, LinearizabilityProofSearch};
@@ -64,7 +66,7 @@ pub struct LinearizabilityMonitor {
 impl LinearizabilityMonitor {
     /// Creates a checker with an empty history.
     pub fn new<M: Model>(model: M) -> Self {
-        Self::with_checker(checker_for_model(model, None), true)
+        Self::with_checker(new_linearizability_checker(model, None), true)
     }
 
     pub(crate) fn with_checker(checker: Box<dyn LinearizabilityChecker>, is_checking_enabled: bool) -> Self {
@@ -170,18 +172,18 @@ pub(crate) fn checker_for_model_name(
     offline: Option<OfflineCheckOptions>,
 ) -> Option<Box<dyn LinearizabilityChecker>> {
     Some(match model {
-        DataModelName::Register => checker_for_model(SingleValueModel::Register, offline),
-        DataModelName::CasRegister => checker_for_model(SingleValueModel::CasRegister, offline),
-        DataModelName::Kv => checker_for_model(SingleValueModel::KeyValue, offline),
+        DataModelName::Register => new_linearizability_checker(SingleValueModel::Register, offline),
+        DataModelName::CasRegister => new_linearizability_checker(SingleValueModel::CasRegister, offline),
+        DataModelName::Kv => new_linearizability_checker(SingleValueModel::KeyValue, offline),
         DataModelName::ListAppend | DataModelName::RwRegister => {
             return checker_for_model_name(DataModelName::MultiRegister, offline);
         }
-        other => checker_for_model(Any::from_name(other, None)?, offline),
+        other => new_linearizability_checker(Any::from_name(other, None)?, offline),
     })
 }
 
 /// Creates a linearizability checker for `model`.
-pub(crate) fn checker_for_model<M: Model>(
+pub(crate) fn new_linearizability_checker<M: Model>(
     model: M,
     offline: Option<OfflineCheckOptions>,
 ) -> Box<dyn LinearizabilityChecker> {
@@ -193,7 +195,7 @@ pub(crate) fn checker_for_model<M: Model>(
         unfinished_partitions,
         next_partition_to_advance: 0,
         earliest_violation: None,
-        offline_options: offline,
+        options_if_checking_offline: offline,
         used_bytes: 0,
     })
 }
@@ -235,7 +237,7 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     earliest_violation: Option<(u64, u32)>,
     /// Set when checking offline. The violation is then located with hindsight, using all final outcomes, which is
     /// faster than finding the exact event.
-    offline_options: Option<OfflineCheckOptions>,
+    options_if_checking_offline: Option<OfflineCheckOptions>,
     /// Bytes used by all searches together.
     used_bytes: u64,
 }
@@ -247,9 +249,9 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
 
     fn invoke(&mut self, history: &History, index: u32) {
         let operation = &history.operations()[index as usize];
-        let call = model_call_as_invoked(&self.model, operation);
+        let call = model_call_ignoring_outcome(&self.model, operation);
         let cell = call.as_ref().and_then(|call| self.model.as_cell(call));
-        let part = self.ensure_partition(operation, cell.is_some());
+        let part = self.get_or_create_key_partition(operation, cell.is_some());
         let partition = &mut self.partitions_by_key[part as usize];
         self.partition_and_local_index_by_op.push((part, partition.op_indexes.len() as u32));
         partition.op_indexes.push(index);
@@ -272,7 +274,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     fn complete(&mut self, history: &History, index: u32) {
         let operation = &history.operations()[index as usize];
         let Some(position) = operation.completed else { return };
-        let call = model_call_with_outcome(&self.model, operation);
+        let call = model_call_unless_failed(&self.model, operation);
         let (part, number) = self.partition_and_local_index_by_op[index as usize];
         match &mut self.partitions_by_key[part as usize].algorithm {
             KeyCheckAlgorithm::RegisterZones(zones) => {
@@ -313,7 +315,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
             };
             let mut turn = left.min(SEARCH_STEPS_PER_KEY);
             left -= turn;
-            if let Some(OfflineCheckOptions { max_memory_bytes }) = self.offline_options {
+            if let Some(OfflineCheckOptions { max_memory_bytes }) = self.options_if_checking_offline {
                 search.set_memory_limit(max_memory_bytes - (self.used_bytes - partition.used_bytes));
             }
             search.advance_with_budget(&mut turn);
@@ -332,7 +334,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn is_full(&self) -> bool {
-        self.offline_options.is_some_and(|offline| self.used_bytes > offline.max_memory_bytes)
+        self.options_if_checking_offline.is_some_and(|offline| self.used_bytes > offline.max_memory_bytes)
     }
 
     fn verdict_at(&self, position: u64) -> LinearizabilityVerdict {
@@ -363,7 +365,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
         for (part_number, part) in self.partitions_by_key.values().enumerate() {
             let order = match &part.algorithm {
                 KeyCheckAlgorithm::RegisterZones(zones) => zones.linearization(),
-                KeyCheckAlgorithm::GeneralSearch(search) => search.last_linearization(),
+                KeyCheckAlgorithm::GeneralSearch(search) => search.last_found_linearization(),
             };
             let mut moment = 0;
             for (rank, number) in order.into_iter().enumerate() {
@@ -380,7 +382,11 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
         let (position, part) = self.earliest_violation?;
         // Offline, use the final outcomes: an operation that was pending at the violation and later failed needs no
         // explanation.
-        let known = if self.offline_options.is_some() { history.last_event_position()? } else { position };
+        let known = if self.options_if_checking_offline.is_some() {
+            history.last_event_position()?
+        } else {
+            position
+        };
         let KeyPartition { op_indexes, algorithm, .. } = &self.partitions_by_key[part as usize];
         let all = op_indexes.iter().map(|index| &history.operations()[*index as usize]);
         let then: Vec<Operation> =
@@ -401,10 +407,9 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
             then,
             suspects,
         );
-        Some(Box::new(
-            explain
-                .with_memory_limit(self.offline_options.map_or(u64::MAX, |offline| offline.max_memory_bytes)),
-        ))
+        Some(Box::new(explain.with_memory_limit(
+            self.options_if_checking_offline.map_or(u64::MAX, |offline| offline.max_memory_bytes),
+        )))
     }
 }
 
@@ -419,7 +424,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
         self.partitions_by_key.get_index(partition_index as usize)?.0.clone()
     }
 
-    fn ensure_partition(&mut self, operation: &Operation, is_register: bool) -> u32 {
+    fn get_or_create_key_partition(&mut self, operation: &Operation, is_register: bool) -> u32 {
         let entry = self.partitions_by_key.entry(self.model.part(operation).cloned());
         let number = entry.index() as u32;
         entry.or_insert_with(|| {
@@ -429,7 +434,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
                     &self.model,
                     &[],
                     0,
-                    self.offline_options.is_some(),
+                    self.options_if_checking_offline.is_some(),
                 ))),
             };
             KeyPartition { op_indexes: Vec::new(), algorithm, used_bytes: 0 }
@@ -447,7 +452,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
             &self.model,
             &operations,
             until_position,
-            self.offline_options.is_some(),
+            self.options_if_checking_offline.is_some(),
         )));
         self.unfinished_partitions.insert(partition_index);
     }
@@ -466,7 +471,7 @@ fn replay_into_search<M: Model>(
     } else {
         LinearizabilitySearch::new(model_of)
     };
-    let events = ordered_events(operations.iter().copied());
+    let events = ordered_invocations_and_completions(operations.iter().copied());
     for (position, number, completes) in
         events.into_iter().take_while(|(position, ..)| *position <= until_position)
     {
@@ -476,10 +481,10 @@ fn replay_into_search<M: Model>(
                 number,
                 position,
                 operation.outcome,
-                model_call_with_outcome(model, operation),
+                model_call_unless_failed(model, operation),
             );
         } else {
-            search.record_invocation(model_call_as_invoked(model, operation));
+            search.record_invocation(model_call_ignoring_outcome(model, operation));
         }
     }
     search
@@ -488,7 +493,7 @@ fn replay_into_search<M: Model>(
 /// Returns a linearization of a key-value history as operation indexes, if one can be found without searching.
 pub(crate) fn linearize_without_search(history: &History) -> Option<Vec<u32>> {
     let mut judge = checker_for_model_name(DataModelName::Kv, None)?;
-    for (_, index, completes) in ordered_events(history.operations()) {
+    for (_, index, completes) in ordered_invocations_and_completions(history.operations()) {
         if completes {
             judge.complete(history, index);
         } else {

@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use crate::history::History;
 use crate::isolation::{
-    EventPosition, FormatConventions, KeyDataType, MicroOpInput, TransactionDraft, TransactionHistory,
-    TransactionHistoryBuilder, TransactionHistoryError,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, TransactionDraft, TransactionHistory,
+    TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
 };
-use crate::models::{MultiRegisterModel, RegisterCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{
+    MultiRegisterModel, RegisterCall, model_call_ignoring_outcome, model_call_unless_failed,
+};
 use crate::names::DataModelName;
 use crate::value::Value;
 
@@ -18,17 +20,19 @@ pub(crate) fn to_transaction_history(
 ) -> Result<TransactionHistory, TransactionHistoryError> {
     let objects =
         if model == DataModelName::ListAppend { KeyDataType::Lists } else { KeyDataType::Registers };
-    let (mut builder, registers) =
-        (TransactionHistoryBuilder::new(objects, FormatConventions::jepsen()), MultiRegisterModel::default());
+    let (mut builder, registers) = (
+        TransactionHistoryBuilder::new(objects, HistoryFormatAssumptions::jepsen()),
+        MultiRegisterModel::default(),
+    );
     for operation in history.operations() {
-        let call = model_call_with_outcome(&registers, operation)
-            .or_else(|| model_call_as_invoked(&registers, operation));
+        let call = model_call_unless_failed(&registers, operation)
+            .or_else(|| model_call_ignoring_outcome(&registers, operation));
         let step = |(key, call): &(Arc<str>, RegisterCall)| {
             let key = Value::Text(Arc::clone(key));
             Some(match call {
-                RegisterCall::Read(seen) => MicroOpInput::Read { key, seen: seen.clone() },
-                RegisterCall::Write(value) => MicroOpInput::Write { key, value: value.clone() },
-                RegisterCall::Append(value) => MicroOpInput::Append { key, value: value.clone() },
+                RegisterCall::Read(seen) => TransactionStepInput::Read { key, seen: seen.clone() },
+                RegisterCall::Write(value) => TransactionStepInput::Write { key, value: value.clone() },
+                RegisterCall::Append(value) => TransactionStepInput::Append { key, value: value.clone() },
                 _ => return None,
             })
         };
@@ -36,8 +40,8 @@ pub(crate) fn to_transaction_history(
         let draft = TransactionDraft {
             label: operation.id,
             process: operation.process,
-            began: Some(EventPosition::at_position(operation.invoked)),
-            ended: operation.completed.map(EventPosition::at_position),
+            began: Some(EventPositionAndTimestamp::at_position(operation.invoked)),
+            ended: operation.completed.map(EventPositionAndTimestamp::at_position),
             outcome: operation.outcome,
             steps,
         };

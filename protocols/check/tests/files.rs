@@ -15,7 +15,7 @@ use check::read::{
 };
 use check::{Operation, Outcome, Value};
 use common::Random;
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 fn samples() -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/histories");
@@ -470,7 +470,7 @@ fn malicious_files_are_rejected_or_read_quickly() {
     assert_eq!(describe_operations(&plain(&ints)), [format!("write [{}] [] Pending", i64::MAX)]);
 
     // Very many pending operations, and very many anonymous ones.
-    let (processes, anonymous) = quick_or_deep((10_000, 3_000), (1_000_000, 300_000));
+    let (processes, anonymous) = pick_by_test_depth((10_000, 3_000), (1_000_000, 300_000));
     let mut open = String::new();
     for process in 0..processes {
         open.push_str(&format!("{{:process {process} :type :invoke :f :write :value {}}}\n", process % 7));
@@ -551,8 +551,10 @@ fn mutated(random: &mut Random, bytes: &[u8]) -> Vec<u8> {
 #[test]
 fn mutated_files_never_cause_a_panic() {
     let samples = samples();
-    let tries: u64 =
-        std::env::var("FUZZ").ok().and_then(|tries| tries.parse().ok()).unwrap_or(quick_or_deep(500, 20_000));
+    let tries: u64 = std::env::var("FUZZ")
+        .ok()
+        .and_then(|tries| tries.parse().ok())
+        .unwrap_or(pick_by_test_depth(500, 20_000));
     let (mut read, mut refused, mut judged) = (0_u64, 0_u64, 0_u64);
     for seed in 0..tries {
         let mut random = Random(seed);

@@ -219,7 +219,7 @@ fn a_register_history_gets_the_same_verdict_in_every_format() {
     const ASKED: [&str; 2] = ["linearizable", "monotonic-reads"];
     let mut random = Random(7);
     let mut seen = std::collections::BTreeMap::new();
-    for _ in 0..testkit::quick_or_deep(40, 250) {
+    for _ in 0..testkit::pick_by_test_depth(40, 250) {
         let events = register(&mut random);
         let mut formatter = Formatter(&mut random);
         let plain: String = events
@@ -399,7 +399,7 @@ fn transactions_get_the_same_verdict_in_every_format() {
     const ASKED: [&str; 2] = ["strong-session-serializable", "causal"];
     let mut random = Random(11);
     let mut broken = 0;
-    for _ in 0..testkit::quick_or_deep(20, 150) {
+    for _ in 0..testkit::pick_by_test_depth(20, 150) {
         let all = transactions(&mut random);
         let mut expected = None;
         for form in ["edn", "json", "log", "awdit", "plume", "dbcop-text", "dbcop", "history.bincode"] {
@@ -410,5 +410,5 @@ fn transactions_get_the_same_verdict_in_every_format() {
         }
         broken += u32::from(expected.is_some_and(|claims| claims[0] == Some(false)));
     }
-    assert!(testkit::quick_or_deep(1..20, 20..130).contains(&broken), "{broken}");
+    assert!(testkit::pick_by_test_depth(1..20, 20..130).contains(&broken), "{broken}");
 }

@@ -150,8 +150,11 @@ fn nothing_holds_while_something_that_it_implies_is_broken() {
     let draft = (0..3_usize, 0..10_u8, prop::bool::weighted(0.3), prop::array::uniform3(0..6_usize));
     let drafts = prop::collection::vec(draft, 2..8);
     for model in DataModelName::ALL {
-        let config =
-            Config { cases: testkit::quick_or_deep(6, 400), failure_persistence: None, ..Config::default() };
+        let config = Config {
+            cases: testkit::pick_by_test_depth(6, 400),
+            failure_persistence: None,
+            ..Config::default()
+        };
         let rng = proptest::test_runner::TestRng::deterministic_rng(config.rng_algorithm);
         let decided = std::cell::Cell::new(0);
         let result = TestRunner::new_with_rng(config, rng).run(&drafts, |drafts| {

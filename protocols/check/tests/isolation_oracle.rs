@@ -8,16 +8,16 @@ use crate::isolation;
 use std::sync::Arc;
 
 use check::isolation::{
-    Anomaly, AnomalyProof, FormatConventions, IsolationCheck, Model, ModelStatus, ModelVerdict,
+    Anomaly, AnomalyProof, HistoryFormatAssumptions, IsolationCheck, Model, ModelStatus, ModelVerdict,
     ModelsToDecide,
 };
 use isolation::source::{contended, small};
 use isolation::{PlainHistory, Random, audit, oracle};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 /// Compares the verdicts for every model that the oracle defines, and audits the witnesses and evidence.
 fn compare(history: &PlainHistory, seed: u64) {
-    let built = Arc::new(history.build(FormatConventions::jepsen()));
+    let built = Arc::new(history.build(HistoryFormatAssumptions::jepsen()));
     let report = IsolationCheck::run_to_completion(Arc::clone(&built), ModelsToDecide::All, 10_000_000);
     for model in Model::ALL {
         let Some(expected) = oracle::satisfies(history, model) else { continue };
@@ -87,10 +87,10 @@ fn lists_are_judged_as_defined() {
 #[test]
 fn unknown_version_orders_are_found_or_refuted() {
     let (mut cases, mut circles, mut exhausted, mut held) = (0, 0, 0, 0);
-    for seed in 0..quick_or_deep(100, 3_000) {
+    for seed in 0..pick_by_test_depth(100, 3_000) {
         let mut random = Random(seed ^ 0x5EED);
         let history = contended(&mut random, 6);
-        let built = Arc::new(history.build(FormatConventions::jepsen()));
+        let built = Arc::new(history.build(HistoryFormatAssumptions::jepsen()));
         for model in [
             Model::Serializable,
             Model::StrongSessionSerializable,
@@ -132,5 +132,5 @@ fn unknown_version_orders_are_found_or_refuted() {
         }
     }
     eprintln!("{cases} {circles} {exhausted} {held}");
-    assert!(cases.min(held) > quick_or_deep(0, 100), "{cases} {circles} {exhausted} {held}");
+    assert!(cases.min(held) > pick_by_test_depth(0, 100), "{cases} {circles} {exhausted} {held}");
 }

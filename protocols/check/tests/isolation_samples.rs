@@ -9,8 +9,8 @@ use crate::isolation;
 use std::sync::Arc;
 
 use check::isolation::{
-    AnomalyFinding, FormatConventions, IsolationCheck, Model, ModelStatus, ModelVerdict, ModelsToDecide,
-    TransactionHistory, UndecidedReason, explain_finding as isolation_story,
+    AnomalyFinding, HistoryFormatAssumptions, IsolationCheck, Model, ModelStatus, ModelVerdict,
+    ModelsToDecide, TransactionHistory, UndecidedReason, explain_finding as isolation_story,
 };
 use isolation::{audit, history, plain};
 
@@ -39,7 +39,7 @@ fn report(history: &Arc<TransactionHistory>, goal: ModelsToDecide) -> check::iso
 #[test]
 fn awdit_examples_satisfy_what_they_should() {
     for (name, levels, text) in AWDIT {
-        let history = Arc::new(plain(text).build(FormatConventions::awdit()));
+        let history = Arc::new(plain(text).build(HistoryFormatAssumptions::for_awdit_format()));
         for (guarantee, needs) in [("read-committed", 1), ("read-atomic", 2), ("causal", 3)] {
             let model = Model::from_guarantee_name(guarantee, history.conventions()).unwrap();
             for goal in [ModelsToDecide::One(model), ModelsToDecide::All] {
@@ -119,14 +119,14 @@ fn a_garbage_read_is_detected() {
 #[test]
 fn an_implicit_initial_write_can_be_read() {
     let text = "1: r x 0, w x 1\n 2: r x 1, r y 0";
-    let history = Arc::new(plain(text).build(FormatConventions::plume()));
+    let history = Arc::new(plain(text).build(HistoryFormatAssumptions::for_plume_format()));
     let model = Model::from_guarantee_name("serializable", history.conventions()).unwrap();
     assert!(matches!(
         report(&history, ModelsToDecide::One(model)).verdict_for(model),
         ModelVerdict::Holds(_)
     ));
     // Without the implicit initial write, 0 was never written.
-    let history = Arc::new(plain(text).build(FormatConventions::dbcop()));
+    let history = Arc::new(plain(text).build(HistoryFormatAssumptions::dbcop()));
     assert!(matches!(
         report(&history, ModelsToDecide::One(model)).verdict_for(model),
         ModelVerdict::Broken(_)

@@ -1,7 +1,7 @@
 //! Tests incremental checking: isolation violations are found at the right event, and staleness is measured by the
 //! clock.
 
-use check::consistency::{ConsistencyOptions, EventTimes, StalenessBound};
+use check::consistency::{ConsistencyOptions, EventTimestampsByPosition, StalenessBound};
 use check::live::LiveCheckers;
 use check::names::{DataModelName, Guarantee as G};
 use check::{Invocation, LinearizabilityVerdict, Outcome, Value, ViolationExplanation};
@@ -159,7 +159,7 @@ fn staleness_is_measured_by_the_clock() {
         let bound = StalenessBound { time: Some(1_000), versions: None };
         let setting = ConsistencyOptions {
             bound,
-            times: EventTimes::from_timestamps([]),
+            times: EventTimestampsByPosition::from_timestamps([]),
             ..ConsistencyOptions::default()
         };
         let mut judges =

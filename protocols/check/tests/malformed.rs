@@ -91,7 +91,7 @@ fn events_may_arrive_while_a_violation_is_being_located() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: testkit::quick_or_deep(40, 2_000), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::pick_by_test_depth(40, 2_000), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn anything_fed_is_an_error_or_judged(

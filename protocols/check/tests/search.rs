@@ -96,7 +96,7 @@ fn searched<M: Model>(model: &M, all: &[Timed<M::Call>], slice: u64) -> Option<u
         match search.advance(slice) {
             LinearizabilitySearchStatus::NotDecided => {}
             LinearizabilitySearchStatus::Holds => {
-                check_order(model, all, &search.last_linearization());
+                check_order(model, all, &search.last_found_linearization());
                 return None;
             }
             LinearizabilitySearchStatus::Broken { at } => return Some(at),

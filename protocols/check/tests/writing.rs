@@ -147,7 +147,7 @@ fn objects(imported: &ImportedHistory) -> &[Operation] {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: testkit::quick_or_deep(10, 400), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: testkit::pick_by_test_depth(10, 400), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn operations_come_back(drafts in prop::collection::vec(draft(), 1..20)) {

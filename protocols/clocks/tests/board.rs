@@ -6,8 +6,8 @@ use sim::chaos::ChaosLevel;
 use sim::timeline_data::Value;
 use sim::{Lab, Span, Time};
 use std::collections::BTreeSet;
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -20,8 +20,12 @@ fn nothing_breaks_with_other_sort_orders() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_finds_violations(&LAB, &["order_by_wall=on"], &[Invariant::CausalOrderRespected.name()]);
-    assert_scan_finds_violations(&LAB, &["set_back=on"], &[Invariant::WallClockMonotonic.name()]);
+    assert_scan_reports_each_invariant(
+        &LAB,
+        &["order_by_wall=on"],
+        &[Invariant::CausalOrderRespected.name()],
+    );
+    assert_scan_reports_each_invariant(&LAB, &["set_back=on"], &[Invariant::WallClockMonotonic.name()]);
 }
 
 fn played(seed: u64, span: Span, set: &[&str], commands: &[&str]) -> FinishedRun {
@@ -49,7 +53,7 @@ fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     // n2's uncertainty is ±24 s, so its commit wait is twice that.
     assert!(answered.len() == 2 && answered[1] > Time::millis(1_240_000), "{answered:?}");
 
-    for seed in 0..quick_or_deep(1, 6) {
+    for seed in 0..pick_by_test_depth(1, 6) {
         let run = played(seed, Span::secs(1_200), &["doubt_rate=20000", "think=4s"], APART);
         assert_eq!(violated(&run), BTreeSet::new(), "seed {seed}");
         assert!(run.trace.story.operations.len() > 500);

@@ -3,8 +3,8 @@
 use clocks::lock::LAB;
 use sim::Time;
 use sim::chaos::ChaosLevel;
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -18,7 +18,7 @@ fn nothing_breaks_with_signed_tokens_or_without_fencing() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_finds_violations(&LAB, &["expire_by_wall_clock=on"], &["a-lease-lasts"]);
+    assert_scan_reports_each_invariant(&LAB, &["expire_by_wall_clock=on"], &["a-lease-lasts"]);
 }
 
 /// Chaos mode only makes nodes lie, so this test makes clients forge tokens. With plain fencing tokens, one
@@ -26,7 +26,7 @@ fn a_scan_finds_what_is_broken() {
 #[test]
 fn signed_tokens_tolerate_clients_that_forge_them() {
     let answered = |store: &str| {
-        let runs = (0..quick_or_deep(2, 20)).map(|seed| {
+        let runs = (0..pick_by_test_depth(2, 20)).map(|seed| {
             let (set, lies) = ([store, "clients=4"], ["1s lie c1 intruder", "2s lie c2 intruder"]);
             let run = run_to_end(
                 &LAB,

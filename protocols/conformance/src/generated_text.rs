@@ -24,7 +24,7 @@ use crate::golden_files::{GoldenFilesFolder, is_golden_update_requested};
 use crate::run_helpers::high_chaos_run;
 
 /// The cluster is inspected this many times per run.
-const VIEWS_SAMPLED_PER_RUN: u64 = 30;
+const CLUSTER_VIEWS_SAMPLED_PER_RUN: u64 = 30;
 /// A run is read for at most this many events; after that only its violations are recorded.
 const MAX_EVENTS_PER_RUN: u64 = 6_000;
 /// Differently worded examples kept for one fact, message or field.
@@ -34,7 +34,7 @@ const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
 
 /// Checks the lab's names, its generated sentences and the texts that goals can match.
 pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
-    let mut sample = GeneratedTextSample::default();
+    let mut sample = CollectedLabTextExamples::default();
     sample_runs(lab, records).iter().for_each(|run| sample.add_run(run));
     let id = lab.about().id;
     let (sentences, goals) = (format!("text/{id}.txt"), format!("text/{id}.goals.txt"));
@@ -51,7 +51,7 @@ pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
         problems.push(format!("the sentences changed: run with UPDATE=1 and read {}", path.display()));
     }
     let goals = records.read(&goals).expect("a new lab needs one run with RECORD_GOALS=1");
-    problems.extend(sample.texts_goals_no_longer_match(lab.names(), &goals));
+    problems.extend(sample.recorded_texts_unmatchable_by_goals(lab.names(), &goals));
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
@@ -92,7 +92,7 @@ impl TextExamplesBySource {
     fn add(&mut self, source: &str, text: &str, limit: usize) {
         let examples = self.0.entry(source.to_owned()).or_default();
         if !text.is_empty() && examples.len() < limit {
-            examples.entry(strip_variable_parts(text)).or_insert_with(|| text.replace('\n', " "));
+            examples.entry(strip_numbers_actors_and_values(text)).or_insert_with(|| text.replace('\n', " "));
         }
     }
 
@@ -106,7 +106,7 @@ impl TextExamplesBySource {
 }
 
 /// A text without its numbers, actors and sample values, so that two uses of one template compare equal.
-fn strip_variable_parts(text: &str) -> String {
+fn strip_numbers_actors_and_values(text: &str) -> String {
     thread_local! {
         static GENERATED_CLIENT_VALUES: BTreeSet<String> = (0..24).map(|at| sim::client::unique_value(at).to_string()).collect();
     }
@@ -121,7 +121,7 @@ fn strip_variable_parts(text: &str) -> String {
 }
 
 #[derive(Default)]
-struct GeneratedTextSample {
+struct CollectedLabTextExamples {
     sentences: TextExamplesBySource,
     lesson_goal_text_examples: TextExamplesBySource,
     /// Every text that a goal could match, by its source.
@@ -130,14 +130,15 @@ struct GeneratedTextSample {
     observed_display_name_ids: BTreeSet<(NameKind, String)>,
 }
 
-impl GeneratedTextSample {
+impl CollectedLabTextExamples {
     fn add_run(&mut self, run: &Run) {
         let lab = run.lab();
         let mut running = lab.start(run.kernel_setup());
         let (mut trace, mut notes) = (Trace::default(), Vec::new());
-        for step in 1..=VIEWS_SAMPLED_PER_RUN {
+        for step in 1..=CLUSTER_VIEWS_SAMPLED_PER_RUN {
             // The offset keeps the views out of phase with periodic timers.
-            let until = Time::ZERO + Span(run.end.0 / VIEWS_SAMPLED_PER_RUN * step - step * 1_700_000);
+            let until =
+                Time::ZERO + Span(run.end.0 / CLUSTER_VIEWS_SAMPLED_PER_RUN * step - step * 1_700_000);
             let budget = MAX_EVENTS_PER_RUN.saturating_sub(running.events().0);
             let mut recorder = TraceRecorder { trace: Some(&mut trace), notes: Some(&mut notes) };
             running.advance(RunPosition::end_of(until), budget, &mut recorder);
@@ -176,7 +177,7 @@ impl GeneratedTextSample {
             .entry(source.to_owned())
             .or_default()
             .insert(text.replace('\n', " "))
-            && !strip_variable_parts(text).is_empty()
+            && !strip_numbers_actors_and_values(text).is_empty()
         {
             self.lesson_goal_text_examples.add(source, text, MAX_LESSON_GOAL_TEXT_EXAMPLES);
         }
@@ -214,7 +215,7 @@ impl GeneratedTextSample {
     }
 
     fn add_view(&mut self, view: &ClusterView) {
-        view.actors.iter().for_each(|actor| self.add_actor(actor));
+        view.actors.iter().for_each(|actor| self.collect_texts_of_actor(actor));
         view.strips.iter().for_each(|strip| self.add_strip_texts(strip));
         for flight in &view.flights {
             self.add_sentence(
@@ -224,7 +225,7 @@ impl GeneratedTextSample {
         }
     }
 
-    fn add_actor(&mut self, actor: &ActorView) {
+    fn collect_texts_of_actor(&mut self, actor: &ActorView) {
         let role = actor.role.map_or("down", |role| role.label);
         if actor.role.is_some() {
             self.record_name_id(NameKind::Role, role);
@@ -288,10 +289,11 @@ impl GeneratedTextSample {
     }
 
     /// The recorded texts that a released goal could no longer match.
-    fn texts_goals_no_longer_match(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
+    fn recorded_texts_unmatchable_by_goals(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
         let is_lost = |(source, old): &(&str, &str)| {
             let Some(texts) = self.lesson_goal_texts_by_source.get(*source) else { return true };
-            !texts.contains(*old) && !texts.iter().any(|text| names.is_same_in_any_wording(old, text))
+            !texts.contains(*old)
+                && !texts.iter().any(|text| names.matches_released_or_current_wording(old, text))
         };
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
@@ -309,13 +311,13 @@ mod tests {
     #[test]
     fn a_goal_text_is_lost_unless_it_occurs_in_some_wording_in_the_same_place() {
         const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded("lock {}", "token {}")]);
-        let mut sample = GeneratedTextSample::default();
+        let mut sample = CollectedLabTextExamples::default();
         sample.add_goal_matchable_text("field lock", "token 1");
         sample.add_goal_matchable_text("field holder", "free");
-        let lost = |names, recorded| sample.texts_goals_no_longer_match(names, recorded);
+        let lost = |names, recorded| sample.recorded_texts_unmatchable_by_goals(names, recorded);
         assert_eq!(lost(REWORDED, "field lock\tlock 1\nfield holder\tfree\n"), [""; 0]);
         assert_eq!(
-            lost(DisplayNames::COMMON_ONLY, "field lock\tlock 1\nfield holder\tfree\n"),
+            lost(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "field lock\tlock 1\nfield holder\tfree\n"),
             ["a goal can no longer match “lock 1” in field lock: keep it, or add a Name::text"]
         );
         for recorded in ["field lock\tlock 2", "field lock\tfree", "field gone\tfree"] {

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use sim::lab::{Lab, Pothole};
 
 /// The number of seeds within which every coverage goal must be reached and every pothole found.
-pub(crate) const MAX_SEARCHED_SEEDS: u64 = 2_000;
+pub(crate) const MAX_SEEDS_TO_REACH_COVERAGE: u64 = 2_000;
 const POTHOLE_SEEDS_FILE: &str = "potholes.txt";
 
 /// A folder of recorded results, which several labs can share. The tests write it when `UPDATE` is set.
@@ -75,7 +75,7 @@ pub(crate) fn is_golden_update_requested() -> bool {
 fn find_recorded_seed(text: &str, lab: &str, assignment: &str) -> Option<u64> {
     let prefix = format!("{lab} {assignment} ");
     let seed = text.lines().find_map(|line| line.strip_prefix(&prefix))?;
-    seed.trim().parse().ok().filter(|seed| *seed < MAX_SEARCHED_SEEDS)
+    seed.trim().parse().ok().filter(|seed| *seed < MAX_SEEDS_TO_REACH_COVERAGE)
 }
 
 #[cfg(test)]
@@ -103,7 +103,7 @@ mod tests {
         records.write_pothole_seeds("other", "other bug=on 8\n");
         assert_eq!(records.recorded_pothole_seed(lab, pothole), Some(7));
         crate::hashes::update_trace_hashes(&[lab], records);
-        crate::hashes::check_trace_hashes(lab, records);
+        crate::hashes::assert_golden_trace_hashes_match(lab, records);
         std::fs::remove_dir_all(folder).unwrap();
     }
 }

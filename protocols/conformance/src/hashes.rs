@@ -38,7 +38,7 @@ pub fn recorded_runs(records: GoldenFilesFolder) -> Vec<RecordedRun> {
 }
 
 /// Asserts that the lab has recorded runs, and that each still has its recorded hash.
-pub fn check_trace_hashes(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     let runs: Vec<RecordedRun> =
         recorded_runs(records).into_iter().filter(|run| run.is_run_of(lab)).collect();
     assert!(
@@ -73,7 +73,7 @@ pub(crate) fn update_trace_hashes(labs: &LabList, records: GoldenFilesFolder) {
     for lab in labs {
         if !runs.iter().any(|run| run.is_run_of(*lab)) {
             runs.extend(
-                initial_run_requests(*lab)
+                golden_requests_for_new_lab(*lab)
                     .into_iter()
                     .map(|run_request_json| RecordedRun { trace_hash: String::new(), run_request_json }),
             );
@@ -104,7 +104,7 @@ fn compute_trace_hash(request: &str, lab: &'static dyn Lab) -> String {
 
 /// The requests to record for a new lab, which cover each chaos level and each pothole. All but one use simulated signatures if the
 /// lab has them, because the browser tests compute these runs too.
-fn initial_run_requests(lab: &dyn Lab) -> Vec<String> {
+fn golden_requests_for_new_lab(lab: &dyn Lab) -> Vec<String> {
     let id = lab.about().id;
     let signs = lab.parameters().iter().any(|parameter| parameter.id == "signatures");
     let request = |seed: u64, duration: &str, chaos: &str, pothole: Option<&str>| {

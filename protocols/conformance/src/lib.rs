@@ -30,8 +30,8 @@ pub mod whiteboards;
 pub use golden_files::GoldenFilesFolder;
 pub use suite::{
     assert_deterministic, assert_extreme_settings_safe, assert_guarantees_hold, assert_long_run_safe,
-    assert_monitor_matches_scan, assert_potholes_break_listed_guarantees, assert_random_settings_safe,
-    assert_scan_finds_violations, check_rule_card_and_whiteboard, extreme_setting_assignments,
+    assert_monitor_matches_scan, assert_potholes_violate_declared_guarantees, assert_random_settings_safe,
+    assert_scan_reports_each_invariant, check_rule_card_and_whiteboard, min_and_max_assignments,
 };
 
 /// Defines the conformance tests of one lab. For several labs, invoke it in one module per lab.

@@ -109,7 +109,8 @@ fn name_alias_problem(
 fn missing_display_text_problems(lab: &dyn Lab, names: DisplayNames) -> Vec<String> {
     let mut problems = Vec::new();
     for setting in lab.parameters().iter().filter(|setting| setting.kind == SettingKind::Switch) {
-        if names.get(NameKind::Setting, setting.id).is_some_and(|name| name.off_and_on_headings().is_none()) {
+        if names.get(NameKind::Setting, setting.id).is_some_and(|name| name.toggle_state_headings().is_none())
+        {
             problems.push(format!("“{}” needs a heading for off and one for on", setting.id));
         }
     }

@@ -12,7 +12,7 @@ use sim::{RunPosition, Time};
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 
 /// The length of each run.
-const RULE_CHECK_END_TIME: Time = Time::millis(10_000);
+const RULE_CHECK_RUN_LENGTH: Time = Time::millis(10_000);
 /// How many runs with random settings may be needed to make every rule fire. A rarer rule needs an example.
 const MAX_RANDOM_RUNS: u64 = 12;
 /// The longest line of pseudocode, in characters.
@@ -24,7 +24,7 @@ pub fn check_rule_card(lab: &'static dyn Lab) {
     let card = RuleCard::parse(lab.card()).unwrap_or_else(|error| panic!("{error}"));
     let mut problems = rule_card_structure_problems(lab, &card);
     let mut fired = BTreeSet::new();
-    for rule in card.rules.iter().filter(|rule| !rule.example_setup.is_empty()) {
+    for rule in card.rules.iter().filter(|rule| !rule.setup_lines_that_fire_rule.is_empty()) {
         let in_example = ids_of_fired_rules(lab, setup_for_rule_example(lab, rule));
         if !in_example.contains(rule.id.as_str()) {
             problems.push(format!("the example of {} does not make it fire", rule.id));
@@ -32,7 +32,7 @@ pub fn check_rule_card(lab: &'static dyn Lab) {
         fired.extend(in_example);
     }
     let mut run = high_chaos_run(lab);
-    run.end = RULE_CHECK_END_TIME;
+    run.end = RULE_CHECK_RUN_LENGTH;
     let random = (0..MAX_RANDOM_RUNS).map(|seed| randomized_run(&run, seed).kernel_setup());
     for setup in [run.kernel_setup()].into_iter().chain(random) {
         fired.extend(ids_of_fired_rules(lab, setup));
@@ -61,7 +61,7 @@ fn rule_card_structure_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
             .push("the card needs the lab's ID, a source, roles, state, rules and differences".to_owned());
     }
     for pothole in lab.potholes() {
-        if !card.rules.iter().any(|rule| rule.is_changed_by(pothole.id)) {
+        if !card.rules.iter().any(|rule| rule.is_changed_by_pothole(pothole.id)) {
             problems.push(format!("the pothole {} changes no rule", pothole.id));
         }
     }
@@ -82,15 +82,15 @@ fn rule_card_structure_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
 /// The run that a rule's example describes. Commands start with their time, and everything else is a setting.
 fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     let (commands, settings): (Vec<&str>, Vec<&str>) = rule
-        .example_setup
+        .setup_lines_that_fire_rule
         .iter()
         .map(String::as_str)
         .partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
-    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_CHECK_END_TIME, &settings, &commands);
+    let mut setup = build_run_setup(lab, 1, ChaosLevel::None, RULE_CHECK_RUN_LENGTH, &settings, &commands);
     setup.end = setup
         .commands
         .last()
-        .map_or(RULE_CHECK_END_TIME, |last| last.at.at + RULE_CHECK_END_TIME.since(Time::ZERO));
+        .map_or(RULE_CHECK_RUN_LENGTH, |last| last.at.at + RULE_CHECK_RUN_LENGTH.since(Time::ZERO));
     setup
 }
 

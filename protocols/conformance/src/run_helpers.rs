@@ -61,11 +61,11 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
 }
 
 /// Checks the history against the lab's main guarantee. Returns text such as `linearizable`, `not linearizable` or `not decided`.
-pub fn main_guarantee_verdict(running: &dyn Running, lab: &'static dyn Lab, trace: &Trace) -> String {
+pub fn main_guarantee_verdict_text(running: &dyn Running, lab: &'static dyn Lab, trace: &Trace) -> String {
     let mut live = LiveChecker::new(lab, &running.setup().parameters);
     live.feed_new_history_steps(trace);
     live.advance_and_check_new_result(5_000_000);
-    match live.main_verdict(trace, EventId(u64::MAX)) {
+    match live.main_guarantee_verdict(trace, EventId(u64::MAX)) {
         LiveVerdict::Holds { .. } => live.main().name().to_owned(),
         LiveVerdict::Broken { .. } => format!("not {}", live.main().name()),
         LiveVerdict::NotDecided { .. } => "not decided".to_owned(),
@@ -74,7 +74,7 @@ pub fn main_guarantee_verdict(running: &dyn Running, lab: &'static dyn Lab, trac
 
 impl FinishedRun {
     pub fn main_guarantee_verdict(&self) -> String {
-        main_guarantee_verdict(&*self.simulation, self.lab, &self.trace)
+        main_guarantee_verdict_text(&*self.simulation, self.lab, &self.trace)
     }
 
     /// The ID of each violated invariant, with the time and description of the violation.
@@ -93,7 +93,7 @@ impl FinishedRun {
     }
 
     /// Asserts that a full scan of the final state finds no violation that the monitor missed.
-    pub fn assert_scan_matches_monitor(&self, seed: u64) {
+    pub fn assert_monitor_missed_no_violation(&self, seed: u64) {
         for (name, sentence) in self.simulation.scan() {
             let known = self.trace.violations.iter().any(|v| self.lab.invariants()[v.invariant].name == name);
             assert!(known, "seed {seed}: only the scan saw that {sentence}");
@@ -111,7 +111,7 @@ pub fn violated_guarantees(run: &Run, seed: u64) -> BTreeSet<&'static str> {
 }
 
 /// Whether a guarantee held with this seed, even if the lab does not claim it. `None` means that it was not decided or checked.
-pub fn guarantee_held(run: &Run, seed: u64, guarantee: &str) -> Option<bool> {
+pub fn guarantee_held_with_seed(run: &Run, seed: u64, guarantee: &str) -> Option<bool> {
     let claims = run::execute_run(&run.with_seed(seed)).claims;
     claims.iter().find(|claim| claim.guarantee == guarantee).and_then(|claim| claim.holds)
 }

@@ -4,7 +4,7 @@
 //!
 //! - `cluster WORD [PARAM=VALUE]...` starts a run, with the settings of the lab's [`ScriptConfig`] and those given.
 //! - `run 300ms` advances time. `until FACT [ACTOR] [VALUE]...` advances until a matching fact is reported, for at most 20 s.
-//! - `print_nodes` prints each node's state, `strip TITLE` prints a strip, and `main_guarantee_verdict` prints whether the lab's main guarantee holds.
+//! - `print_nodes` prints each node's state, `strip TITLE` prints a strip, and `main_guarantee_verdict_text` prints whether the lab's main guarantee holds.
 //!   A stage can add more commands.
 //!
 //! A command in parentheses prints nothing. After each command, the script runs all events that are due at that moment, and
@@ -70,13 +70,13 @@ pub struct ScriptRunner {
     detail_text_by_message_id: BTreeMap<MessageId, String>,
     printed_violation_count: usize,
     output: String,
-    is_silent: bool,
+    suppresses_output: bool,
     /// A counter that lab-specific commands may use to keep state between calls.
-    pub custom_command_counter: usize,
+    pub counter_for_lab_commands: usize,
 }
 
 impl ScriptRunner {
-    fn start_cluster(config: ScriptConfig, arguments: &[&str], is_silent: bool) -> Self {
+    fn start_cluster(config: ScriptConfig, arguments: &[&str], suppresses_output: bool) -> Self {
         let mut parameters = Parameters::defaults(config.lab.parameters()).with_names(config.lab.names());
         parameters.set(config.cluster_size_parameter, arguments[0]).unwrap();
         for assignment in config.default_assignments.iter().chain(&arguments[1..]) {
@@ -97,8 +97,8 @@ impl ScriptRunner {
             detail_text_by_message_id: BTreeMap::new(),
             printed_violation_count: 0,
             output: String::new(),
-            is_silent,
-            custom_command_counter: 0,
+            suppresses_output,
+            counter_for_lab_commands: 0,
         };
         script.run_until(RunPosition::end_of(Time::ZERO), |_| false);
         script
@@ -186,7 +186,7 @@ impl ScriptRunner {
 
     /// Prints one line of output.
     pub fn print_line(&mut self, label: &str, text: &str) {
-        if !self.is_silent {
+        if !self.suppresses_output {
             let _ = writeln!(self.output, "{label:<11} {text}");
         }
     }
@@ -205,9 +205,9 @@ impl ScriptRunner {
             }
             ["until", fact, rest @ ..] => self.run_until_fact(fact, rest),
             ["nodes"] => self.print_nodes(),
-            ["strip", title @ ..] => self.print_strip(&title.join(" ")),
+            ["strip", title @ ..] => self.print_state_panel(&title.join(" ")),
             ["verdict"] => {
-                let verdict = crate::run_helpers::main_guarantee_verdict(
+                let verdict = crate::run_helpers::main_guarantee_verdict_text(
                     &*self.simulation,
                     self.config.lab,
                     &self.trace,
@@ -265,7 +265,7 @@ impl ScriptRunner {
     }
 
     /// Prints a strip as text. Highlighted table entries are marked with `*`.
-    fn print_strip(&mut self, title: &str) {
+    fn print_state_panel(&mut self, title: &str) {
         let view = self.simulation.view();
         let Some(StatePanel { body, .. }) = view.strips.iter().find(|strip| strip.title == title) else {
             panic!("there is no strip “{title}”")
@@ -336,7 +336,7 @@ pub fn run_script_and_fill_outputs(stage: ScriptConfig, text: &str) -> String {
                         script = Some(ScriptRunner::start_cluster(stage, rest, silent))
                     }
                     (_, Some(script)) => {
-                        script.is_silent = silent;
+                        script.suppresses_output = silent;
                         script.run_command(command);
                     }
                     (_, None) => panic!("a script begins with a cluster, not with “{command}”"),

@@ -9,22 +9,22 @@ use sim::parameter::{ParameterKind, ParameterValue};
 use sim::trace::TraceRecorder;
 use sim::{Parameter, RunPosition, Span, Time, Trace};
 
-use crate::golden_files::{GoldenFilesFolder, MAX_SEARCHED_SEEDS, is_golden_update_requested};
+use crate::golden_files::{GoldenFilesFolder, MAX_SEEDS_TO_REACH_COVERAGE, is_golden_update_requested};
 use crate::parallel::run_seeds_in_parallel;
 use crate::run_helpers::{build_run_setup, high_chaos_run};
-use crate::test_depth::{is_deep_testing, select_by_test_depth};
+use crate::test_depth::{are_deep_tests_requested, select_by_test_depth};
 
 /// The number of seeds in a sweep at full depth.
-const DEEP_SEED_COUNT: u64 = 300;
+const SEEDS_IN_FULL_SWEEP: u64 = 300;
 /// The number of seeds in a sweep at quick depth.
 const QUICK_SEED_COUNT: u64 = 3;
 /// The duration of each run in a sweep.
-const SWEEP_RUN_END_TIME: Time = Time::millis(30_000);
+const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 
 /// The number of seeds to sweep: `SEEDS` if it is set, or else the default for the depth.
 fn sweep_seed_count() -> u64 {
     let Ok(seeds) = std::env::var("SEEDS") else {
-        return select_by_test_depth(QUICK_SEED_COUNT, DEEP_SEED_COUNT);
+        return select_by_test_depth(QUICK_SEED_COUNT, SEEDS_IN_FULL_SWEEP);
     };
     seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
@@ -41,7 +41,7 @@ fn assert_sweep_has_no_violations(
     let mut problems = Vec::new();
     run_seeds_in_parallel(
         max_seeds.max(min_seeds),
-        |seed| sweep::execute_with_own_seed(&run_for_seed(run, seed)),
+        |seed| sweep::execute_run_for_sweep(&run_for_seed(run, seed)),
         |result| {
             summary.add_result(&result);
             problems.extend(result.violations.iter().map(|v| format!("{}\n  {}", v.sentence, v.replay)));
@@ -59,7 +59,7 @@ fn assert_sweep_has_no_violations(
 /// it must reach at least one, if the lab has any.
 pub fn assert_guarantees_hold(lab: &'static dyn Lab) {
     let is_enough = |summary: &SweepSummary| {
-        if is_deep_testing() {
+        if are_deep_tests_requested() {
             summary.unreached_coverage_goals().is_empty()
         } else {
             let goals = summary.coverage_goal_counts();
@@ -70,7 +70,7 @@ pub fn assert_guarantees_hold(lab: &'static dyn Lab) {
     let summary = assert_sweep_has_no_violations(
         &high_chaos_run(lab),
         seeds,
-        select_by_test_depth(seeds, MAX_SEARCHED_SEEDS),
+        select_by_test_depth(seeds, MAX_SEEDS_TO_REACH_COVERAGE),
         Run::with_seed,
         is_enough,
     );
@@ -94,7 +94,7 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
     run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
-    let seeds = if sweep_seed_count() > DEEP_SEED_COUNT { 200 } else { 1 };
+    let seeds = if sweep_seed_count() > SEEDS_IN_FULL_SWEEP { 200 } else { 1 };
     assert_sweep_has_no_violations(&run, seeds, seeds, Run::with_seed, |_| true);
 }
 
@@ -113,7 +113,7 @@ fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (See
 ///
 /// The recorded seed is tried first. If it no longer works, up to 2,000 seeds are searched. At full depth, the first
 /// hundred seeds are also checked for unlisted violations.
-pub fn assert_potholes_break_listed_guarantees(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     let id = lab.about().id;
     let update = is_golden_update_requested();
     let mut found = String::new();
@@ -135,9 +135,9 @@ pub fn assert_potholes_break_listed_guarantees(lab: &'static dyn Lab, records: G
         };
         let known = records.recorded_pothole_seed(lab, pothole).filter(|_| !update);
         let shown = known.is_some_and(|seed| record(seed, run_with_pothole(lab, pothole, seed)));
-        if is_deep_testing() || !shown {
+        if are_deep_tests_requested() || !shown {
             run_seeds_in_parallel(
-                MAX_SEARCHED_SEEDS,
+                MAX_SEEDS_TO_REACH_COVERAGE,
                 |seed| (seed, run_with_pothole(lab, pothole, seed)),
                 |(seed, outcome)| record(seed, outcome) && seed >= select_by_test_depth(0, 100),
             );
@@ -148,8 +148,9 @@ pub fn assert_potholes_break_listed_guarantees(lab: &'static dyn Lab, records: G
             pothole.set,
             surprises.join("\n")
         );
-        let first = first
-            .unwrap_or_else(|| panic!("{id}: {} broke nothing in {MAX_SEARCHED_SEEDS} seeds", pothole.set));
+        let first = first.unwrap_or_else(|| {
+            panic!("{id}: {} broke nothing in {MAX_SEEDS_TO_REACH_COVERAGE} seeds", pothole.set)
+        });
         found.push_str(&format!("{id} {} {first}\n", pothole.set));
     }
     if update {
@@ -170,7 +171,7 @@ pub fn assert_monitor_matches_scan(
 ) {
     let (end, interval) = select_by_test_depth(
         (Time::millis(8_000), Span::millis(100)),
-        (SWEEP_RUN_END_TIME, Span::millis(25)),
+        (SWEEP_RUN_DURATION, Span::millis(25)),
     );
     let with = |pothole: &Pothole| [lab.quick(), &[pothole.set]].concat();
     let mut has_fired = false;
@@ -199,7 +200,7 @@ pub fn assert_monitor_matches_scan(
             lab,
             records.recorded_pothole_seed(lab, pothole)?,
             ChaosLevel::High,
-            SWEEP_RUN_END_TIME,
+            SWEEP_RUN_DURATION,
             &with(pothole),
             &[],
         ))
@@ -236,14 +237,18 @@ fn cross_check_scan_at_intervals(
 }
 
 /// Asserts that the scan reports each of the named invariants at some point in some run with these settings.
-pub fn assert_scan_finds_violations(lab: &'static dyn Lab, assignments: &[&str], invariant_names: &[&str]) {
+pub fn assert_scan_reports_each_invariant(
+    lab: &'static dyn Lab,
+    assignments: &[&str],
+    invariant_names: &[&str],
+) {
     let assignments = &[lab.quick(), assignments].concat();
     for name in invariant_names {
         let mut seen = false;
         let look = |seed| {
             let mut running =
-                lab.start(build_run_setup(lab, seed, ChaosLevel::High, SWEEP_RUN_END_TIME, assignments, &[]));
-            (1..=SWEEP_RUN_END_TIME.0 / Span::millis(100).0).any(|look| {
+                lab.start(build_run_setup(lab, seed, ChaosLevel::High, SWEEP_RUN_DURATION, assignments, &[]));
+            (1..=SWEEP_RUN_DURATION.0 / Span::millis(100).0).any(|look| {
                 let until = RunPosition::end_of(Time::ZERO + Span::millis(100) * look);
                 running.advance(until, u64::MAX, &mut TraceRecorder::discarding());
                 running.scan().iter().any(|(found, _)| found == name)
@@ -290,7 +295,7 @@ pub fn assert_deterministic(lab: &'static dyn Lab) {
 // --- limits ---
 
 /// The assignments that put a parameter at either end of its range.
-pub fn extreme_setting_assignments(parameter: &Parameter) -> Vec<String> {
+pub fn min_and_max_assignments(parameter: &Parameter) -> Vec<String> {
     let write = |value| format!("{}={}", parameter.id, parameter.format_value(value));
     match parameter.kind {
         ParameterKind::Switch => {
@@ -319,10 +324,10 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
         assert!(problems.is_empty(), "{set:?}: {}", problems.join("\n"));
     };
     let specs = || lab.parameters().iter().filter(|parameter| !parameter.pothole);
-    for end in specs().flat_map(extreme_setting_assignments) {
+    for end in specs().flat_map(min_and_max_assignments) {
         holds(&[&end], select_by_test_depth(1_000, 4_000));
     }
-    let all: Vec<Vec<String>> = specs().map(extreme_setting_assignments).collect();
+    let all: Vec<Vec<String>> = specs().map(min_and_max_assignments).collect();
     for pick in [0, 1] {
         let set: Vec<&str> = all.iter().map(|ends| ends[pick.min(ends.len() - 1)].as_str()).collect();
         holds(&set, select_by_test_depth(100, 400));

@@ -3,7 +3,7 @@
 //! The workspace's `testkit` crate reads the same variable, but it is not published, so this crate cannot depend on it.
 
 /// Whether `POTHOLES_DEPTH` asks for deep tests. An unknown value panics, so that a typo cannot pass for a deep run.
-pub(crate) fn is_deep_testing() -> bool {
+pub(crate) fn are_deep_tests_requested() -> bool {
     match std::env::var_os("POTHOLES_DEPTH") {
         None => false,
         Some(depth) if depth == "quick" => false,
@@ -14,13 +14,13 @@ pub(crate) fn is_deep_testing() -> bool {
 
 /// Picks the value for the current depth.
 pub(crate) fn select_by_test_depth<T>(quick: T, deep: T) -> T {
-    if is_deep_testing() { deep } else { quick }
+    if are_deep_tests_requested() { deep } else { quick }
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
     fn the_depth_matches_the_rest_of_the_workspace() {
-        assert_eq!(super::select_by_test_depth(1, 2), testkit::quick_or_deep(1, 2));
+        assert_eq!(super::select_by_test_depth(1, 2), testkit::pick_by_test_depth(1, 2));
     }
 }

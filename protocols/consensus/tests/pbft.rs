@@ -5,7 +5,7 @@ use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use sim::{ActorId, Lab, RunPosition, Span, Time};
 use std::collections::BTreeSet;
-use testkit::{every_nth_unless_deep, quick_or_deep};
+use testkit::{every_nth_unless_deep, pick_by_test_depth};
 use tests::run_helpers::{FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 const END: Time = Time::millis(30_000);
@@ -67,7 +67,7 @@ fn guarantees_hold_with_zero_latency_and_a_checkpoint_per_request() {
     let set = [&still[..], &busy].concat();
     let played = run_to_end(
         &LAB,
-        build_run_setup(&LAB, 3, ChaosLevel::High, Time::millis(quick_or_deep(100, 500)), &set, &[]),
+        build_run_setup(&LAB, 3, ChaosLevel::High, Time::millis(pick_by_test_depth(100, 500)), &set, &[]),
     );
     assert!(played.violations().is_empty(), "{:?}", played.violations());
 }
@@ -191,7 +191,7 @@ fn long_signatures_need_timers_that_fit_the_link() {
     let real = ["signatures=ml-dsa-44", "bandwidth=125"];
     let played = ["signatures=ml-dsa-65", "bandwidth=169"];
     assert!(last_answer(0, &real, &[small]) < Time::millis(6_000));
-    for seed in 0..quick_or_deep(1, 5) {
+    for seed in 0..pick_by_test_depth(1, 5) {
         assert!(last_answer(seed, &played, &[small]) < Time::millis(6_000), "seed {seed}");
         assert!(last_answer(seed, &played, &[]) > Time::millis(28_000), "seed {seed}");
         assert!(last_answer(seed, &played, &by_hand) > Time::millis(28_000), "seed {seed}");

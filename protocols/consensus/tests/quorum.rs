@@ -4,7 +4,7 @@ use consensus::raft::LAB;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use sim::{ActorId, Time};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 
 const END: Time = Time::millis(30_000);
@@ -47,7 +47,7 @@ fn a_leader_that_receives_nothing_steps_down() {
 #[test]
 fn nodes_that_cannot_reach_the_leader_do_not_depose_it() {
     let partial = ["100ms fire n3 election", "2s cut n4 | n1 n3 n5", "2s cut n5 | n1 n2 n4"];
-    for seed in 1..quick_or_deep(2, 6) {
+    for seed in 1..pick_by_test_depth(2, 6) {
         assert_eq!(elections(&played(seed, &[], &partial)), 1, "seed {seed}");
         let plain = played(seed, &["prevote=off", "sticky=off", "check_quorum=off"], &partial);
         assert!(elections(&plain) > 15, "seed {seed}");
@@ -60,7 +60,7 @@ fn nodes_that_cannot_reach_the_leader_do_not_depose_it() {
 fn a_leader_that_reaches_only_one_follower_steps_down() {
     let (partial, from) =
         (["100ms fire n4 election", "2s crash n5", "2s cut n4 | n1 n3"], Time::millis(2_000));
-    for seed in 1..quick_or_deep(2, 6) {
+    for seed in 1..pick_by_test_depth(2, 6) {
         assert!(longest_outage(&played(seed, &[], &partial), from) < 4.0, "seed {seed}");
         let without = played(seed, &["check_quorum=off"], &partial);
         assert!(longest_outage(&without, from) > 25.0, "seed {seed}");

@@ -57,7 +57,7 @@ fn guarantees_hold_with_zero_latency_and_constant_churn() {
             &LAB,
             3,
             ChaosLevel::High,
-            Time::millis(testkit::quick_or_deep(200, 1_000)),
+            Time::millis(testkit::pick_by_test_depth(200, 1_000)),
             &set,
             &[],
         ),

@@ -162,7 +162,7 @@ fn print_leaders(script: &mut ScriptRunner) {
 fn print_message_count(script: &mut ScriptRunner) {
     let all = script.trace().story.arrows.iter();
     let number = all.filter(|arrow| arrow.from.is_node() && arrow.to.is_node()).count();
-    let before = std::mem::replace(&mut script.custom_command_counter, number);
+    let before = std::mem::replace(&mut script.counter_for_lab_commands, number);
     script.print_line("sent", &format!("{} messages", number - before));
 }
 

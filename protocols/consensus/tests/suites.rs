@@ -6,7 +6,7 @@ use sim::chaos::ChaosLevel;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::timeline_data::OperationOutcome;
 use sim::{Span, Time};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use tests::run_helpers::{build_run_setup, run_to_end};
 
 /// Builds a scenario as a list of timed commands.
@@ -21,7 +21,13 @@ impl Scenario {
     fn new(seed: u64) -> Self {
         Self {
             seed,
-            draw: KeyedRng::new(seed, RandomPurpose::Chaos, sim::digest::hash_of("suites"), 0, 0),
+            draw: KeyedRng::new(
+                seed,
+                RandomPurpose::RandomFaultInjection,
+                sim::digest::hash_of("suites"),
+                0,
+                0,
+            ),
             now: Time::ZERO,
             commands: Vec::new(),
         }
@@ -73,7 +79,7 @@ impl Scenario {
 /// MIT's Figure8: the leader crashes, usually within 13 ms, and crashed nodes restart before a majority is down.
 #[test]
 fn leaders_crash_right_after_election() {
-    for seed in 0..quick_or_deep(1, 4) {
+    for seed in 0..pick_by_test_depth(1, 4) {
         let mut scenario = Scenario::new(seed);
         for _ in 0..250 {
             let max_millis = if scenario.draw.random_below(10) == 0 { 500 } else { 13 };
@@ -92,7 +98,7 @@ fn leaders_crash_right_after_election() {
 /// MIT's Figure8Unreliable: the leader is repeatedly partitioned, while links lose 10 % of messages and delay most replies.
 #[test]
 fn leaders_are_partitioned_on_a_lossy_slow_network() {
-    for seed in 0..quick_or_deep(1, 4) {
+    for seed in 0..pick_by_test_depth(1, 4) {
         let mut scenario = Scenario::new(seed);
         scenario.command("link all loss 10%");
         for round in 0..200 {
@@ -110,7 +116,7 @@ fn leaders_are_partitioned_on_a_lossy_slow_network() {
 /// MIT's Churn: nodes crash, restart and are partitioned while clients write. Every acknowledged write must survive.
 #[test]
 fn nodes_come_and_go_while_clients_write() {
-    for seed in 0..quick_or_deep(1, 4) {
+    for seed in 0..pick_by_test_depth(1, 4) {
         let mut scenario = Scenario::new(seed);
         for _ in 0..60 {
             let node = scenario.random_node();
@@ -132,7 +138,7 @@ fn nodes_come_and_go_while_clients_write() {
 /// node.
 #[test]
 fn members_come_and_go_under_load() {
-    for seed in 0..quick_or_deep(1, 4) {
+    for seed in 0..pick_by_test_depth(1, 4) {
         let mut scenario = Scenario::new(seed);
         scenario.after(Span::secs(1)).command("add n4");
         scenario.after(Span::millis(700)).command("add n5");
@@ -153,7 +159,7 @@ fn members_come_and_go_under_load() {
 /// election.
 #[test]
 fn leaders_are_partitioned_ten_times() {
-    for seed in 0..quick_or_deep(1, 4) {
+    for seed in 0..pick_by_test_depth(1, 4) {
         let mut scenario = Scenario::new(seed);
         scenario.after(Span::secs(1));
         for round in 0..10 {

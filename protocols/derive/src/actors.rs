@@ -19,7 +19,7 @@ fn unboxed_type(ty: &Type) -> &Type {
 }
 
 /// The code for the steps in `#[nodes(..)]`, which run in order before a node handles an event.
-fn expand_node_pre_event_steps(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
+fn generate_steps_before_each_event(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
     let Some(attribute) = find_attribute(&input.attrs, "nodes") else { return Ok(Vec::new()) };
     let code = |step: &Ident| match &*step.to_string() {
         "work" => Ok(quote!(context.work(context.settings().work);)),
@@ -34,7 +34,7 @@ fn expand_node_pre_event_steps(input: &DeriveInput) -> syn::Result<Vec<TokenStre
 }
 
 pub fn derive_actor(input: &DeriveInput) -> syn::Result<TokenStream> {
-    let (this, steps) = (&input.ident, expand_node_pre_event_steps(input)?);
+    let (this, steps) = (&input.ident, generate_steps_before_each_event(input)?);
     let (mut names, mut accessors) = (Vec::new(), Vec::new());
     for variant in enum_variants(input)? {
         let name = &variant.ident;

@@ -78,7 +78,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
         names.push(quote!(Self::#ident => #name));
         goals.extend(coverage_goal_fact_pattern.map(|pattern| (ident.clone(), pattern)));
     }
-    let report_coverage = generate_coverage_reporter(&goals);
+    let report_coverage = generate_report_coverage_method(&goals);
     Ok(quote! {
         impl #this {
             /// All invariants, in declaration order.
@@ -105,7 +105,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
 }
 
 /// Generates `report_coverage` from the goals that have a `when` pattern. The patterns begin with the name of the fact type.
-fn generate_coverage_reporter(goals: &[(Ident, TokenStream)]) -> Option<TokenStream> {
+fn generate_report_coverage_method(goals: &[(Ident, TokenStream)]) -> Option<TokenStream> {
     let fact_type = goals.first()?.1.clone().into_iter().next()?;
     let checks = goals.iter().map(
         |(goal, pattern)| quote!(report.goal_reached_if(::core::matches!(fact, #pattern), Self::#goal);),

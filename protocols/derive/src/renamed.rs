@@ -13,7 +13,11 @@ impl Parse for DeprecatedAliases {
         let mut output = TokenStream::new();
         while !input.is_empty() {
             let is_impl = input.peek(Token![impl]);
-            output.extend(if is_impl { parse_impl_aliases(input)? } else { parse_alias(input, &quote!())? });
+            output.extend(if is_impl {
+                parse_impl_aliases(input)?
+            } else {
+                parse_deprecated_alias(input, &quote!())?
+            });
         }
         Ok(Self(output))
     }
@@ -27,13 +31,13 @@ fn parse_impl_aliases(input: ParseStream<'_>) -> syn::Result<TokenStream> {
     syn::braced!(body in input);
     let mut members = TokenStream::new();
     while !body.is_empty() {
-        members.extend(parse_alias(&body, &quote!(Self::))?);
+        members.extend(parse_deprecated_alias(&body, &quote!(Self::))?);
     }
     Ok(quote!(impl #generics #self_type #where_clause { #members }))
 }
 
 /// Parses `OLD => new;`. `prefix` is the path to the new name: `Self::` in an `impl` block, and otherwise empty.
-fn parse_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<TokenStream> {
+fn parse_deprecated_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<TokenStream> {
     let attributes = input.call(syn::Attribute::parse_outer)?;
     let old: DeprecatedItem = input.parse()?;
     input.parse::<Token![=>]>()?;

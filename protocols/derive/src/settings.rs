@@ -46,7 +46,7 @@ impl CountOrDurationLiteral {
         }
     }
 
-    fn untagged_value_tokens(self) -> TokenStream {
+    fn bare_literal_tokens(self) -> TokenStream {
         match self {
             CountOrDurationLiteral::Count(count) => quote!(#count),
             CountOrDurationLiteral::Span(nanos) => quote!(::sim::Span(#nanos)),
@@ -96,7 +96,7 @@ fn generate_parameter_definition_and_reader(
         let (RangeAttributeArgs { default, min, max, unit }, doc) =
             (RangeAttributeArgs::parse.parse2(args)?, doc()?);
         let (default, min, max) =
-            (default.untagged_value_tokens(), min.untagged_value_tokens(), max.untagged_value_tokens());
+            (default.bare_literal_tokens(), min.bare_literal_tokens(), max.bare_literal_tokens());
         let unit = unit.map_or_else(|| quote!(""), |unit| quote!(#unit));
         definition = quote!(::sim::Parameter::integer(#id, #default, #min, #max, #unit, #doc));
         read = quote!(::sim::kit::Setting::read(parameters, #id));
@@ -104,7 +104,7 @@ fn generate_parameter_definition_and_reader(
         let (RangeAttributeArgs { default, min, max, .. }, doc) =
             (RangeAttributeArgs::parse.parse2(args)?, doc()?);
         let (default, min, max) =
-            (default.untagged_value_tokens(), min.untagged_value_tokens(), max.untagged_value_tokens());
+            (default.bare_literal_tokens(), min.bare_literal_tokens(), max.bare_literal_tokens());
         definition = quote!(::sim::Parameter::span(#id, #default, #min, #max, #doc));
         read = quote!(::sim::kit::Setting::read(parameters, #id));
     } else if let Some(args) = attribute_args(attributes, "switch") {

@@ -20,19 +20,19 @@ macro_rules! of_lab {
 
 /// The number of terms that belong to a lab.
 pub const fn count_terms_of_lab(lab: &str) -> usize {
-    copy_and_count_lab_terms(lab, &mut [])
+    copy_lab_terms_returning_total(lab, &mut [])
 }
 
 /// The terms of a lab. `COUNT` must be [`count_terms_of_lab`] of that lab.
 pub const fn terms_of_lab<const COUNT: usize>(lab: &str) -> [(&'static str, &'static str); COUNT] {
     assert!(COUNT > 0, "no term in the glossary names this lab");
     let mut selected = [("", ""); COUNT];
-    copy_and_count_lab_terms(lab, &mut selected);
+    copy_lab_terms_returning_total(lab, &mut selected);
     selected
 }
 
 /// Copies as many of a lab's terms as fit into `selected`, and returns how many the lab has.
-const fn copy_and_count_lab_terms(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
+const fn copy_lab_terms_returning_total(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
     let mut count = 0;
     let mut topics = TERMS_BY_TOPIC;
     while let [topic, later_topics @ ..] = topics {

@@ -16,7 +16,7 @@ mod terms;
 
 #[doc(hidden)]
 pub use lab_terms::{count_terms_of_lab, terms_of_lab};
-pub use terms::REAL_SYSTEM_TERMS;
+pub use terms::REAL_WORLD_SYSTEM_NAMES;
 
 /// One entry of the glossary.
 ///

@@ -5,7 +5,7 @@ use sim::chaos::ChaosLevel;
 use sim::lab::Lab;
 use sim::trace::TraceRecorder;
 use sim::{RunPosition, Time};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, high_chaos_run,
     parameters_with_overrides, run_to_end, violated_guarantees,
@@ -24,7 +24,7 @@ fn nothing_breaks_with_heartbeats_or_without_helpers() {
 #[test]
 fn there_are_no_false_positives_without_faults() {
     for detector in ["detector=swim", "detector=timeout", "detector=phi"] {
-        for seed in 0..quick_or_deep(2, 20) {
+        for seed in 0..pick_by_test_depth(2, 20) {
             let played = run_to_end(
                 &LAB,
                 build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(20_000), &[detector], &[]),

@@ -5,8 +5,8 @@ use replication::chain::LAB;
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 tests::conformance!(LAB);
@@ -37,8 +37,8 @@ fn guarantees_hold_on_busy_chains_of_any_length() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_scan_finds_violations(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
-    assert_scan_finds_violations(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
+    assert_scan_reports_each_invariant(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
+    assert_scan_reports_each_invariant(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
 }
 
 const SURVIVES: &str = "an acknowledged write survives";
@@ -88,7 +88,7 @@ fn manual_failovers_are_safe_under_chaos_if_the_primary_waits_for_all() {
     let commands: Vec<String> =
         (1..40).map(|step| format!("{}ms promote n{}", step * 370, step % 3 + 1)).collect();
     let commands: Vec<&str> = commands.iter().map(String::as_str).collect();
-    for seed in 0..quick_or_deep(1, 100) {
+    for seed in 0..pick_by_test_depth(1, 100) {
         let set = ["copies=primary", "think=60ms"];
         let played = run_to_end(
             &LAB,

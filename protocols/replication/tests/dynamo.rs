@@ -5,8 +5,8 @@ use replication::dynamo::LAB;
 use replication::dynamo::invariants::Invariant;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Time};
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
 };
@@ -52,11 +52,11 @@ fn guarantees_hold_under_membership_changes() {
 
 #[test]
 fn a_scan_finds_violations_and_agrees_with_the_monitor() {
-    assert_scan_finds_violations(&LAB, &["no_dots=on"], &[Invariant::AckedWriteSurvives.name()]);
+    assert_scan_reports_each_invariant(&LAB, &["no_dots=on"], &[Invariant::AckedWriteSurvives.name()]);
     for set in [&["n=1"][..], &["quorum=strict", "read_repair=before"], &["n=2", "r=1", "w=1", "spares=3"]] {
-        for seed in 0..quick_or_deep(1, 20) {
+        for seed in 0..pick_by_test_depth(1, 20) {
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::High, END, set, &[]))
-                .assert_scan_matches_monitor(seed);
+                .assert_monitor_missed_no_violation(seed);
         }
     }
 }

@@ -3,8 +3,8 @@
 use replication::dynamo::LAB;
 use sim::chaos::ChaosLevel;
 use sim::{Lab, Span, Time};
-use testkit::quick_or_deep;
-use tests::conformance::extreme_setting_assignments;
+use testkit::pick_by_test_depth;
+use tests::conformance::min_and_max_assignments;
 use tests::run_helpers::{build_run_setup, run_to_end};
 
 fn holds(set: &[&str], length: Span) {
@@ -15,9 +15,9 @@ fn holds(set: &[&str], length: Span) {
 #[test]
 fn each_parameter_at_its_limits_with_a_strict_quorum() {
     for end in
-        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(extreme_setting_assignments)
+        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(min_and_max_assignments)
     {
-        holds(&[&end, "quorum=strict", "read_repair=before"], Span::secs(quick_or_deep(1, 4)));
+        holds(&[&end, "quorum=strict", "read_repair=before"], Span::secs(pick_by_test_depth(1, 4)));
     }
 }
 
@@ -25,7 +25,7 @@ fn each_parameter_at_its_limits_with_a_strict_quorum() {
 fn guarantees_hold_with_zero_latency_and_maximum_load() {
     let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
     let busy = ["nodes=9", "clients=12", "gossip=1ms", "handoff=1ms", "compare=1ms"];
-    holds(&[still.as_slice(), &busy].concat(), Span::millis(quick_or_deep(200, 1_000)));
+    holds(&[still.as_slice(), &busy].concat(), Span::millis(pick_by_test_depth(200, 1_000)));
 }
 
 /// Issues hundreds of client requests and operator commands in an arbitrary order.

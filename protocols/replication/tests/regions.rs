@@ -5,10 +5,10 @@ use replication::regions::LAB;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Span, Time};
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{
-    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held, high_chaos_run, run_to_end,
+    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
 
 tests::conformance!(LAB);
@@ -33,7 +33,7 @@ fn guarantees_hold_under_frequent_leader_changes() {
 #[test]
 fn a_scan_finds_violations() {
     for pothole in ["readers_everywhere=on", "keys_in_global_map=on", "repair_abroad=on"] {
-        assert_scan_finds_violations(&LAB, &[pothole], &["bound rows stay at home"]);
+        assert_scan_reports_each_invariant(&LAB, &[pothole], &["bound rows stay at home"]);
     }
 }
 
@@ -81,7 +81,7 @@ fn a_connected_majority_keeps_accepting_writes() {
     let heard_but_deaf = ["5s cut west->east", "5s cut europe->east"];
     let home_reaches_too_few = ["2s crash n2", "2s cut n1 | n4 n5 n6", "8s mend", "8s cut n1 | n4 n6"];
     for commands in [&heard_but_deaf[..], &home_reaches_too_few] {
-        for seed in 1..=quick_or_deep(1, 5) {
+        for seed in 1..=pick_by_test_depth(1, 5) {
             let set = ["clients=2", "reads_share=0"];
             let run = run_to_end(
                 &LAB,
@@ -135,7 +135,7 @@ fn an_idle_client_whose_reads_were_rejected_does_not_violate_progress() {
     let commands =
         ["456ms link all delay 3s", "1649ms get c1 list", "1721ms get c1 eu/a", "3001ms link all ok"];
     run.commands = commands.map(|command| sim::command::parse_timed_command(command).unwrap()).into();
-    assert_eq!(guarantee_held(&run, 1, "progress"), Some(true));
+    assert_eq!(guarantee_held_with_seed(&run, 1, "progress"), Some(true));
 }
 
 #[test]

@@ -5,10 +5,10 @@ use resilience::scale::invariants::Invariant;
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use std::path::Path;
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{
-    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held, high_chaos_run, run_to_end,
+    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
 use tests::script::{ScriptConfig, assert_script_outputs_match};
 
@@ -36,14 +36,17 @@ fn nothing_breaks_with_other_cluster_settings() {
 #[test]
 fn reads_from_any_server_are_not_linearizable() {
     let mut run = high_chaos_run(&LAB);
-    assert!((0..quick_or_deep(1, 5)).all(|seed| guarantee_held(&run, seed, "linearizable") == Some(true)));
+    assert!(
+        (0..pick_by_test_depth(1, 5))
+            .all(|seed| guarantee_held_with_seed(&run, seed, "linearizable") == Some(true))
+    );
     run.parameters.assign("reads=any").unwrap();
-    assert!((0..20).any(|seed| guarantee_held(&run, seed, "linearizable") == Some(false)));
+    assert!((0..20).any(|seed| guarantee_held_with_seed(&run, seed, "linearizable") == Some(false)));
 }
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_finds_violations(&LAB, &["half_deployed=on"], &[Invariant::ChargedExactlyOnce.name()]);
+    assert_scan_reports_each_invariant(&LAB, &["half_deployed=on"], &[Invariant::ChargedExactlyOnce.name()]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use crate::offered_guarantees::{self, CheckedGuarantee};
 use crate::run::Run;
-use sim::command::{self, ActorSelector, ClockChange, Command, DiskChange};
+use sim::command::{self, ActorSelector, ClockChange, Command, DiskFaultOrRepair};
 use sim::ids::EventId;
 use sim::lab::{FaultClass, GuaranteeClaim, Invariant, Lab};
 use sim::time::Span;
@@ -12,17 +12,17 @@ use sim::trace::Trace;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The IDs of the labs that come from other crates than Potholes's own.
-static EXTERNAL_LAB_IDS: Mutex<Vec<&'static str>> = Mutex::new(Vec::new());
+static THIRD_PARTY_LAB_IDS: Mutex<Vec<&'static str>> = Mutex::new(Vec::new());
 
-/// Records, for the rest of the process, that this lab is not part of Potholes. [`ViolationCause::sentence_for_lab`] then attributes its
+/// Records, for the rest of the process, that this lab is not part of Potholes. [`ViolationCause::describe_for_lab`] then attributes its
 /// unexplained violations to the lab. `potholes::main_with_labs` calls this for each lab that it adds.
-pub fn mark_lab_as_external(lab: &dyn Lab) {
-    EXTERNAL_LAB_IDS.lock().unwrap_or_else(PoisonError::into_inner).push(lab.about().id);
+pub fn mark_lab_as_third_party(lab: &dyn Lab) {
+    THIRD_PARTY_LAB_IDS.lock().unwrap_or_else(PoisonError::into_inner).push(lab.about().id);
 }
 
-/// Whether [`mark_lab_as_external`] has been called for this lab.
+/// Whether [`mark_lab_as_third_party`] has been called for this lab.
 pub fn is_external_lab(lab: &dyn Lab) -> bool {
-    EXTERNAL_LAB_IDS.lock().unwrap_or_else(PoisonError::into_inner).contains(&lab.about().id)
+    THIRD_PARTY_LAB_IDS.lock().unwrap_or_else(PoisonError::into_inner).contains(&lab.about().id)
 }
 
 /// The cause that a violation is attributed to.
@@ -59,7 +59,7 @@ pub enum ViolationCause {
 
 impl ViolationCause {
     /// Describes the cause of a violation in this lab for the user.
-    pub fn sentence_for_lab(&self, lab: &dyn Lab) -> String {
+    pub fn describe_for_lab(&self, lab: &dyn Lab) -> String {
         match self {
             ViolationCause::SimulatorBug if is_external_lab(lab) => format!(
                 "No pothole explains this, and all faults were within the fault model, so it is a bug in the lab \
@@ -70,7 +70,7 @@ impl ViolationCause {
         }
     }
 
-    /// Like [`ViolationCause::sentence_for_lab`], but assumes that the lab is built in.
+    /// Like [`ViolationCause::describe_for_lab`], but assumes that the lab is built in.
     pub fn describe(&self) -> String {
         match self {
             ViolationCause::NoViolation => "The guarantee holds.".to_owned(),
@@ -95,13 +95,15 @@ impl ViolationCause {
 pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: EventId) -> ViolationCause {
     let lab = run.lab();
     let after = EventId(event.0 + 1);
-    let terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, after);
-    let term = terms.iter().find(|term| term.claim.guarantee == guarantee);
+    let terms = offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, after);
+    let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == guarantee);
     if let Some(sentence) = term.and_then(|term| term.not_offered_reason.clone()) {
         return ViolationCause::NotPromised { sentence };
     }
     if term.is_none() && lab.invariants().iter().all(|invariant| invariant.name != guarantee) {
-        return ViolationCause::NotPromised { sentence: offered_guarantees::NEVER_OFFERED_REASON.to_owned() };
+        return ViolationCause::NotPromised {
+            sentence: offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned(),
+        };
     }
     let on = enabled_potholes(run, trace, event);
     let named = |pothole: &&&sim::lab::Pothole| pothole.breaks.contains(&guarantee);
@@ -111,8 +113,8 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
         return pothole(found);
     }
     // An invariant without its own claim uses the fault model of the first claim.
-    let claim = term.or(terms.first()).map(|term| &term.claim);
-    let commands = effective_commands(trace, after);
+    let claim = term.or(terms.first()).map(|term| &term.claimed_by_lab);
+    let commands = commands_that_took_effect(trace, after);
     let unsupported = |(command, _): &(Command, &ExecutedCommand)| {
         let Command::Verb { verb, words, .. } = command else { return None };
         let reason = lab.unsupported_request(&run.parameters, verb, words)?;
@@ -120,7 +122,7 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
             sentence: format!("Not guaranteed after an unsupported request: {reason}."),
         })
     };
-    match claim.and_then(|claim| blame_outside_fault_model(run, claim, guarantee, &terms, &commands)) {
+    match claim.and_then(|claim| find_command_outside_fault_model(run, claim, guarantee, &terms, &commands)) {
         Some(outside) => outside,
         None if run.parameters.code().is_some() => ViolationCause::UserProgramBug,
         None => commands
@@ -137,34 +139,35 @@ pub enum InvariantApplicability {
     /// It is guaranteed to hold now.
     AppliesNow,
     /// It is guaranteed once all faults have healed, and a fault is still active.
-    AppliesAfterHealing,
+    SuspendedUntilFaultsHeal,
     /// It is not guaranteed, because of the settings or a fault outside the fault model.
     NotGuaranteed,
 }
 
 /// Returns whether each of the lab's invariants is guaranteed after the first `event_count` events. An invariant without its
 /// own claim uses the fault model of the first claim.
-pub(crate) fn invariant_applicability(
+pub(crate) fn invariant_applicability_after_events(
     run: &Run,
     trace: &Trace,
     event_count: EventId,
 ) -> Vec<InvariantApplicability> {
     let lab = run.lab();
-    let terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, event_count);
-    let commands = effective_commands(trace, event_count);
+    let terms = offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
+    let commands = commands_that_took_effect(trace, event_count);
     let mended = crate::liveness::are_all_faults_healed(trace, event_count);
     let due = |invariant: &Invariant| {
-        let own = terms.iter().find(|term| term.claim.guarantee == invariant.name);
+        let own = terms.iter().find(|term| term.claimed_by_lab.guarantee == invariant.name);
         let term = own.or(terms.first());
         let is_outside = || {
             term.is_some_and(|term| {
-                blame_outside_fault_model(run, &term.claim, invariant.name, &terms, &commands).is_some()
+                find_command_outside_fault_model(run, &term.claimed_by_lab, invariant.name, &terms, &commands)
+                    .is_some()
             })
         };
         match own.is_some_and(|term| term.not_offered_reason.is_some()) || is_outside() {
             true => InvariantApplicability::NotGuaranteed,
-            false if !mended && applies_after_healing(lab, invariant.name) => {
-                InvariantApplicability::AppliesAfterHealing
+            false if !mended && guarantee_applies_only_after_healing(lab, invariant.name) => {
+                InvariantApplicability::SuspendedUntilFaultsHeal
             }
             false => InvariantApplicability::AppliesNow,
         }
@@ -173,14 +176,17 @@ pub(crate) fn invariant_applicability(
 }
 
 /// Whether a guarantee applies only after all faults have healed, as liveness does.
-pub(crate) fn applies_after_healing(lab: &dyn Lab, guarantee: &str) -> bool {
+pub(crate) fn guarantee_applies_only_after_healing(lab: &dyn Lab, guarantee: &str) -> bool {
     guarantee == "progress" || lab.once_mended().contains(&guarantee)
 }
 
 /// Returns the commands that took effect in the first `event_count` events.
-pub(crate) fn effective_commands(trace: &Trace, event_count: EventId) -> Vec<(Command, &ExecutedCommand)> {
+pub(crate) fn commands_that_took_effect(
+    trace: &Trace,
+    event_count: EventId,
+) -> Vec<(Command, &ExecutedCommand)> {
     let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count && !mark.nothing_to_do);
-    sim::sites::expand_recorded_commands(&trace.story.sites, marks)
+    sim::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks)
 }
 
 /// Finds the first command outside the fault model of `claim`, for the guarantee or invariant called `guarantee`.
@@ -189,7 +195,7 @@ pub(crate) fn effective_commands(trace: &Trace, event_count: EventId) -> Vec<(Co
 ///
 /// A lab-specific command such as `leave n1` is outside the fault model if another of the lab's claims tolerates it and
 /// this one does not.
-pub(crate) fn blame_outside_fault_model(
+pub(crate) fn find_command_outside_fault_model(
     run: &Run,
     claim: &GuaranteeClaim,
     guarantee: &str,
@@ -198,14 +204,16 @@ pub(crate) fn blame_outside_fault_model(
 ) -> Option<ViolationCause> {
     let lab = run.lab();
     let claimed = terms.iter().filter(|term| term.not_offered_reason.is_none());
-    let elsewhere = claimed.flat_map(|term| &term.claim.stands).filter(|class| !claim.stands.contains(class));
+    let elsewhere =
+        claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !claim.stands.contains(class));
     let word = |class: &FaultClass| match class {
         FaultClass::Verb(text) => text.split(' ').next(),
         _ => None,
     };
     let excluded_verbs: Vec<&str> = elsewhere.filter_map(word).collect();
     let distant = |command: &Command| matches!(command, Command::Apart { by, .. } if *by > Span::ZERO);
-    let is_late = |command: &Command| distant(command) && applies_after_healing(lab, guarantee);
+    let is_late =
+        |command: &Command| distant(command) && guarantee_applies_only_after_healing(lab, guarantee);
     // Byzantine behaviour that no claim tolerates.
     let beyond = lab.lies_beyond(&run.parameters);
     let is_beyond = |command: &Command| match command {
@@ -298,11 +306,11 @@ fn is_command_tolerated(command: &Command, tolerated: &[FaultClass], byzantine_c
             |class| matches!(class, FaultClass::ClockDrift { limit_ppb } if drift.unsigned_abs() <= limit_ppb.unsigned_abs()),
         ) || *drift == 0,
         Command::Disk { change, .. } => match change {
-            DiskChange::Slow(_) => has(FaultClass::SlowDisk),
-            DiskChange::Fail => has(FaultClass::FailingDisk),
-            DiskChange::Full => has(FaultClass::FullDisk),
-            DiskChange::Wipe | DiskChange::Corrupt => has(FaultClass::WipedDisk),
-            DiskChange::Healthy => true,
+            DiskFaultOrRepair::Slow(_) => has(FaultClass::SlowDisk),
+            DiskFaultOrRepair::FailWritesAndSyncs => has(FaultClass::FailingDisk),
+            DiskFaultOrRepair::Full => has(FaultClass::FullDisk),
+            DiskFaultOrRepair::Wipe | DiskFaultOrRepair::CorruptLatestDurableWrite => has(FaultClass::WipedDisk),
+            DiskFaultOrRepair::Healthy => true,
         },
         Command::Lie { how, .. } => &**how == "off" || lies(byzantine_count),
         Command::Bend { .. } => lies(1),

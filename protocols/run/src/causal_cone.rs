@@ -3,7 +3,7 @@
 //! An event has at most three direct causes: its trigger (the event that sent the message or set the timer), the same
 //! actor's previous event, and the command that forced it, if it is a restart or a manually fired timer. All causes
 //! have smaller IDs. The past therefore takes one backward sweep and the future one forward sweep. Neither is ever
-//! revised: a growing run only extends the future ([`CausalCone::extend_future`]). Events in neither set are concurrent with the event
+//! revised: a growing run only extends the future ([`CausalCone::add_new_events_to_future`]). Events in neither set are concurrent with the event
 //! (Lamport 1978, "Time, clocks, and the ordering of events in a distributed system").
 //!
 //! Each actor's events form a chain, so the past holds a prefix of them and the future a suffix, which is what vector
@@ -116,13 +116,13 @@ fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>
 /// An optional time for each actor.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct TimeByActor {
-    nodes: Vec<Option<Time>>,
+    time_by_node: Vec<Option<Time>>,
     clients: Vec<Option<Time>>,
 }
 
 impl TimeByActor {
     fn get(&self, actor: ActorId) -> Option<Time> {
-        let all = if actor.is_client() { &self.clients } else { &self.nodes };
+        let all = if actor.is_client() { &self.clients } else { &self.time_by_node };
         all.get(usize::from(actor.number())).copied().flatten()
     }
 
@@ -130,7 +130,7 @@ impl TimeByActor {
     #[inline]
     fn set_if_absent(&mut self, actor: Option<ActorId>, at: Time) {
         let Some(actor) = actor else { return };
-        let all = if actor.is_client() { &mut self.clients } else { &mut self.nodes };
+        let all = if actor.is_client() { &mut self.clients } else { &mut self.time_by_node };
         let index = usize::from(actor.number());
         if index >= all.len() {
             all.resize(index + 1, None);
@@ -141,29 +141,29 @@ impl TimeByActor {
 
 /// Returns all events that happen before `event`, excluding the event itself.
 pub fn compute_causal_past(trace: &Trace, event: EventId) -> EventSet {
-    causal_past_with_frontier(trace, event).0
+    causal_past_and_last_times(trace, event).0
 }
 
 /// Returns the causal past of `event`, and the time of each actor's last event in it.
-fn causal_past_with_frontier(trace: &Trace, event: EventId) -> (EventSet, TimeByActor) {
+fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeByActor) {
     let mut last_in_past = TimeByActor::default();
     if causal_links_of(trace, event).is_none() {
         return (EventSet::default(), last_in_past);
     }
     let mut bitmap = vec![0; (event.0 / 64) as usize + 1];
-    mark_cause_if_in_past(event, true, &mut bitmap);
+    propagate_causal_past_to_cause(event, true, &mut bitmap);
     // The actors with an event in the past. All their earlier events are in the past too.
     let mut known_actors = ActorSet::empty_for(trace.story.lanes.iter().map(|lane| lane.actor));
-    // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NO_FORCED_EVENT_TIME`, which
+    // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NOT_FORCED_BY_COMMAND_SENTINEL`, which
     // no event has.
-    const NO_FORCED_EVENT_TIME: Time = Time(u64::MAX);
-    let mut after = NO_FORCED_EVENT_TIME;
+    const NOT_FORCED_BY_COMMAND_SENTINEL: Time = Time(u64::MAX);
+    let mut after = NOT_FORCED_BY_COMMAND_SENTINEL;
     for at in (0..bitmap.len()).rev() {
         let all = trace.events.causal_links_block(at);
         // Fast path: most blocks of 64 events add no actor that is not already known.
         let theirs = all
-            .mask_if_causally_closed(&known_actors)
-            .filter(|theirs| after == NO_FORCED_EVENT_TIME && bitmap[at] & !theirs == 0);
+            .member_event_mask_if_closed(&known_actors)
+            .filter(|theirs| after == NOT_FORCED_BY_COMMAND_SENTINEL && bitmap[at] & !theirs == 0);
         if let Some(theirs) = theirs {
             bitmap[at] = theirs;
             continue;
@@ -179,12 +179,12 @@ fn causal_past_with_frontier(trace: &Trace, event: EventId) -> (EventSet, TimeBy
             let known = known_actors.is_member(links.actor);
             let within = known | (bitmap[at] >> bit & 1 != 0);
             word |= u64::from(within) << bit;
-            mark_cause_if_in_past(links.trigger.min(id), within, &mut bitmap);
+            propagate_causal_past_to_cause(links.trigger.min(id), within, &mut bitmap);
             if within & !known & links.actor.is_some() {
                 links.actor.into_iter().for_each(|actor| known_actors.insert(actor));
                 last_in_past.set_if_absent(links.actor, links.at);
             }
-            after = if within & links.at_once { links.at } else { NO_FORCED_EVENT_TIME };
+            after = if within & links.at_once { links.at } else { NOT_FORCED_BY_COMMAND_SENTINEL };
         }
         bitmap[at] = word;
     }
@@ -194,7 +194,7 @@ fn causal_past_with_frontier(trace: &Trace, event: EventId) -> (EventSet, TimeBy
 }
 
 #[inline(always)]
-fn mark_cause_if_in_past(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
+fn propagate_causal_past_to_cause(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
     if let Some(word) = bitmap.get_mut((cause.0 / 64) as usize) {
         *word |= u64::from(is_in_past) << (cause.0 % 64);
     }
@@ -205,7 +205,7 @@ fn mark_cause_if_in_past(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
 fn add_triggering_command(trace: &Trace, event: EventId, bitmap: &mut [u64]) {
     let Some(record) = trace.event(event) else { return };
     let [.., command] = direct_causes(trace, event, record);
-    command.into_iter().for_each(|command| mark_cause_if_in_past(command, true, bitmap));
+    command.into_iter().for_each(|command| propagate_causal_past_to_cause(command, true, bitmap));
 }
 
 fn causal_links_of(trace: &Trace, event: EventId) -> Option<CausalLinks> {
@@ -258,20 +258,20 @@ impl CausalCone {
     pub fn of_message(trace: &Trace, send_event: EventId, delivery_event: EventId) -> Self {
         let mut cone = Self {
             processed_event_count: delivery_event.0.saturating_add(1),
-            ..Self::without_future(trace, send_event)
+            ..Self::with_causal_past_only(trace, send_event)
         };
         cone.last = delivery_event;
         if let Some(record) = trace.event(delivery_event) {
             (cone.at, cone.actor) = (record.at, record.actor);
             cone.first_causal_future_event_times.set_if_absent(record.actor, record.at);
         }
-        cone.extend_future(trace);
+        cone.add_new_events_to_future(trace);
         cone
     }
 
     /// Computes only the causal past of an event.
-    pub fn without_future(trace: &Trace, event: EventId) -> Self {
-        let (causal_past, last_causal_past_event_times) = causal_past_with_frontier(trace, event);
+    pub fn with_causal_past_only(trace: &Trace, event: EventId) -> Self {
+        let (causal_past, last_causal_past_event_times) = causal_past_and_last_times(trace, event);
         let (at, actor) = trace.event(event).map_or((Time::ZERO, None), |record| (record.at, record.actor));
         let (causal_future, first_causal_future_event_times) = (EventSet::default(), TimeByActor::default());
         Self {
@@ -289,7 +289,7 @@ impl CausalCone {
 
     /// Extends the future with the events recorded since the last call. If the run has branched before the cone's
     /// event, create a new cone instead.
-    pub fn extend_future(&mut self, trace: &Trace) {
+    pub fn add_new_events_to_future(&mut self, trace: &Trace) {
         let events = trace.events.len() as u64;
         if self.processed_event_count >= events {
             return;

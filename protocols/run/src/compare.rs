@@ -33,9 +33,9 @@ struct ComparableEvent<'a> {
     /// A code for the kind of event and, for a timer, its identity.
     event_kind_code: u64,
     /// The sender, recipient and type of a message.
-    message: Option<(ActorId, ActorId, &'static str)>,
+    sender_recipient_and_type: Option<(ActorId, ActorId, &'static str)>,
     /// The text of a command.
-    command: &'a str,
+    command_text: &'a str,
 }
 
 fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
@@ -44,7 +44,7 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
         let event_kind_code = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         Some((arrow.from, arrow.to, event_kind_code))
     };
-    let (event_kind_code, message, command) = match record.kind {
+    let (event_kind_code, sender_recipient_and_type, command_text) = match record.kind {
         EventKind::ActorStarted => (0, None, ""),
         EventKind::Deliver(id) => (1, arrow(id), ""),
         EventKind::Timer(packed) => (packed.wrapping_mul(16).wrapping_add(2), None, ""),
@@ -58,7 +58,13 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
         EventKind::FaultEnded => (7, None, ""),
         EventKind::Lost(id) => (8, arrow(id), ""),
     };
-    ComparableEvent { at: record.at, actor: record.actor, event_kind_code, message, command }
+    ComparableEvent {
+        at: record.at,
+        actor: record.actor,
+        event_kind_code,
+        sender_recipient_and_type,
+        command_text,
+    }
 }
 
 /// Returns the first difference at or after event `from`, or `None` if the traces agree as far as both have been
@@ -86,8 +92,8 @@ pub fn first_divergence(here: &Trace, there: &Trace, from: EventId) -> Option<Tr
 /// that accepts it.
 pub fn first_different_fact(here: &Trace, there: &Trace, events: Range<EventId>) -> Option<TraceDivergence> {
     let [mut ours, mut theirs] = [here, there].map(|trace| {
-        let first = trace.facts.first_index_from_event(events.start);
-        trace.facts.range(first..trace.facts.first_index_from_event(events.end).max(first))
+        let first = trace.facts.first_index_at_or_after(events.start);
+        trace.facts.range(first..trace.facts.first_index_at_or_after(events.end).max(first))
     });
     loop {
         let pair = [ours.next(), theirs.next()];

@@ -21,19 +21,19 @@ use sim::trace::Trace;
 
 /// Violations after more than this many events are not analysed, because about twenty runs of that length would be too
 /// slow.
-const MAX_ANALYSED_EVENTS: u64 = 200_000;
+const MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS: u64 = 200_000;
 /// Commands are tested only if the violation occurs within this many events.
 const MAX_EVENTS_FOR_COMMAND_TRIALS: u64 = 40_000;
 /// The maximum number of commands tested. The most recent ones are chosen.
-const MAX_TESTED_COMMANDS: usize = 16;
+const MAX_COMMANDS_TESTED_AS_CAUSES: usize = 16;
 /// A violation within this time after the original one counts as the same violation, merely delayed.
 const SAME_VIOLATION_TIME_TOLERANCE: Span = Span::millis(1_000);
 /// The maximum number of events considered to happen atomically with one command.
-const MAX_EVENTS_ATOMIC_WITH_COMMAND: u64 = 64;
+const MAX_EVENTS_SIMULTANEOUS_WITH_COMMAND: u64 = 64;
 /// The number of events simulated between checks for a violation.
 const EVENTS_PER_WORK_SLICE: u64 = 500;
 /// The checkers' step budget for one trial.
-const MAX_CHECKER_STEPS: u64 = 2_000_000;
+const MAX_CHECKER_STEPS_PER_TRIAL: u64 = 2_000_000;
 
 /// The counterfactual causes of a violation.
 #[derive(Clone, Debug, PartialEq)]
@@ -71,7 +71,7 @@ impl CounterfactualTrial {
     }
 
     /// Simulates within the `event_budget` budget. Returns whether the guarantee held, or `None` if that is not known yet.
-    fn advance_and_get_guarantee_held(&mut self, event_budget: &mut u64) -> Option<bool> {
+    fn advance_until_verdict_known(&mut self, event_budget: &mut u64) -> Option<bool> {
         let over = |execution: &RunExecution, until| {
             execution.trace().events.iter().next_back().is_some_and(|last| last.at > until)
         };
@@ -97,7 +97,7 @@ impl CounterfactualTrial {
         while !self.execution.advance_verdicts_and_check_done(EVENTS_PER_WORK_SLICE * 20) {
             self.checker_steps_used += EVENTS_PER_WORK_SLICE * 20;
             *event_budget = event_budget.saturating_sub(EVENTS_PER_WORK_SLICE);
-            if self.checker_steps_used > MAX_CHECKER_STEPS {
+            if self.checker_steps_used > MAX_CHECKER_STEPS_PER_TRIAL {
                 return Some(false);
             }
             if *event_budget == 0 {
@@ -156,13 +156,13 @@ impl CounterfactualSearch {
         let mut untested_command_indices_and_events: Vec<_> =
             candidates.map(|(index, mark)| (index, mark.event)).collect();
         untested_command_indices_and_events
-            .drain(..untested_command_indices_and_events.len().saturating_sub(MAX_TESTED_COMMANDS));
+            .drain(..untested_command_indices_and_events.len().saturating_sub(MAX_COMMANDS_TESTED_AS_CAUSES));
         if violation_event.0 > MAX_EVENTS_FOR_COMMAND_TRIALS {
             untested_command_indices_and_events.clear();
         }
         let bisection_high_event_count = violation_event.0 + 1;
         let stage = match pothole_id_and_title {
-            _ if violation_event.0 > MAX_ANALYSED_EVENTS => CounterfactualStage::Done,
+            _ if violation_event.0 > MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS => CounterfactualStage::Done,
             Some(_) => CounterfactualStage::FixBugAfterEvents(bisection_high_event_count),
             None => CounterfactualStage::WithoutCommand(0),
         };
@@ -224,7 +224,7 @@ impl CounterfactualSearch {
     }
 
     /// Simulates about `event_budget` events. Returns true when the search has finished.
-    pub fn advance_and_check_done(&mut self, playback: &Playback, mut event_budget: u64) -> bool {
+    pub fn simulate_and_report_if_done(&mut self, playback: &Playback, mut event_budget: u64) -> bool {
         while event_budget > 0 {
             if self.current_trial.is_none() {
                 let Some(run) = self.next_trial_run(playback) else {
@@ -238,7 +238,7 @@ impl CounterfactualSearch {
             let Some(held) = self
                 .current_trial
                 .as_mut()
-                .and_then(|trial| trial.advance_and_get_guarantee_held(&mut event_budget))
+                .and_then(|trial| trial.advance_until_verdict_known(&mut event_budget))
             else {
                 break;
             };
@@ -250,13 +250,13 @@ impl CounterfactualSearch {
                 self.stage = CounterfactualStage::Done;
                 return true;
             }
-            self.finish_trial(playback, held, trial);
+            self.record_trial_and_advance_stage(playback, held, trial);
         }
         matches!(self.stage, CounterfactualStage::Done)
     }
 
     /// Records whether the guarantee held in the finished trial and chooses the next stage.
-    fn finish_trial(
+    fn record_trial_and_advance_stage(
         &mut self,
         playback: &Playback,
         guarantee_held: bool,
@@ -314,12 +314,12 @@ impl CounterfactualSearch {
         // A command and the events that it triggers happen atomically.
         let moment = playback.moment_after_events(self.bisection_high_event_count);
         let atomic = (self.bisection_high_event_count
-            ..self.bisection_high_event_count + MAX_EVENTS_ATOMIC_WITH_COMMAND)
+            ..self.bisection_high_event_count + MAX_EVENTS_SIMULTANEOUS_WITH_COMMAND)
             .take_while(|end| playback.moment_after_events(*end) == moment);
         let end = atomic.last().unwrap_or(self.bisection_high_event_count).min(trace.events.len() as u64);
         let facts = |trace: &Trace, from: u64, to: u64| -> Vec<(EventId, bool, String)> {
-            let range = trace.facts.first_index_from_event(EventId(from))
-                ..trace.facts.first_index_from_event(EventId(to));
+            let range = trace.facts.first_index_at_or_after(EventId(from))
+                ..trace.facts.first_index_at_or_after(EventId(to));
             let facts = trace.facts.range(range);
             facts.map(|fact| (fact.event, fact.matters, fact.sentence.to_string())).collect()
         };

@@ -26,7 +26,7 @@ macro_rules! aliases {
         }
         impl InvariantApplicability {
             Now => AppliesNow;
-            Later => AppliesAfterHealing;
+            Later => SuspendedUntilFaultsHeal;
             Never => NotGuaranteed;
         }
     } };
@@ -41,13 +41,14 @@ macro_rules! aliases {
         impl CausalCone {
             fn of(trace: &Trace, event: EventId) -> Self => of_event;
             fn between(trace: &Trace, send_event: EventId, delivery_event: EventId) -> Self => of_message;
-            fn grow(&mut self, trace: &Trace) => extend_future;
+            fn grow(&mut self, trace: &Trace) => add_new_events_to_future;
             fn past(&self) -> &EventSet => causal_past;
             fn future(&self) -> &EventSet => causal_future;
             fn side(&self, event: EventId) -> CausalRelation => classify_event;
             fn arrow(&self, arrow: &MessageArrow) -> CausalRelation => classify_arrow;
             fn operation(&self, operation: &OperationRecord) -> CausalRelation => classify_operation;
             fn of_actor(&self, actor: ActorId) -> (Option<Time>, Option<Time>) => concurrent_interval;
+            fn without_future(trace: &Trace, event: EventId) -> Self => with_causal_past_only;
         }
     } };
     (compare) => { sim::renamed! {
@@ -115,7 +116,7 @@ macro_rules! aliases {
         fn quoted(text: &str) -> String => to_json_string;
         fn micros(nanos: u64) -> String => format_as_micros;
         fn write(source: &ExportSource<'_>, part: &ExportSelection) -> Result<String, ExportError> => export_perfetto;
-        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => separate_coinciding_slices;
+        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => separate_slices_and_compute_durations;
         impl ChromeTraceWriter {
             fn end(self) -> String => finish;
             fn add(&mut self, phase: &str, fields: std::fmt::Arguments<'_>) => add_record;
@@ -138,7 +139,7 @@ macro_rules! aliases {
         const MOST_STEPS: usize => MAX_FORK_POINTS;
         const FUTURES: u32 => DEFAULT_FUTURES_PER_FORK;
         struct Step => ForkPoint;
-        struct Plan => ForkedFuturesPlan;
+        struct Plan => ReseededContinuationsPlan;
         struct Point => FailureProbabilityEstimate;
         struct Jump => FailureProbabilityJump;
         use Decided => PointOfNoReturn;
@@ -151,16 +152,17 @@ macro_rules! aliases {
         impl PointOfNoReturn {
             Unknown => TooFewSamples;
             Before => BeforeRunStart;
-            AtTheEnd => AtViolation;
-            Slowly => GradualRise;
+            AtTheEnd => AvoidableUntilViolation;
+            Slowly => ProbabilityRisesGradually;
         }
-        impl ForkedFuturesPlan {
+        impl ReseededContinuationsPlan {
             fn broken(&self) -> Time => first_violation_time;
             fn base(&self) -> &Run => base_run;
             fn steps(&self) -> &[ForkPoint] => fork_points;
             fn len(&self) -> u64 => future_count;
             fn future(&self, fork_index: usize, future_index: u32) -> Option<Run> => run_for_forked_future;
             fn attempt(&self, future_number: u64) -> Option<bool> => simulate_future_for_violation;
+            fn goal(&self) -> SearchGoal => violated_property;
         }
         impl ForkedFuturesEstimator {
             fn points(&self) -> &[FailureProbabilityEstimate] => estimates;
@@ -168,7 +170,7 @@ macro_rules! aliases {
             fn tell(&mut self, future_number: u64, violated: Option<bool>) => record_result;
             fn work(&mut self, max_events: u64) -> bool => advance_and_check_done;
             fn jump(&self) -> Option<FailureProbabilityJump> => largest_probability_jump;
-            fn decided(&self) -> PointOfNoReturn => point_of_no_return;
+            fn decided(&self) -> PointOfNoReturn => estimate_when_violation_became_likely;
         }
     } };
     (failure_search) => { sim::renamed! {
@@ -178,7 +180,7 @@ macro_rules! aliases {
         struct Attempt => SearchAttemptResult;
         struct Hunt => CandidateRunGenerator;
         fn look(run: &Run, goal: SearchGoal) -> (Option<FoundViolation>, u64) => run_until_violation;
-        struct Look => GoalCheckedExecution;
+        struct Look => ExecutionUntilViolation;
         use mistakes => relevant_potholes;
         use Chase => FailureSearch;
         use Progress => SearchProgress;
@@ -192,10 +194,10 @@ macro_rules! aliases {
             fn candidate(&self, number: u64) -> Run => candidate_run;
             fn attempt(&self, number: u64) -> SearchAttemptResult => run_candidate;
         }
-        impl GoalCheckedExecution {
+        impl ExecutionUntilViolation {
             fn advance(&mut self, events: u64) -> bool => advance_and_check_done;
             fn events(&self) -> u64 => event_count;
-            fn holds(&self) -> bool => is_goal_upheld;
+            fn holds(&self) -> bool => is_goal_known_to_hold;
             fn found(&self) -> Option<&FoundViolation> => violation;
             fn end(self) -> (Run, Option<FoundViolation>) => into_run_and_violation;
         }
@@ -213,18 +215,18 @@ macro_rules! aliases {
     } };
     (failure_search::relevant_potholes) => { sim::renamed! {
         fn is_on(run: &Run, pothole: &Pothole) -> bool => is_pothole_enabled;
-        fn that_break(run: &Run, goal: SearchGoal) -> impl Iterator<Item = &'static Pothole> + use<> => potholes_violating;
+        fn that_break(run: &Run, goal: SearchGoal) -> impl Iterator<Item = &'static Pothole> + use<> => potholes_able_to_violate;
     } };
     (failure_search::shrink) => { sim::renamed! {
         impl Shrinker {
             fn shallow(run: &Run, violation: FoundViolation) -> Self => without_reseeding;
-            fn deepen(&mut self) => enable_reseeding;
+            fn deepen(&mut self) => continue_with_other_seeds;
             fn is_deep(&self) -> bool => is_reseeding_enabled;
             fn best(&self) -> &Run => smallest_run;
             fn broken(&self) -> &FoundViolation => violation;
             fn made(&self) -> ShrinkStats => stats;
             fn events(&self) -> u64 => simulated_event_count;
-            fn advance(&mut self, attempts: u64) -> bool => attempt_and_check_done;
+            fn advance(&mut self, attempts: u64) -> bool => run_attempts_and_check_finished;
             fn work(&mut self, events: u64) -> bool => advance_and_check_done;
         }
     } };
@@ -244,7 +246,7 @@ macro_rules! aliases {
         use spread => distribution;
         impl FigurePlan {
             fn figure(lab: &'static dyn Lab, figure: &Figure, runs: Option<u64>) -> Result<Self, FigurePlanError> => for_figure;
-            fn distribution(run: &Run, measure: &str, seeds: u64) -> Result<Self, FigurePlanError> => for_distribution;
+            fn distribution(run: &Run, measure: &str, seeds: u64) -> Result<Self, FigurePlanError> => for_distribution_over_seeds;
             fn along(run: &Run, measure: &str, parameter: &str, values: &[String], summaries: &[Statistic], seeds: u64) -> Result<Self, FigurePlanError> => for_parameter_sweep;
             fn names(&self) -> &[String] => curve_names;
             fn pieces(&self) -> u64 => task_count;
@@ -257,7 +259,7 @@ macro_rules! aliases {
         impl FigureComputation {
             fn advance(&mut self, max_events: u64) -> bool => advance_and_check_done;
             fn claim(&mut self) -> Option<u64> => claim_next_task;
-            fn take(&mut self, piece: u64, result: FigureTaskResult) => record_result;
+            fn take(&mut self, piece: u64, result: FigureTaskResult) => record_task_result;
             fn done(&self) -> u64 => finished_task_count;
             fn share(&self) -> f32 => fraction_done;
         }
@@ -277,7 +279,7 @@ macro_rules! aliases {
         fn round_step(min_step: f64) -> f64 => round_up_to_nice_step;
         impl EmpiricalDistribution {
             fn runs(&self) -> u64 => run_count;
-            fn beyond(&self) -> u64 => missing_value_count;
+            fn beyond(&self) -> u64 => runs_without_value_count;
             fn steps(&self) -> Vec<(f64, f64)> => cdf_points;
             fn bins(&self, target_bin_count: usize) -> Vec<HistogramBin> => histogram;
         }
@@ -332,12 +334,12 @@ macro_rules! aliases {
             fn is_promised(&self) -> bool => is_main_guarantee_claimed;
             fn feed(&mut self, trace: &Trace) => feed_new_history_steps;
             fn rewind(&mut self, trace: &Trace, parameters: &Parameters) => rebuild_after_truncation;
-            fn decide(&mut self, max_steps: u64) -> (u64, bool) => advance_verdicts;
+            fn decide(&mut self, max_steps: u64) -> (u64, bool) => run_checkers_within_budget;
             fn work(&mut self, max_steps: u64) -> bool => advance_and_check_new_result;
             fn idle(&self) -> bool => is_finished;
-            fn knows_the_model(&self) -> bool => is_history_verdict_main_result;
+            fn knows_the_model(&self) -> bool => is_history_verdict_the_headline;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
-            fn verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict => main_verdict;
+            fn verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict => main_guarantee_verdict;
             fn evidence(&self, trace: &Trace) -> Option<Counterexample> => main_counterexample;
         }
     } };
@@ -348,11 +350,11 @@ macro_rules! aliases {
         use Acted => IssuedCommand;
         use BadAct => RunEditError;
         use MEMORY_BUDGET => DEFAULT_MEMORY_BUDGET_BYTES;
-        use Matters => SignificantEvent;
+        use Matters => SignificantEventReached;
         use Progress => PlaybackProgress;
         use Branch => TimelineBranch;
         impl Playback {
-            fn warning(&self) -> Option<&str> => replay_warning;
+            fn warning(&self) -> Option<&str> => replay_mismatch_warning;
             fn shown(&self) -> RunPosition => shown_moment;
             fn events(&self) -> EventId => shown_event_count;
             fn rewritten(&self) -> u64 => trace_version;
@@ -361,7 +363,7 @@ macro_rules! aliases {
             fn in_past(&self) -> bool => is_showing_past;
             fn stopped(&self) -> Option<&str> => stop_reason;
             fn note_survived(&mut self, parameters: &Parameters, runs: u64) => record_violation_free_runs;
-            fn survived(&self) -> u64 => violation_free_run_count;
+            fn survived(&self) -> u64 => other_runs_without_violation_count;
             fn digest(&self) -> u64 => trace_digest;
             fn chaos(&self) -> &[TimedCommand] => chaos_generated_commands;
             fn standings(&self) -> Vec<(&'static Invariant, InvariantStatus)> => invariant_statuses;
@@ -370,7 +372,7 @@ macro_rules! aliases {
             fn measures(&self) -> Vec<(&'static MeasureSpec, f64)> => measure_values;
             fn memory(&self) -> MemoryUsage => memory_usage;
             fn set_most_events(&mut self, events: u64) => set_max_events;
-            fn judged(&self) -> (check::names::Guarantee, bool) => main_guarantee_and_is_claimed;
+            fn judged(&self) -> (check::names::Guarantee, bool) => main_guarantee_and_whether_claimed;
             fn judges_the_history(&self) -> bool => has_history_verdict;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
             fn verdict(&self) -> &LiveVerdict => main_verdict;
@@ -378,11 +380,11 @@ macro_rules! aliases {
             fn broken_promise(&self) -> Option<(&GuaranteeStatus, &GuaranteeViolation)> => first_violated_guarantee;
             fn idle(&self) -> Vec<IneffectiveCommand> => ineffective_commands;
             fn unserved(&self) -> Option<&Outage> => current_outage;
-            fn counts(&self, invariant: &str, event: EventId) -> bool => is_violation_a_failure;
+            fn counts(&self, invariant: &str, event: EventId) -> bool => violation_counts_as_failure;
             fn due(&self, invariant: &str) -> InvariantApplicability => invariant_applicability;
             fn evidence(&self) -> Option<&Counterexample> => counterexample;
             fn blame(&self, guarantee: &str) -> ViolationCause => attribute_violation;
-            fn decide(&mut self, max_events: u64) -> bool => advance_decisive_step_search;
+            fn decide(&mut self, max_events: u64) -> bool => advance_counterfactual_searches;
             fn decided(&self) -> usize => finished_counterfactual_search_count;
             fn decisive(&self, matches: impl Fn(&CounterfactualCauses) -> bool) -> Option<&CounterfactualCauses> => find_counterfactual_causes;
             fn why(&self, event: EventId) -> Vec<ExplanationStep> => explain_event;
@@ -409,7 +411,7 @@ macro_rules! aliases {
     } };
     (playback::lesson_support) => { sim::renamed! {
         impl Playback {
-            fn branch_to(&mut self, run: Run, shown: RunPosition) => show_run_on_branch;
+            fn branch_to(&mut self, run: Run, shown: RunPosition) => switch_run_keeping_old_branch;
             fn open_beside(&mut self, run: Run, to: RunPosition, name: &str) => open_on_new_branch;
             fn broken_at(&self, guarantee: &str) -> Option<(Time, EventId)> => violation_time_and_event;
         }
@@ -421,9 +423,10 @@ macro_rules! aliases {
             fn show(&mut self, to: RunPosition) => jump_to;
             fn moment_of(&self, event: EventId) -> Option<RunPosition> => moment_after_event;
             fn just_before(&self, event: EventId) -> RunPosition => moment_before_event;
-            fn next_that_matters(&mut self) -> Option<SignificantEvent> => seek_next_significant_event;
-            fn step_to_next_that_matters(&mut self) -> bool => step_to_next_significant;
-            fn back_to_previous_that_matters(&mut self) -> bool => step_to_previous_significant;
+            fn next_that_matters(&mut self) -> Option<SignificantEventReached> => seek_next_significant_event;
+            fn step_to_next_that_matters(&mut self) -> bool => try_seek_next_significant_event;
+            fn back_to_previous_that_matters(&mut self) -> bool => step_to_previous_significant_event;
+            fn step(&mut self) -> bool => step_one_event;
         }
     } };
     (plot) => { sim::renamed! {
@@ -447,7 +450,7 @@ macro_rules! aliases {
     (plot::time_series) => { sim::renamed! {
         struct Series => TimeSeries;
         impl TimeSeries {
-            fn sloping() -> Self => interpolated;
+            fn sloping() -> Self => new_linearly_interpolated;
             fn steps() -> Self => step_function;
             fn is_steps(&self) -> bool => is_step_function;
             fn value(&self, at: f64) -> Option<f64> => value_at;
@@ -463,7 +466,7 @@ macro_rules! aliases {
         fn execute(run: &Run) -> RunReport => execute_run;
         struct Report => RunReport;
         struct AtEnd => FinalClusterState;
-        struct Leads => LeaderReport;
+        struct Leads => SelfDeclaredLeader;
         struct Told => LastClientResponse;
         struct Operations => OperationCounts;
         use Measures => MeasureValues;
@@ -472,14 +475,14 @@ macro_rules! aliases {
         impl RunExecution {
             fn set_most_events(&mut self, events: u64) => set_max_events;
             fn advance(&mut self, max_events: u64) -> bool => advance_and_check_ended;
-            fn share(&self) -> f32 => fraction_elapsed;
+            fn share(&self) -> f32 => fraction_of_virtual_time_elapsed;
             fn undecidable(&self) -> Option<String> => uncheckable_reason;
             fn judge(&mut self, max_steps: u64) -> bool => advance_checkers_and_check_done;
             fn events(&self) -> EventId => event_count;
             fn digest(&self) -> u64 => trace_digest;
             fn stopped(&self) -> Option<&str> => stop_reason;
             fn standings(&self) -> &[InvariantStatus] => invariant_statuses;
-            fn verdict(&self) -> LiveVerdict => main_verdict;
+            fn verdict(&self) -> LiveVerdict => main_guarantee_verdict;
             fn promises(&self) -> Vec<GuaranteeStatus> => guarantee_statuses;
             fn evidence(&self) -> Option<crate::live_checker::Counterexample> => counterexample;
             fn measures(&self) -> Vec<f64> => measure_values;
@@ -489,7 +492,7 @@ macro_rules! aliases {
         impl RunReport { fn broken(&self) -> bool => has_violation; }
         impl OperationCounts {
             fn of(trace: &Trace) -> Self => from_trace;
-            fn beside(&self, measure: &str) -> Option<String> => latency_caveat;
+            fn beside(&self, measure: &str) -> Option<String> => unanswered_requests_caveat;
         }
     } };
     (run) => { sim::renamed! {
@@ -505,7 +508,7 @@ macro_rules! aliases {
         use NotSeeds => ParseSeedRangeError;
         struct Violation => SweepViolationRecord;
         fn one(run: &Run, seed: u64) -> SeedResult => execute_with_seed;
-        fn whole(run: &Run) -> SeedResult => execute_with_own_seed;
+        fn whole(run: &Run) -> SeedResult => execute_run_for_sweep;
         fn replay(run: &Run) -> String => replay_command_line;
         struct Difference => NondeterminismError;
         fn twice(run: &Run, seed: u64) -> Result<(), NondeterminismError> => check_seed_determinism;

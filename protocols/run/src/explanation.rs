@@ -36,13 +36,13 @@ pub struct ExplanationStep {
 /// The maximum number of events visited when following one chain of causes.
 const MAX_CAUSAL_CHAIN_EVENTS: u32 = 2_000;
 /// The maximum number of an actor's events searched for the other responses of a quorum.
-const MAX_RESPONSE_LOOKBACK_EVENTS: usize = 200;
+const MAX_QUORUM_RESPONSE_LOOKBACK_EVENTS: usize = 200;
 /// The maximum number of events collected from the causal past of a violation.
 const MAX_CAUSAL_PAST_EVENTS: usize = 100_000;
 /// The maximum number of steps in the explanation of an event, including the event itself.
 const MAX_EXPLANATION_STEPS: usize = 10;
 /// The maximum number of steps in the explanation of a violation, unless its counterexample has more operations.
-const MAX_VIOLATION_STEPS: usize = 10;
+const MAX_VIOLATION_EXPLANATION_STEPS: usize = 10;
 
 /// Follows the description of a command that chaos issued.
 const CHAOS_COMMAND_SUFFIX: &str = " (chaos)";
@@ -194,7 +194,7 @@ impl<'a> TraceExplainer<'a> {
         };
         let mut responses = vec![last];
         let (mut at, mut before) = (record.previous, event);
-        for _ in 0..MAX_RESPONSE_LOOKBACK_EVENTS {
+        for _ in 0..MAX_QUORUM_RESPONSE_LOOKBACK_EVENTS {
             // An earlier significant event marks the end of the previous round.
             let Some(earlier) = self.trace.event(at).filter(|_| at < before && !matters(at)) else { break };
             let is_new = |arrow: &MessageArrow| {
@@ -265,7 +265,7 @@ impl<'a> TraceExplainer<'a> {
 
     /// For a timer that fired although no message was lost, finds the crash or pause of the node whose message had set
     /// it.
-    fn stopped_sender_before_timeout(&self, record: EventRecord) -> Option<ExplanationStep> {
+    fn explain_timeout_by_stopped_sender(&self, record: EventRecord) -> Option<ExplanationStep> {
         let EventKind::Timer(_) = record.kind else { return None };
         let set = self.trace.event(record.trigger)?;
         let EventKind::Deliver(id) = set.kind else { return None };
@@ -304,7 +304,7 @@ impl<'a> TraceExplainer<'a> {
                 break;
             }
             if let (Some(stopped_sender_before_timeout), None) =
-                (self.stopped_sender_before_timeout(record), command)
+                (self.explain_timeout_by_stopped_sender(record), command)
             {
                 steps.push(stopped_sender_before_timeout);
                 break;
@@ -426,7 +426,8 @@ impl<'a> TraceExplainer<'a> {
                         .lost_message_before_timeout(*event, record)
                         .and_then(|(_, arrow)| self.explain_loss_cause(&arrow));
                     commands.extend(
-                        lost.or_else(|| self.stopped_sender_before_timeout(record)).map(|step| step.event),
+                        lost.or_else(|| self.explain_timeout_by_stopped_sender(record))
+                            .map(|step| step.event),
                     );
                 }
                 _ => {}
@@ -507,7 +508,7 @@ impl<'a> TraceExplainer<'a> {
         moments.retain(|(_, step)| {
             seen.insert((step.at, step.sentence.trim_end_matches(CHAOS_COMMAND_SUFFIX).to_owned()))
         });
-        moments.truncate(MAX_VIOLATION_STEPS.max(operations.len()));
+        moments.truncate(MAX_VIOLATION_EXPLANATION_STEPS.max(operations.len()));
         let mut steps: Vec<ExplanationStep> = moments.into_iter().map(|(_, step)| step).collect();
         steps.sort_by_key(|step| step.event);
         steps

@@ -5,13 +5,13 @@
 //! estimates the probability of failure from that moment. The step at which this probability jumps is the point of no
 //! return.
 //!
-//! Each future is a pure function of its number ([`ForkedFuturesPlan::run_for_forked_future`]), so futures can run on any thread and in any order.
+//! Each future is a pure function of its number ([`ReseededContinuationsPlan::run_for_forked_future`]), so futures can run on any thread and in any order.
 //! They are numbered round-robin across the moments: one round gives every moment a sample, and later rounds refine the
 //! curve.
 //!
 //! [`FailureProbabilityEstimate::confidence_interval`] gives the 95 % confidence interval of each estimate (Wilson 1927).
 
-use crate::failure_search::{GoalCheckedExecution, SearchGoal};
+use crate::failure_search::{ExecutionUntilViolation, SearchGoal};
 use crate::playback::Playback;
 use crate::run::Run;
 use sim::chaos::ChaosLevel;
@@ -29,7 +29,7 @@ const MIN_SAMPLES_FOR_PROBABILITY_JUMP: u32 = 12;
 /// The minimum increase in failure probability that counts as a jump.
 const MIN_PROBABILITY_JUMP: f64 = 0.25;
 /// The minimum time for which futures continue past the original violation.
-const MIN_TIME_AFTER_VIOLATION: Span = Span::millis(1_000);
+const MIN_SIMULATED_TIME_PAST_VIOLATION: Span = Span::millis(1_000);
 
 /// A moment at which the run is forked, and the event just before it.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,7 +47,7 @@ pub struct ForkPoint {
 /// The futures (reseeded continuations of a failing run) to simulate: the base run, the violation to look for and the fork
 /// points.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ForkedFuturesPlan {
+pub struct ReseededContinuationsPlan {
     base_run: Run,
     goal: SearchGoal,
     first_violation_time: Time,
@@ -108,9 +108,9 @@ pub enum PointOfNoReturn {
     /// Most futures fail even when forked at the start of the run.
     BeforeRunStart,
     /// The outcome was open until the violation itself: many futures from the last fork point still avoid it.
-    AtViolation,
+    AvoidableUntilViolation,
     /// The probability rises gradually, with no large jump.
-    GradualRise,
+    ProbabilityRisesGradually,
 }
 
 /// Returns the earliest violation of an offered guarantee or an invariant up to the moment shown, with its time and
@@ -119,7 +119,7 @@ pub fn first_violation(playback: &Playback) -> Option<(SearchGoal, Time, EventId
     playback.all_violations().into_iter().min_by_key(|(_, _, event)| *event)
 }
 
-impl ForkedFuturesPlan {
+impl ReseededContinuationsPlan {
     /// Plans `futures_per_fork` futures per step for the earliest violation up to the moment shown. Returns `None` if there is
     /// no violation.
     pub fn new(playback: &Playback, futures_per_fork: u32) -> Option<Self> {
@@ -129,7 +129,7 @@ impl ForkedFuturesPlan {
         // Give all futures the same length, long enough to catch a violation that merely comes later. With chaos, the
         // faults depend on the length of the run, so it must not change.
         if base_run.chaos == ChaosLevel::None {
-            let after = Span(MIN_TIME_AFTER_VIOLATION.0.max(first_violation_time.0 / 4));
+            let after = Span(MIN_SIMULATED_TIME_PAST_VIOLATION.0.max(first_violation_time.0 / 4));
             base_run.end = (first_violation_time + after).min(base_run.end);
         }
         let fork_points = choose_fork_points(playback, event);
@@ -143,7 +143,7 @@ impl ForkedFuturesPlan {
     }
 
     /// The guarantee or invariant whose violation is being analysed.
-    pub fn goal(&self) -> SearchGoal {
+    pub fn violated_property(&self) -> SearchGoal {
         self.goal
     }
 
@@ -191,15 +191,15 @@ impl ForkedFuturesPlan {
     /// inconclusive.
     pub fn simulate_future_for_violation(&self, future_number: u64) -> Option<bool> {
         let (step, which) = self.fork_and_future_index(future_number);
-        let mut check = GoalCheckedExecution::new(self.run_for_forked_future(step, which)?, self.goal);
+        let mut check = ExecutionUntilViolation::new(self.run_for_forked_future(step, which)?, self.goal);
         while !check.advance_and_check_done(u64::MAX) {}
         was_goal_violated(check)
     }
 }
 
 /// Whether a finished future violated the guarantee. `None` if the simulation or its checkers gave up.
-fn was_goal_violated(check: GoalCheckedExecution) -> Option<bool> {
-    let holds = check.is_goal_upheld();
+fn was_goal_violated(check: ExecutionUntilViolation) -> Option<bool> {
+    let holds = check.is_goal_known_to_hold();
     let broke = check.violation().is_some();
     (broke || holds).then_some(broke)
 }
@@ -208,7 +208,7 @@ fn was_goal_violated(check: GoalCheckedExecution) -> Option<bool> {
 /// responses.
 fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<ForkPoint> {
     let trace = playback.trace();
-    let facts = trace.facts.range(..trace.facts.first_index_from_event(violation_event));
+    let facts = trace.facts.range(..trace.facts.first_index_at_or_after(violation_event));
     let mut events: Vec<EventId> = facts.filter(|fact| fact.matters).map(|fact| fact.event).collect();
     events.extend(trace.story.marks.iter().map(|mark| mark.event).filter(|event| *event < violation_event));
     let answers = trace.history.iter().filter(|(_, step)| matches!(step, HistoryStep::Completed(_)));
@@ -238,31 +238,38 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     steps
 }
 
-/// Executes a [`ForkedFuturesPlan`] and accumulates its results.
+/// Executes a [`ReseededContinuationsPlan`] and accumulates its results.
 pub struct ForkedFuturesEstimator {
-    plan: ForkedFuturesPlan,
-    estimates: Vec<FailureProbabilityEstimate>,
+    plan: ReseededContinuationsPlan,
+    failure_probability_estimates: Vec<FailureProbabilityEstimate>,
     finished_future_count: u64,
     next_future_number: u64,
     /// The number and state of the future that [`Self::advance_and_check_done`] is simulating.
-    current_future: Option<(u64, GoalCheckedExecution)>,
+    future_being_simulated: Option<(u64, ExecutionUntilViolation)>,
 }
 
 impl ForkedFuturesEstimator {
     /// Starts on `plan` with no results.
-    pub fn new(plan: ForkedFuturesPlan) -> Self {
-        let estimates = vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
-        Self { plan, estimates, finished_future_count: 0, next_future_number: 0, current_future: None }
+    pub fn new(plan: ReseededContinuationsPlan) -> Self {
+        let failure_probability_estimates =
+            vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
+        Self {
+            plan,
+            failure_probability_estimates,
+            finished_future_count: 0,
+            next_future_number: 0,
+            future_being_simulated: None,
+        }
     }
 
     /// The plan being executed.
-    pub fn plan(&self) -> &ForkedFuturesPlan {
+    pub fn plan(&self) -> &ReseededContinuationsPlan {
         &self.plan
     }
 
     /// The results so far, one per step.
     pub fn estimates(&self) -> &[FailureProbabilityEstimate] {
-        &self.estimates
+        &self.failure_probability_estimates
     }
 
     /// The number of futures finished.
@@ -278,7 +285,7 @@ impl ForkedFuturesEstimator {
     /// Records the result of a future: whether it violated the guarantee, or `None` if it was inconclusive.
     pub fn record_result(&mut self, future_number: u64, violated: Option<bool>) {
         let (step, which) = self.plan.fork_and_future_index(future_number);
-        let Some(point) = self.estimates.get_mut(step) else { return };
+        let Some(point) = self.failure_probability_estimates.get_mut(step) else { return };
         self.finished_future_count += 1;
         let Some(violated) = violated else { return };
         point.tried += 1;
@@ -290,23 +297,23 @@ impl ForkedFuturesEstimator {
 
     /// Simulates about `max_events` events on this thread. Returns true when every future has finished.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
-        if self.next_future_number >= self.plan.future_count() && self.current_future.is_none() {
+        if self.next_future_number >= self.plan.future_count() && self.future_being_simulated.is_none() {
             return true;
         }
-        let (future_number, mut check) = match self.current_future.take() {
+        let (future_number, mut check) = match self.future_being_simulated.take() {
             Some(in_progress) => in_progress,
             None => {
                 let future_number = self.next_future_number;
                 self.next_future_number += 1;
                 let (step, which) = self.plan.fork_and_future_index(future_number);
                 let Some(run) = self.plan.run_for_forked_future(step, which) else { return true };
-                (future_number, GoalCheckedExecution::new(run, self.plan.goal))
+                (future_number, ExecutionUntilViolation::new(run, self.plan.goal))
             }
         };
         if check.advance_and_check_done(max_events) {
             self.record_result(future_number, was_goal_violated(check));
         } else {
-            self.current_future = Some((future_number, check));
+            self.future_being_simulated = Some((future_number, check));
         }
         self.is_done()
     }
@@ -314,7 +321,7 @@ impl ForkedFuturesEstimator {
     /// Returns the largest jump in failure probability that is at least 0.25 and whose confidence intervals do not
     /// overlap.
     pub fn largest_probability_jump(&self) -> Option<FailureProbabilityJump> {
-        let pairs = self.estimates.windows(2).enumerate().filter_map(|(at, pair)| {
+        let pairs = self.failure_probability_estimates.windows(2).enumerate().filter_map(|(at, pair)| {
             let tried = pair.iter().all(|point| point.tried >= MIN_SAMPLES_FOR_PROBABILITY_JUMP);
             let (before, after) = (pair[0].failure_fraction()?, pair[1].failure_fraction()?);
             let apart = pair[0].confidence_interval().1 <= pair[1].confidence_interval().0;
@@ -328,22 +335,28 @@ impl ForkedFuturesEstimator {
     }
 
     /// Concludes when the violation became likely, based on the futures finished so far.
-    pub fn point_of_no_return(&self) -> PointOfNoReturn {
+    pub fn estimate_when_violation_became_likely(&self) -> PointOfNoReturn {
         if let Some(jump) = self.largest_probability_jump() {
             return PointOfNoReturn::At(jump);
         }
-        let (Some(first), Some(last)) = (self.estimates.first(), self.estimates.last()) else {
+        let (Some(first), Some(last)) =
+            (self.failure_probability_estimates.first(), self.failure_probability_estimates.last())
+        else {
             return PointOfNoReturn::TooFewSamples;
         };
-        if self.estimates.iter().any(|point| point.tried < MIN_SAMPLES_FOR_PROBABILITY_JUMP) {
+        if self
+            .failure_probability_estimates
+            .iter()
+            .any(|point| point.tried < MIN_SAMPLES_FOR_PROBABILITY_JUMP)
+        {
             PointOfNoReturn::TooFewSamples
         } else if first.confidence_interval().0 > 1.0 - MIN_PROBABILITY_JUMP {
             PointOfNoReturn::BeforeRunStart
         } else if last.confidence_interval().1 <= 1.0 - MIN_PROBABILITY_JUMP {
             // The violation itself acts as a final step, after which every future has failed.
-            PointOfNoReturn::AtViolation
+            PointOfNoReturn::AvoidableUntilViolation
         } else {
-            PointOfNoReturn::GradualRise
+            PointOfNoReturn::ProbabilityRisesGradually
         }
     }
 }

@@ -41,7 +41,7 @@ pub enum GuaranteeOfferStatus {
 }
 
 /// The reason shown for [`GuaranteeOfferStatus::OfferedAfterHealing`].
-const AFTER_HEALING_REASON: &str = "Checked once all faults have healed.";
+const CHECKED_AFTER_HEALING_TEXT: &str = "Checked once all faults have healed.";
 
 impl GuaranteeOfferStatus {
     /// The reason why the guarantee is not offered, or `None` if it is.
@@ -49,7 +49,7 @@ impl GuaranteeOfferStatus {
         match self {
             GuaranteeOfferStatus::Offered => None,
             GuaranteeOfferStatus::No(why) | GuaranteeOfferStatus::Outside(why) => Some(why),
-            GuaranteeOfferStatus::OfferedAfterHealing => Some(AFTER_HEALING_REASON),
+            GuaranteeOfferStatus::OfferedAfterHealing => Some(CHECKED_AFTER_HEALING_TEXT),
         }
     }
 }
@@ -82,35 +82,34 @@ pub(crate) fn guarantee_statuses(
     shown: RunPosition,
 ) -> Vec<GuaranteeStatus> {
     let lab = run.lab();
-    let mut terms = offered_guarantees::guarantees_after_events(lab, &run.parameters, trace, event_count);
+    let mut terms =
+        offered_guarantees::offered_guarantees_after_events(lab, &run.parameters, trace, event_count);
     for guarantee in checker.checked_guarantees() {
-        if terms.iter().all(|term| term.claim.guarantee != guarantee.name()) {
-            let claim = offered_guarantees::empty_claim(guarantee.name());
+        if terms.iter().all(|term| term.claimed_by_lab.guarantee != guarantee.name()) {
+            let claimed_by_lab = offered_guarantees::claim_for_unoffered_guarantee(guarantee.name());
             terms.push(CheckedGuarantee {
-                claim,
-                not_offered_reason: Some(offered_guarantees::NEVER_OFFERED_REASON.to_owned()),
+                claimed_by_lab,
+                not_offered_reason: Some(offered_guarantees::GUARANTEE_NEVER_OFFERED_TEXT.to_owned()),
             });
         }
     }
-    let commands = blame::effective_commands(trace, event_count);
+    let commands = blame::commands_that_took_effect(trace, event_count);
     let mended = crate::liveness::are_all_faults_healed(trace, event_count);
-    let status = |CheckedGuarantee { claim, not_offered_reason }: &CheckedGuarantee| {
+    let status = |CheckedGuarantee { claimed_by_lab, not_offered_reason }: &CheckedGuarantee| {
         let checked_from_history =
-            claim.guarantee.parse().ok().filter(|guarantee| checker.is_checking(*guarantee));
+            claimed_by_lab.guarantee.parse().ok().filter(|guarantee| checker.is_checking(*guarantee));
         let mut is_monitored = true;
-        let (holds, broken) = match (claim.guarantee, checked_from_history) {
+        let (holds, broken) = match (claimed_by_lab.guarantee, checked_from_history) {
             ("no-lost-write", _) => {
                 let broken = checker.lost_write_detector.first_violation(trace, event_count);
                 (Some(broken.is_none()), broken)
             }
             ("progress", _) => {
                 is_monitored = not_offered_reason.is_none();
-                let broken = crate::liveness::first_liveness_violation(trace, claim, shown.at);
+                let broken = crate::liveness::first_liveness_violation(trace, claimed_by_lab, shown.at);
                 (Some(broken.is_none()), broken)
             }
-            (_, Some(guarantee)) => {
-                history_guarantee_holds_and_violation(guarantee, checker, trace, event_count)
-            }
+            (_, Some(guarantee)) => history_verdict_and_violation(guarantee, checker, trace, event_count),
             (name, None) => {
                 is_monitored = not_offered_reason.is_none();
                 invariant_holds_and_violation(run, trace, name, event_count)
@@ -120,8 +119,14 @@ pub(crate) fn guarantee_statuses(
         // nothing.
         let holds = holds.filter(|holds| !*holds || is_monitored);
         let outside = || match &broken {
-            Some(breach) => Some(attribute_violation(run, trace, claim.guarantee, breach.event)),
-            None => blame::blame_outside_fault_model(run, claim, claim.guarantee, &terms, &commands),
+            Some(breach) => Some(attribute_violation(run, trace, claimed_by_lab.guarantee, breach.event)),
+            None => blame::find_command_outside_fault_model(
+                run,
+                claimed_by_lab,
+                claimed_by_lab.guarantee,
+                &terms,
+                &commands,
+            ),
         };
         let promised = match not_offered_reason {
             Some(why) => GuaranteeOfferStatus::No(why.clone()),
@@ -132,16 +137,18 @@ pub(crate) fn guarantee_statuses(
                 _ => GuaranteeOfferStatus::Offered,
             },
         };
-        let later = !mended && broken.is_none() && blame::applies_after_healing(lab, claim.guarantee);
+        let later = !mended
+            && broken.is_none()
+            && blame::guarantee_applies_only_after_healing(lab, claimed_by_lab.guarantee);
         if later && promised == GuaranteeOfferStatus::Offered {
             return GuaranteeStatus {
-                guarantee: claim.guarantee,
+                guarantee: claimed_by_lab.guarantee,
                 holds: None,
                 broken,
                 promised: GuaranteeOfferStatus::OfferedAfterHealing,
             };
         }
-        GuaranteeStatus { guarantee: claim.guarantee, holds, broken, promised }
+        GuaranteeStatus { guarantee: claimed_by_lab.guarantee, holds, broken, promised }
     };
     terms.iter().map(status).collect()
 }
@@ -157,11 +164,15 @@ pub(crate) fn violation_time_and_event(
     event_count: EventId,
 ) -> Option<(Time, EventId)> {
     if matches!(name, "no-lost-write" | "progress") {
-        let terms =
-            offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, event_count);
-        let term = terms.iter().find(|term| term.claim.guarantee == name)?;
+        let terms = offered_guarantees::offered_guarantees_after_events(
+            run.lab(),
+            &run.parameters,
+            trace,
+            event_count,
+        );
+        let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == name)?;
         let breach = match name {
-            "progress" => crate::liveness::first_liveness_violation(trace, &term.claim, shown.at),
+            "progress" => crate::liveness::first_liveness_violation(trace, &term.claimed_by_lab, shown.at),
             _ => checker.lost_write_detector.first_violation(trace, event_count),
         }?;
         return Some((breach.at, breach.event));
@@ -178,9 +189,13 @@ pub(crate) fn violation_time_and_event(
 /// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee that
 /// the settings do not offer.
 pub fn is_violation_a_failure(run: &Run, trace: &Trace, invariant: &str, event: EventId) -> bool {
-    let terms =
-        offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, EventId(event.0 + 1));
-    terms.iter().all(|term| term.claim.guarantee != invariant || term.not_offered_reason.is_none())
+    let terms = offered_guarantees::offered_guarantees_after_events(
+        run.lab(),
+        &run.parameters,
+        trace,
+        EventId(event.0 + 1),
+    );
+    terms.iter().all(|term| term.claimed_by_lab.guarantee != invariant || term.not_offered_reason.is_none())
 }
 
 /// Returns whether a guarantee implemented as one of the lab's invariants holds, and its violation if not.
@@ -215,7 +230,7 @@ fn first_invariant_violation<'a>(
 }
 
 /// Returns whether a guarantee checked from the history holds, and its violation if not.
-fn history_guarantee_holds_and_violation(
+fn history_verdict_and_violation(
     guarantee: Guarantee,
     checker: &LiveChecker,
     trace: &Trace,

@@ -38,7 +38,7 @@ pub fn describe_guarantee(lab: &dyn Lab, id: &str) -> GuaranteeDescription {
 
 /// Returns the display text for a guarantee that the checkers know. For any other ID, the text is derived from the ID.
 pub fn describe_standard_guarantee(id: &str) -> GuaranteeDescription {
-    match STANDARD_GUARANTEES.iter().find(|(known, ..)| *known == id) {
+    match STANDARD_GUARANTEE_DESCRIPTIONS.iter().find(|(known, ..)| *known == id) {
         Some(&(_, title, violation_name, definition)) => {
             GuaranteeDescription { title: title.into(), definition, violation_name: violation_name.into() }
         }
@@ -53,7 +53,8 @@ pub fn describe_standard_guarantee(id: &str) -> GuaranteeDescription {
 /// A few words on what went wrong, given the sentence that describes the violation: "Stale read", "Offset 16 was never
 /// processed".
 pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
-    let quotes = lab.names().get(NameKind::Guarantee, id).is_some_and(|name| name.has_headline_in_sentence());
+    let quotes =
+        lab.names().get(NameKind::Guarantee, id).is_some_and(|name| name.derives_headline_from_sentence());
     match sentence.split_once(": ") {
         Some((clause, _)) if quotes && clause.chars().count() <= MAX_HEADLINE_CHARS => capitalized(clause),
         _ => describe_guarantee(lab, id).violation_name.into_owned(),
@@ -62,7 +63,7 @@ pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
 
 /// ID, title, violation and definition.
 #[rustfmt::skip]
-const STANDARD_GUARANTEES: &[(&str, &str, &str, &str)] = &[
+const STANDARD_GUARANTEE_DESCRIPTIONS: &[(&str, &str, &str, &str)] = &[
     ("linearizable", "Linearizability", "Not linearizable",
         "Every operation appears to take effect at one instant between its request and its response."),
     ("sequential", "Sequential consistency", "Not sequentially consistent",
@@ -154,7 +155,7 @@ mod tests {
 
     #[test]
     fn every_guarantee_that_the_checkers_know_is_defined() {
-        let ids: Vec<&str> = STANDARD_GUARANTEES.iter().map(|(id, ..)| *id).collect();
+        let ids: Vec<&str> = STANDARD_GUARANTEE_DESCRIPTIONS.iter().map(|(id, ..)| *id).collect();
         let known: Vec<&str> = Guarantee::ALL.iter().map(|guarantee| guarantee.name()).collect();
         assert_eq!(ids, known);
     }

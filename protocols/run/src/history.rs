@@ -56,7 +56,7 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
 }
 
 /// The number of history steps within the first `events` events.
-pub(crate) fn history_steps_before(trace: &Trace, events: EventId) -> usize {
+pub(crate) fn history_step_count_before_event(trace: &Trace, events: EventId) -> usize {
     trace.history.partition_point(|(event, _)| *event < events)
 }
 
@@ -131,7 +131,7 @@ pub fn export_history_until(
                 if model == "kafka" && operation.function == "poll" {
                     output = output.iter().map(restore_poll_result_maps).collect();
                 }
-                processes.release_process(operation);
+                processes.release_process_if_outcome_known(operation);
                 history.record_completion(at as u64, id.0, outcome, output)?;
             }
         }
@@ -211,7 +211,7 @@ impl ProcessIdAllocator {
 
     /// Frees an operation's process. After an unknown outcome the process stays busy, because the operation may still take
     /// effect.
-    fn release_process(&mut self, operation: &timeline_data::OperationRecord) {
+    fn release_process_if_outcome_known(&mut self, operation: &timeline_data::OperationRecord) {
         if matches!(
             operation.outcome,
             timeline_data::OperationOutcome::Ok | timeline_data::OperationOutcome::Failed

@@ -8,7 +8,7 @@ use crate::explanation::ExplanationStep;
 use crate::history;
 use crate::lost_writes::LostWriteDetector;
 use crate::offered_guarantees::{self, CheckedGuarantee};
-use check::consistency::{ConsistencyOptions, EventTimes, StalenessBound};
+use check::consistency::{ConsistencyOptions, EventTimestampsByPosition, StalenessBound};
 use check::live::{LiveCheckers, LiveCounterexampleSearch};
 use check::names::{DataModelName, Guarantee};
 use check::{LinearizabilityVerdict, ViolationExplanation};
@@ -114,7 +114,7 @@ struct CounterexampleSearch {
     guarantee: Guarantee,
     /// The history index of the violation.
     violation_history_index: u64,
-    explainer: LiveCounterexampleSearch,
+    live_search: LiveCounterexampleSearch,
 }
 
 /// The incremental history checkers of one run.
@@ -130,7 +130,7 @@ pub struct LiveChecker {
     /// The number of history steps passed to the checkers.
     fed_history_step_count: usize,
     /// The cumulative number of responses after each history step.
-    cumulative_response_counts: Vec<u32>,
+    response_count_after_each_step: Vec<u32>,
     /// The error if the model rejected an operation. No verdict is possible after that.
     model_error: Option<String>,
     /// Whether the checkers have unfinished work.
@@ -151,10 +151,11 @@ fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>
     let is_known = |guarantee: &Guarantee| {
         let own = lab.invariants().iter().any(|invariant| invariant.name == guarantee.name());
         // Detecting lost writes requires knowing which node responded, so it is done separately. See `promises`.
-        !own && *guarantee != Guarantee::NoLostWrite && check::live::can_check_live(model, *guarantee)
+        !own && *guarantee != Guarantee::NoLostWrite
+            && check::live::can_check_incrementally(model, *guarantee)
     };
     let of = |term: &CheckedGuarantee| {
-        Some((term.claim.guarantee.parse::<Guarantee>().ok()?, term.not_offered_reason.is_none()))
+        Some((term.claimed_by_lab.guarantee.parse::<Guarantee>().ok()?, term.not_offered_reason.is_none()))
     };
     let terms = offered_guarantees::initial_guarantees(lab, parameters);
     let known: Vec<(Guarantee, bool)> =
@@ -169,14 +170,18 @@ fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>
         judged.push(Guarantee::Linearizable);
     }
     let within = |guarantee: Guarantee| {
-        let term = terms.iter().find(|term| term.claim.guarantee == guarantee.name());
-        term.and_then(|term| term.claim.within).map(|Span(most)| most)
+        let term = terms.iter().find(|term| term.claimed_by_lab.guarantee == guarantee.name());
+        term.and_then(|term| term.claimed_by_lab.within).map(|Span(most)| most)
     };
     let (age, settle) = (within(Guarantee::BoundedStaleness), within(Guarantee::Convergent));
     let setting = ConsistencyOptions {
         bound: StalenessBound { time: age, versions: None },
         settle: settle.unwrap_or_default(),
-        times: if age.or(settle).is_some() { EventTimes::from_timestamps([]) } else { EventTimes::default() },
+        times: if age.or(settle).is_some() {
+            EventTimestampsByPosition::from_timestamps([])
+        } else {
+            EventTimestampsByPosition::default()
+        },
         ..ConsistencyOptions::default()
     };
     (judged, promised, setting)
@@ -202,7 +207,7 @@ impl LiveChecker {
             is_main_guarantee_claimed,
             checkers,
             fed_history_step_count: 0,
-            cumulative_response_counts: Vec::new(),
+            response_count_after_each_step: Vec::new(),
             model_error: None,
             has_pending_work: false,
             current_counterexample_search: None,
@@ -211,7 +216,7 @@ impl LiveChecker {
         }
     }
 
-    /// The main guarantee, which [`Self::main_verdict`] reports on.
+    /// The main guarantee, which [`Self::main_guarantee_verdict`] reports on.
     pub fn main(&self) -> Guarantee {
         self.checked_guarantees.first().copied().unwrap_or(Guarantee::Linearizable)
     }
@@ -235,13 +240,13 @@ impl LiveChecker {
     pub fn feed_new_history_steps(&mut self, trace: &Trace) {
         for at in self.fed_history_step_count..trace.history.len() {
             let (_, step) = trace.history[at];
-            let mut answered = self.cumulative_response_counts.last().copied().unwrap_or(0);
+            let mut answered = self.response_count_after_each_step.last().copied().unwrap_or(0);
             if let HistoryStep::Completed(id) = step {
                 let outcome = history::find_operation(trace, id).map(|operation| operation.outcome);
                 answered +=
                     u32::from(matches!(outcome, Some(OperationOutcome::Ok | OperationOutcome::Failed)));
             }
-            self.cumulative_response_counts.push(answered);
+            self.response_count_after_each_step.push(answered);
             if let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) {
                 if let Err(error) = history::feed_step_to_checkers(judges, trace, at) {
                     self.model_error = Some(error.to_string());
@@ -261,7 +266,7 @@ impl LiveChecker {
     }
 
     /// Runs the checkers for at most `max_steps` steps. Returns the unused steps and whether any verdict changed.
-    pub fn advance_verdicts(&mut self, max_steps: u64) -> (u64, bool) {
+    pub fn run_checkers_within_budget(&mut self, max_steps: u64) -> (u64, bool) {
         let Some(judges) =
             self.checkers.as_mut().filter(|_| self.model_error.is_none() && self.has_pending_work)
         else {
@@ -278,7 +283,7 @@ impl LiveChecker {
 
     /// Spends `max_steps` steps on the checkers and then on finding counterexamples. Returns true if there is a new result.
     pub fn advance_and_check_new_result(&mut self, max_steps: u64) -> bool {
-        let (left, found) = self.advance_verdicts(max_steps);
+        let (left, found) = self.run_checkers_within_budget(max_steps);
         let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) else {
             return found;
         };
@@ -297,9 +302,9 @@ impl LiveChecker {
             });
             if let Some((guarantee, violation_history_index)) = unproven {
                 match judges.start_counterexample_search(guarantee) {
-                    Some(explainer) => {
+                    Some(live_search) => {
                         self.current_counterexample_search =
-                            Some(CounterexampleSearch { guarantee, violation_history_index, explainer })
+                            Some(CounterexampleSearch { guarantee, violation_history_index, live_search })
                     }
                     None => {
                         self.finished_counterexample_searches.push((guarantee, violation_history_index, None))
@@ -308,12 +313,12 @@ impl LiveChecker {
             }
         }
         if let Some(proving) = &mut self.current_counterexample_search
-            && proving.explainer.advance(judges, left.max(1))
+            && proving.live_search.advance(judges, left.max(1))
         {
             self.finished_counterexample_searches.push((
                 proving.guarantee,
                 proving.violation_history_index,
-                proving.explainer.explanation(judges),
+                proving.live_search.explanation(judges),
             ));
             self.current_counterexample_search = None;
             return true;
@@ -343,7 +348,7 @@ impl LiveChecker {
 
     /// Whether the verdict on the history is the lab's headline result. If no checker supports the model, or the model
     /// is transactional, the headline is all the guarantees together.
-    pub fn is_history_verdict_main_result(&self) -> bool {
+    pub fn is_history_verdict_the_headline(&self) -> bool {
         let model = self.model_name.parse::<DataModelName>();
         let of_transactions =
             model.is_ok_and(|model| model.is_transactional() || model == DataModelName::Bank);
@@ -364,7 +369,7 @@ impl LiveChecker {
     }
 
     /// Returns the verdict on the main guarantee after the first `event_count` events.
-    pub fn main_verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict {
+    pub fn main_guarantee_verdict(&self, trace: &Trace, event_count: EventId) -> LiveVerdict {
         self.verdict_on(self.main(), trace, event_count)
     }
 
@@ -375,10 +380,10 @@ impl LiveChecker {
         trace: &Trace,
         event_count: EventId,
     ) -> LiveVerdict {
-        let steps = history::history_steps_before(trace, event_count);
+        let steps = history::history_step_count_before_event(trace, event_count);
         let answered = steps
             .checked_sub(1)
-            .and_then(|last| self.cumulative_response_counts.get(last))
+            .and_then(|last| self.response_count_after_each_step.get(last))
             .copied()
             .unwrap_or(0);
         let invoked = trace.story.operations.partition_point(|operation| operation.invoked_by < event_count);

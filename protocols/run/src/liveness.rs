@@ -2,7 +2,7 @@
 
 use crate::breach::GuaranteeViolation;
 use crate::outage::is_answered;
-use sim::command::{self, ActorSelector, Command, DiskChange};
+use sim::command::{self, ActorSelector, Command, DiskFaultOrRepair};
 use sim::ids::{ActorId, EventId};
 use sim::lab::{FaultClass, GuaranteeClaim};
 use sim::time::{Span, Time};
@@ -33,12 +33,12 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     let upto = marks.partition_point(|mark| mark.event < event_count);
     let breaks = |mark: &&ExecutedCommand| {
         &*mark.word != "set"
-            && matches!(command_health_effect(mark, false, 0), CommandHealthEffect::InjectsFault)
+            && matches!(command_health_effect(mark, false, 0), CommandEffectOnClusterHealth::InjectsFault)
     };
     let Some(broken) = marks[..upto].iter().rev().find(breaks).map(|mark| mark.event) else { return true };
     let heals = |mark: &&ExecutedCommand| {
         mark.event > broken
-            && matches!(command_health_effect(mark, false, 0), CommandHealthEffect::HealsNodes(_))
+            && matches!(command_health_effect(mark, false, 0), CommandEffectOnClusterHealth::HealsNodes(_))
     };
     let whole = trace.story.whole.iter().any(|(event, _)| *event >= broken && *event < event_count);
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
@@ -69,7 +69,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             since.get_or_insert(at.max(over));
             (healed, lying) = Default::default();
         }
-        if let Some(until) = lab_fault_end_time(mark, claim) {
+        if let Some(until) = lab_specific_fault_end_time(mark, claim) {
             over = over.max(until);
             if let Some(since) = &mut since {
                 stretches.push((*since, mark.at));
@@ -78,12 +78,12 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             continue;
         }
         match command_health_effect(mark, claim.partial_heal, nodes) {
-            CommandHealthEffect::HealsNodes(who) => {
+            CommandEffectOnClusterHealth::HealsNodes(who) => {
                 since.get_or_insert(mark.at.max(over));
                 lying.clear();
                 healed = who;
             }
-            CommandHealthEffect::MakesByzantine(who) => {
+            CommandEffectOnClusterHealth::MakesByzantine(who) => {
                 // A role may resolve to a different node each time.
                 let role = matches!(who, ActorSelector::Role(_) | ActorSelector::RoleAt(..));
                 if role || ((healed.is_empty() || healed.contains(&who)) && !lying.contains(&who)) {
@@ -94,14 +94,16 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
                     stretches.extend(since.take().map(|since| (since, mark.at)));
                 }
             }
-            CommandHealthEffect::InjectsFault => stretches.extend(since.take().map(|since| (since, mark.at))),
-            CommandHealthEffect::StartsLongTask => {
+            CommandEffectOnClusterHealth::InjectsFault => {
+                stretches.extend(since.take().map(|since| (since, mark.at)))
+            }
+            CommandEffectOnClusterHealth::MayStartRecoveryLengthWork => {
                 if let Some(since) = &mut since {
                     stretches.push((*since, mark.at));
                     *since = mark.at.max(over);
                 }
             }
-            CommandHealthEffect::NoEffect => {}
+            CommandEffectOnClusterHealth::NeitherHarmsNorHeals => {}
         }
     }
     if let Some(at) = mended_before(EventId(u64::MAX)) {
@@ -113,7 +115,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 
 /// Returns the end time of a lab-specific fault that `heal` does not end. Its duration is the last argument, as in `surge c1
 /// 16x 2s`.
-fn lab_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
+fn lab_specific_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
     let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&mark.text) else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
@@ -123,32 +125,32 @@ fn lab_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<
     claim.stands.iter().any(of_chaos).then(|| mark.at + span)
 }
 
-enum CommandHealthEffect {
+enum CommandEffectOnClusterHealth {
     /// Heals these nodes, or all if the list is empty.
     HealsNodes(Vec<ActorSelector>),
     MakesByzantine(ActorSelector),
     InjectsFault,
     /// Not a fault, but it may start work that takes as long as recovery does.
-    StartsLongTask,
-    NoEffect,
+    MayStartRecoveryLengthWork,
+    NeitherHarmsNorHeals,
 }
 
 fn command_health_effect(
     mark: &ExecutedCommand,
     allows_partial_heal: bool,
     node_count: usize,
-) -> CommandHealthEffect {
+) -> CommandEffectOnClusterHealth {
     if mark.nothing_to_do && &*mark.word != "heal" {
-        return CommandHealthEffect::NoEffect;
+        return CommandEffectOnClusterHealth::NeitherHarmsNorHeals;
     }
     match command::parse_command(&mark.text) {
         Ok(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
-            CommandHealthEffect::HealsNodes(who)
+            CommandEffectOnClusterHealth::HealsNodes(who)
         }
-        Ok(Command::Lie { how, .. }) if &*how == "off" => CommandHealthEffect::NoEffect,
+        Ok(Command::Lie { how, .. }) if &*how == "off" => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
         // A site may hold more Byzantine nodes than the lab tolerates.
-        Ok(Command::Lie { who: ActorSelector::Site(_), .. }) => CommandHealthEffect::InjectsFault,
-        Ok(Command::Lie { who, .. }) => CommandHealthEffect::MakesByzantine(who),
+        Ok(Command::Lie { who: ActorSelector::Site(_), .. }) => CommandEffectOnClusterHealth::InjectsFault,
+        Ok(Command::Lie { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
         Ok(
             Command::Heal(_)
             | Command::Mend(_)
@@ -159,16 +161,18 @@ fn command_health_effect(
             | Command::Site { .. }
             | Command::Apart { .. }
             | Command::Deliver(_),
-        ) => CommandHealthEffect::NoEffect,
-        Ok(Command::Disk { change: DiskChange::Healthy, .. }) => CommandHealthEffect::NoEffect,
+        ) => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
+        Ok(Command::Disk { change: DiskFaultOrRepair::Healthy, .. }) => {
+            CommandEffectOnClusterHealth::NeitherHarmsNorHeals
+        }
         Ok(Command::Link { quality: None, .. } | Command::Slow { factor: 0 | 1, .. }) => {
-            CommandHealthEffect::NoEffect
+            CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
         Ok(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
-            CommandHealthEffect::NoEffect
+            CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Ok(Command::Verb { .. }) => CommandHealthEffect::StartsLongTask,
-        _ => CommandHealthEffect::InjectsFault,
+        Ok(Command::Verb { .. }) => CommandEffectOnClusterHealth::MayStartRecoveryLengthWork,
+        _ => CommandEffectOnClusterHealth::InjectsFault,
     }
 }
 

@@ -4,7 +4,7 @@
 //! that was still in effect, such as an unhealed partition between the two, a crash of the receiver or a lossy link. If
 //! a command names a role (`cut @leader`), the role is not resolved again and is assumed to match any node.
 
-use sim::command::{ActorSelector, Command, DiskChange, LinkSelector, MessageSelector};
+use sim::command::{ActorSelector, Command, DiskFaultOrRepair, LinkSelector, MessageSelector};
 use sim::ids::ActorId;
 use sim::sites::Sites;
 use sim::time::{Span, Time};
@@ -22,7 +22,10 @@ impl<'a> MessageLossCauseFinder<'a> {
             !mark.nothing_to_do && MESSAGE_LOSS_COMMAND_KEYWORDS.contains(&&*mark.word)
         };
         Self {
-            fault_commands: sim::sites::expand_recorded_commands(initial_sites, marks.iter().filter(matters)),
+            fault_commands: sim::sites::expand_sites_in_recorded_commands(
+                initial_sites,
+                marks.iter().filter(matters),
+            ),
         }
     }
 
@@ -35,7 +38,7 @@ impl<'a> MessageLossCauseFinder<'a> {
             match command {
                 Command::Mend(which) => mended.push(which.as_deref()),
                 // Any earlier fault had ended by this point.
-                _ if clears_fault(command, arrow) => return None,
+                _ if clears_faults_affecting_message(command, arrow) => return None,
                 _ => {
                     let ended = |of: &Option<&Command>| of.is_none_or(|of| is_same_partition(command, of));
                     let cuts = matches!(command, Command::Cut { .. } | Command::CutOneWay { .. });
@@ -54,11 +57,13 @@ const MESSAGE_LOSS_COMMAND_KEYWORDS: [&str; 10] =
     ["cut", "mend", "heal", "crash", "disk", "pause", "slow", "link", "drop", "site"];
 
 /// Whether `command` ends every earlier fault that could have caused this loss.
-fn clears_fault(command: &Command, arrow: &MessageArrow) -> bool {
+fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> bool {
     match command {
         Command::Heal(these) => {
             these.is_empty()
-                || these.iter().any(|who| may_match_actor(who, arrow.from) || may_match_actor(who, arrow.to))
+                || these.iter().any(|who| {
+                    selector_may_match_actor(who, arrow.from) || selector_may_match_actor(who, arrow.to)
+                })
         }
         Command::Link { links, quality: None, .. } => {
             arrow.end == MessageOutcome::LostOnLink && may_include_link(links, arrow.from, arrow.to)
@@ -85,8 +90,9 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
     let in_effect = |span: Option<Span>| span.is_none_or(|span| issued_at + span >= arrow.ended);
     match (arrow.end, command) {
         (MessageOutcome::LostToPartition, Command::Cut { groups, span }) => {
-            let side =
-                |actor| groups.iter().position(|group| group.iter().any(|who| may_match_actor(who, actor)));
+            let side = |actor| {
+                groups.iter().position(|group| group.iter().any(|who| selector_may_match_actor(who, actor)))
+            };
             let (one, other) = (side(from), side(to));
             // A single group is isolated from everyone else. With several groups, actors in no group are unaffected.
             let apart = if groups.len() == 1 {
@@ -101,20 +107,21 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
             in_effect(*span) && (apart || role)
         }
         (MessageOutcome::LostToPartition, Command::CutOneWay { from: these, to: those, span }) => {
-            let among = |all: &[ActorSelector], actor| all.iter().any(|who| may_match_actor(who, actor));
+            let among =
+                |all: &[ActorSelector], actor| all.iter().any(|who| selector_may_match_actor(who, actor));
             in_effect(*span) && among(these, from) && among(those, to)
         }
         (
             MessageOutcome::ReceiverDown,
-            Command::Crash { who, .. } | Command::Disk { who, change: DiskChange::Wipe, .. },
-        ) => may_match_actor(who, to),
+            Command::Crash { who, .. } | Command::Disk { who, change: DiskFaultOrRepair::Wipe, .. },
+        ) => selector_may_match_actor(who, to),
         (
             MessageOutcome::NeverSent,
-            Command::Crash { who, .. } | Command::Disk { who, change: DiskChange::Wipe, .. },
-        ) => may_match_actor(who, from),
-        (MessageOutcome::QueueFull, Command::Pause { who, .. }) => may_match_actor(who, to),
+            Command::Crash { who, .. } | Command::Disk { who, change: DiskFaultOrRepair::Wipe, .. },
+        ) => selector_may_match_actor(who, from),
+        (MessageOutcome::QueueFull, Command::Pause { who, .. }) => selector_may_match_actor(who, to),
         (MessageOutcome::QueueFull, Command::Slow { who, span, .. }) => {
-            in_effect(*span) && may_match_actor(who, to)
+            in_effect(*span) && selector_may_match_actor(who, to)
         }
         (MessageOutcome::LostOnLink, Command::Link { links, quality: Some(quality), span }) => {
             in_effect(*span) && quality.loss.is_some_and(|loss| loss > 0) && may_include_link(links, from, to)
@@ -126,7 +133,7 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
     }
 }
 
-fn may_match_actor(selector: &ActorSelector, actor: ActorId) -> bool {
+fn selector_may_match_actor(selector: &ActorSelector, actor: ActorId) -> bool {
     match selector {
         ActorSelector::Actor(named) => *named == actor,
         ActorSelector::Role(_) | ActorSelector::RoleAt(..) => actor.is_node(),
@@ -138,17 +145,21 @@ fn may_match_actor(selector: &ActorSelector, actor: ActorId) -> bool {
 pub fn may_include_link(links: &LinkSelector, from: ActorId, to: ActorId) -> bool {
     match links {
         LinkSelector::All => true,
-        LinkSelector::Of(who) => may_match_actor(who, from) || may_match_actor(who, to),
-        LinkSelector::Directed(one, other) => may_match_actor(one, from) && may_match_actor(other, to),
+        LinkSelector::Of(who) => selector_may_match_actor(who, from) || selector_may_match_actor(who, to),
+        LinkSelector::Directed(one, other) => {
+            selector_may_match_actor(one, from) && selector_may_match_actor(other, to)
+        }
         LinkSelector::Both(one, other) => {
-            (may_match_actor(one, from) && may_match_actor(other, to))
-                || (may_match_actor(one, to) && may_match_actor(other, from))
+            (selector_may_match_actor(one, from) && selector_may_match_actor(other, to))
+                || (selector_may_match_actor(one, to) && selector_may_match_actor(other, from))
         }
     }
 }
 
 fn matches_message(selector: &MessageSelector, from: ActorId, to: ActorId) -> bool {
-    let is = |who: &Option<ActorSelector>, actor| who.as_ref().is_none_or(|who| may_match_actor(who, actor));
+    let is = |who: &Option<ActorSelector>, actor| {
+        who.as_ref().is_none_or(|who| selector_may_match_actor(who, actor))
+    };
     is(&selector.from, from) && is(&selector.to, to)
 }
 

@@ -39,7 +39,7 @@ struct KeyWriteHistory {
     /// For each value, the number of writes of it and the history index of the latest acknowledgement.
     write_count_and_ack_by_value: BTreeMap<Value, (u32, Option<usize>)>,
     /// Whether the key has operations, such as deletes or appends, that can legitimately remove a value.
-    has_non_write_updates: bool,
+    has_deletes_or_other_updates: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -48,7 +48,7 @@ struct AcknowledgedWrite {
     invocation_index: usize,
     write: OperationId,
     /// The list index of the write invoked last among this one and its predecessors.
-    latest_invoked_write_index: usize,
+    latest_invoked_index_so_far: usize,
 }
 
 impl LostWriteDetector {
@@ -62,7 +62,7 @@ impl LostWriteDetector {
             match written_value(operation) {
                 Some(value) => key.write_count_and_ack_by_value.entry(value.clone()).or_default().0 += 1,
                 None if observed_value(operation).is_none() && !is_read(operation) => {
-                    key.has_non_write_updates = true
+                    key.has_deletes_or_other_updates = true
                 }
                 None => {}
             }
@@ -71,18 +71,18 @@ impl LostWriteDetector {
         if operation.outcome == OperationOutcome::Ok
             && let Some(value) = written_value(operation)
         {
-            let invocation_index = invocation_index(trace, operation);
+            let invocation_index = history_index_of_invocation(trace, operation);
             if let Some(writer) = key.write_count_and_ack_by_value.get_mut(value) {
                 writer.1 = Some(history_index);
             }
             let last = key.acknowledged_writes.last().copied();
             let index = key.acknowledged_writes.len();
-            let latest_invoked_write_index =
-                match last.map(|last| key.acknowledged_writes[last.latest_invoked_write_index]) {
-                    Some(latest_invoked_write_index)
-                        if latest_invoked_write_index.invocation_index > invocation_index =>
+            let latest_invoked_index_so_far =
+                match last.map(|last| key.acknowledged_writes[last.latest_invoked_index_so_far]) {
+                    Some(latest_invoked_index_so_far)
+                        if latest_invoked_index_so_far.invocation_index > invocation_index =>
                     {
-                        last.map_or(index, |last| last.latest_invoked_write_index)
+                        last.map_or(index, |last| last.latest_invoked_index_so_far)
                     }
                     _ => index,
                 };
@@ -90,7 +90,7 @@ impl LostWriteDetector {
                 response_index: history_index,
                 invocation_index,
                 write: id,
-                latest_invoked_write_index,
+                latest_invoked_index_so_far,
             });
         }
         if let Some(seen) = observed_value(operation) {
@@ -115,7 +115,7 @@ impl LostWriteDetector {
             }
         }
         let Some(key) = self.writes_by_key.get(&reader.key) else { return };
-        if key.has_non_write_updates {
+        if key.has_deletes_or_other_updates {
             return;
         }
         // When the observed value had certainly been written: at the start, or when its only write was acknowledged.
@@ -124,11 +124,11 @@ impl LostWriteDetector {
             (_, Some((1, Some(answered)))) => Some(*answered),
             _ => return,
         };
-        let asked = invocation_index(trace, reader);
+        let asked = history_index_of_invocation(trace, reader);
         let before = key.acknowledged_writes.partition_point(|write| write.response_index < asked);
         let Some(latest) = before
             .checked_sub(1)
-            .map(|last| key.acknowledged_writes[key.acknowledged_writes[last].latest_invoked_write_index])
+            .map(|last| key.acknowledged_writes[key.acknowledged_writes[last].latest_invoked_index_so_far])
         else {
             return;
         };
@@ -151,7 +151,7 @@ impl LostWriteDetector {
 
     /// Returns the first write that is missing after the first `event_count` events, as a violation.
     pub fn first_violation(&self, trace: &Trace, event_count: EventId) -> Option<GuaranteeViolation> {
-        let steps = crate::history::history_steps_before(trace, event_count);
+        let steps = crate::history::history_step_count_before_event(trace, event_count);
         let lost = self.lost_writes.iter().find(|l| {
             l.missing_since_history_index < steps
                 && l.reappeared_at_history_index.is_none_or(|until| until >= steps)
@@ -203,7 +203,7 @@ fn observed_value(operation: &OperationRecord) -> Option<&Value> {
 }
 
 /// The history index at which an operation was invoked.
-fn invocation_index(trace: &Trace, operation: &OperationRecord) -> usize {
+fn history_index_of_invocation(trace: &Trace, operation: &OperationRecord) -> usize {
     let from = trace.history.partition_point(|(event, _)| *event < operation.invoked_by);
     let same = |(_, step): &(EventId, HistoryStep)| *step == HistoryStep::Invoked(operation.id);
     trace.history[from..].iter().position(same).map_or(from, |history_index| from + history_index)

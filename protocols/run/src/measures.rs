@@ -14,9 +14,9 @@ const LOWER_IS_WORSE_MEASURES: &[&str] = &["answered", "availability", "committe
 const MIN_RESPONSES_PER_PERCENTILE: [(&str, usize); 2] = [("latency_p999", 200), ("latency_p99", 20)];
 
 /// Whether lower values of this metric are worse.
-pub fn is_lower_value_worse(lab: &dyn Lab, id: &str) -> bool {
+pub fn is_higher_measure_better(lab: &dyn Lab, id: &str) -> bool {
     LOWER_IS_WORSE_MEASURES.contains(&id)
-        || lab.names().get(NameKind::Measure, id).is_some_and(Name::is_higher_better)
+        || lab.names().get(NameKind::Measure, id).is_some_and(Name::is_higher_value_better)
 }
 
 /// Computes the lab's metrics up to `end`, in the lab's order. A metric without enough data is NaN.
@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn a_lab_can_declare_that_higher_is_better() {
         let pbft = catalog::lab("pbft").unwrap();
-        assert!(is_lower_value_worse(pbft, "executed") && !is_lower_value_worse(pbft, "latency_p50"));
+        assert!(is_higher_measure_better(pbft, "executed") && !is_higher_measure_better(pbft, "latency_p50"));
     }
 
     #[test]

@@ -10,7 +10,7 @@ use sim::trace::Trace;
 #[derive(Clone, Debug)]
 pub(crate) struct CheckedGuarantee {
     /// The lab's claim. If the settings changed during the run, this is the weakest combination of the claims.
-    pub claim: GuaranteeClaim,
+    pub claimed_by_lab: GuaranteeClaim,
     /// The reason why the settings do not offer the guarantee, such as `Not guaranteed with w=1.` `None` if they do.
     pub not_offered_reason: Option<String>,
 }
@@ -18,20 +18,20 @@ pub(crate) struct CheckedGuarantee {
 /// Returns the guarantees offered under these parameters, followed by those that the lab offers only with the defaults
 /// or other settings.
 pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<CheckedGuarantee> {
-    let promised = |claim| CheckedGuarantee { claim, not_offered_reason: None };
+    let promised = |claimed_by_lab| CheckedGuarantee { claimed_by_lab, not_offered_reason: None };
     let mut terms: Vec<CheckedGuarantee> = lab.claims(parameters).into_iter().map(promised).collect();
     let default_claims = lab.claims(&Parameters::defaults(lab.parameters()));
-    for claim in default_claims {
-        if terms.iter().all(|term| term.claim.guarantee != claim.guarantee) {
-            let not_offered_reason = Some(explain_not_offered(lab, parameters, claim.guarantee));
-            terms.push(CheckedGuarantee { claim, not_offered_reason });
+    for claimed_by_lab in default_claims {
+        if terms.iter().all(|term| term.claimed_by_lab.guarantee != claimed_by_lab.guarantee) {
+            let not_offered_reason = Some(explain_not_offered(lab, parameters, claimed_by_lab.guarantee));
+            terms.push(CheckedGuarantee { claimed_by_lab, not_offered_reason });
         }
     }
     for name in lab.only_claimed() {
-        if terms.iter().all(|term| term.claim.guarantee != *name) {
+        if terms.iter().all(|term| term.claimed_by_lab.guarantee != *name) {
             terms.push(CheckedGuarantee {
-                claim: empty_claim(name),
-                not_offered_reason: Some(OFFERED_WITH_OTHER_SETTINGS_REASON.to_owned()),
+                claimed_by_lab: claim_for_unoffered_guarantee(name),
+                not_offered_reason: Some(NEEDS_OTHER_SETTINGS_MESSAGE.to_owned()),
             });
         }
     }
@@ -40,7 +40,7 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
 
 /// Like [`initial_guarantees`], after the first `event_count` events. A guarantee withdrawn by a `set` command stays withdrawn,
 /// because the effects of that setting persist.
-pub(crate) fn guarantees_after_events(
+pub(crate) fn offered_guarantees_after_events(
     lab: &dyn Lab,
     parameters: &Parameters,
     trace: &Trace,
@@ -56,11 +56,11 @@ pub(crate) fn guarantees_after_events(
         }
         let now = lab.claims(&parameters);
         for term in terms.iter_mut().filter(|term| term.not_offered_reason.is_none()) {
-            match now.iter().find(|claim| claim.guarantee == term.claim.guarantee) {
-                Some(claim) => intersect_claims(&mut term.claim, claim),
+            match now.iter().find(|claim| claim.guarantee == term.claimed_by_lab.guarantee) {
+                Some(claim) => intersect_tolerated_faults(&mut term.claimed_by_lab, claim),
                 None => {
                     term.not_offered_reason =
-                        Some(explain_not_offered(lab, &parameters, term.claim.guarantee))
+                        Some(explain_not_offered(lab, &parameters, term.claimed_by_lab.guarantee))
                 }
             }
         }
@@ -69,11 +69,11 @@ pub(crate) fn guarantees_after_events(
 }
 
 /// Returns an empty claim for a guarantee that the lab does not offer.
-pub(crate) fn empty_claim(guarantee: &'static str) -> GuaranteeClaim {
+pub(crate) fn claim_for_unoffered_guarantee(guarantee: &'static str) -> GuaranteeClaim {
     GuaranteeClaim { guarantee, stands: Vec::new(), within: None, partial_heal: false }
 }
 
-fn intersect_claims(claim: &mut GuaranteeClaim, other: &GuaranteeClaim) {
+fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim) {
     let least = |fault: &FaultClass| {
         other.stands.iter().find_map(|also| match (fault, also) {
             (FaultClass::ClockDrift { limit_ppb: one }, FaultClass::ClockDrift { limit_ppb: other }) => {
@@ -101,7 +101,7 @@ fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) 
     };
     let mut indices: Vec<usize> = (0..specs.len()).filter(changed).collect();
     if !is_claimed_without(&indices) {
-        return NEVER_OFFERED_REASON.to_owned();
+        return GUARANTEE_NEVER_OFFERED_TEXT.to_owned();
     }
     for index in indices.clone() {
         let fewer: Vec<usize> = indices.iter().copied().filter(|other| *other != index).collect();
@@ -121,6 +121,6 @@ fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) 
 }
 
 /// The reason given for a guarantee that the lab offers only under other settings.
-const OFFERED_WITH_OTHER_SETTINGS_REASON: &str = "Guaranteed only with other settings.";
+const NEEDS_OTHER_SETTINGS_MESSAGE: &str = "Guaranteed only with other settings.";
 /// The reason given for a guarantee that the lab never offers.
-pub(crate) const NEVER_OFFERED_REASON: &str = "This lab does not offer this guarantee.";
+pub(crate) const GUARANTEE_NEVER_OFFERED_TEXT: &str = "This lab does not offer this guarantee.";

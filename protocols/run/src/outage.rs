@@ -19,20 +19,20 @@ pub struct Outage {
 }
 
 /// The number of recent operations examined, limited so that the check fits in one frame.
-const MAX_OPERATIONS_EXAMINED: usize = 1_000;
+const MAX_RECENT_OPERATIONS_EXAMINED: usize = 1_000;
 /// An outage is reported after this multiple of the median latency.
 const OUTAGE_MEDIAN_LATENCY_MULTIPLE: u64 = 8;
 /// The lower and upper bounds of that threshold.
-const MIN_OUTAGE_THRESHOLD: Span = Span::millis(500);
-const MAX_OUTAGE_THRESHOLD: Span = Span::secs(5);
+const MIN_WAIT_COUNTED_AS_OUTAGE: Span = Span::millis(500);
+const MAX_WAIT_BEFORE_REPORTING_OUTAGE: Span = Span::secs(5);
 /// The minimum threshold if only some clients are waiting.
-const MIN_PARTIAL_OUTAGE_THRESHOLD: Span = Span::secs(2);
+const MIN_WAIT_FOR_PARTIAL_OUTAGE: Span = Span::secs(2);
 
 /// Returns the outage at time `now`, if there is one.
 pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
     let all = &trace.story.operations;
     let asked = &all[..all.partition_point(|operation| operation.invoked <= now)];
-    let latest = &asked[asked.len().saturating_sub(MAX_OPERATIONS_EXAMINED)..];
+    let latest = &asked[asked.len().saturating_sub(MAX_RECENT_OPERATIONS_EXAMINED)..];
     let all: Vec<&OperationRecord> = latest.iter().collect();
     let writes: Vec<&OperationRecord> = latest.iter().filter(|operation| !is_read(operation)).collect();
     let is_mixed = writes.len() < all.len();
@@ -58,25 +58,27 @@ pub(crate) fn is_answered(operation: &OperationRecord) -> bool {
     }
 }
 
-fn answered_at(operation: &OperationRecord, now: Time) -> Option<Time> {
+fn response_time_as_of(operation: &OperationRecord, now: Time) -> Option<Time> {
     operation.completed.filter(|at| is_answered(operation) && *at <= now)
 }
 
 fn outage_threshold(operations: &[&OperationRecord], now: Time) -> Span {
-    let took = operations.iter().filter_map(|o| Some(answered_at(o, now)?.since(o.invoked)));
+    let took = operations.iter().filter_map(|o| Some(response_time_as_of(o, now)?.since(o.invoked)));
     let mut took: Vec<Span> = took.collect();
     took.sort_unstable();
-    let median = took.get(took.len() / 2).copied().unwrap_or(MAX_OUTAGE_THRESHOLD);
-    (median * OUTAGE_MEDIAN_LATENCY_MULTIPLE).clamp(MIN_OUTAGE_THRESHOLD, MAX_OUTAGE_THRESHOLD)
+    let median = took.get(took.len() / 2).copied().unwrap_or(MAX_WAIT_BEFORE_REPORTING_OUTAGE);
+    (median * OUTAGE_MEDIAN_LATENCY_MULTIPLE)
+        .clamp(MIN_WAIT_COUNTED_AS_OUTAGE, MAX_WAIT_BEFORE_REPORTING_OUTAGE)
 }
 
 fn outage_among(operations: &[&OperationRecord], now: Time, outage_threshold: Span) -> Option<Outage> {
-    let last = operations.iter().filter_map(|operation| answered_at(operation, now)).max();
+    let last = operations.iter().filter_map(|operation| response_time_as_of(operation, now)).max();
     let is_open = |o: &&&OperationRecord| o.completed.is_none_or(|at| at > now);
     let clients: BTreeSet<ActorId> = operations.iter().filter(is_open).map(|o| o.client).collect();
     // A request that is retried after a timeout has been waiting since its first attempt.
     let is_in_vain = |o: &&&OperationRecord| {
-        answered_at(o, now).is_none() && last.is_none_or(|last| o.completed.is_none_or(|at| at > last))
+        response_time_as_of(o, now).is_none()
+            && last.is_none_or(|last| o.completed.is_none_or(|at| at > last))
     };
     let in_vain: Vec<&&OperationRecord> = operations.iter().filter(is_in_vain).collect();
     let first = in_vain.iter().map(|o| o.invoked).min()?;
@@ -85,7 +87,7 @@ fn outage_among(operations: &[&OperationRecord], now: Time, outage_threshold: Sp
     // Some clients may only need an unavailable shard, so wait longer before reporting an outage.
     let everyone: BTreeSet<ActorId> = operations.iter().map(|o| o.client).collect();
     let outage_threshold = if clients.len() < everyone.len() {
-        (outage_threshold * 4).max(MIN_PARTIAL_OUTAGE_THRESHOLD)
+        (outage_threshold * 4).max(MIN_WAIT_FOR_PARTIAL_OUTAGE)
     } else {
         outage_threshold
     };

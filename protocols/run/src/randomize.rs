@@ -6,7 +6,7 @@
 
 use crate::run::{MAX_RUN_LENGTH, Run};
 use sim::chaos::ChaosLevel;
-use sim::command::{ActorSelector, ClockChange, Command, DiskChange, MessageSelector, TimedCommand};
+use sim::command::{ActorSelector, ClockChange, Command, DiskFaultOrRepair, MessageSelector, TimedCommand};
 use sim::ids::ActorId;
 use sim::lab::{FaultClass, StopReason};
 use sim::parameter::{Parameter, ParameterKind, ParameterValue};
@@ -26,11 +26,11 @@ const MAX_EVENTS_PER_RUN: u64 = 400_000;
 /// The event limit for extended runs.
 const MAX_EVENTS_PER_LONG_RUN: u64 = 3_000_000;
 /// The minimum random value for an interval that is zero (disabled) by default.
-const MIN_RANDOM_INTERVAL: Span = Span::millis(10);
+const MIN_RANDOMIZED_INTERVAL_SETTING: Span = Span::millis(10);
 /// The minimum length that a run is shortened to.
 const MIN_RUN_LENGTH: Time = Time(5_000_000_000);
 /// The length of the trial simulation used to estimate a run's event count.
-const EVENT_ESTIMATE_TRIAL_LENGTH: Time = Time(2_000_000_000);
+const TRIAL_DURATION_FOR_EVENT_ESTIMATE: Time = Time(2_000_000_000);
 /// Added faults start within this percentage of the run. Chaos heals everything at 80 %.
 const LATEST_FAULT_START_PERCENT: u64 = 70;
 
@@ -38,7 +38,7 @@ const LATEST_FAULT_START_PERCENT: u64 = 70;
 /// from their defaults are kept.
 pub fn randomized_run(run: &Run, seed: u64) -> Run {
     let mut run = run.with_seed(seed);
-    let mut draw = KeyedRng::new(seed, RandomPurpose::Chaos, SETTINGS_RANDOM_STREAM_ID, 0, 0);
+    let mut draw = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, SETTINGS_RANDOM_STREAM_ID, 0, 0);
     let original = run.parameters.clone();
     randomize_settings(&mut run, &mut draw);
     let long = draw.random_below(100) < LONG_RUN_PERCENT;
@@ -46,9 +46,9 @@ pub fn randomized_run(run: &Run, seed: u64) -> Run {
         run.end = run.end.max(LONG_RUN_LENGTH).min(MAX_RUN_LENGTH);
     }
     let max_events = if long { MAX_EVENTS_PER_LONG_RUN } else { MAX_EVENTS_PER_RUN };
-    if !shorten_to_event_limit(&mut run, EVENT_ESTIMATE_TRIAL_LENGTH, max_events) {
+    if !shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events) {
         run.parameters = original;
-        shorten_to_event_limit(&mut run, EVENT_ESTIMATE_TRIAL_LENGTH, max_events);
+        shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events);
     }
     if run.chaos != ChaosLevel::None {
         add_random_faults(&mut run, &mut draw);
@@ -75,7 +75,7 @@ fn randomize_settings(run: &mut Run, draw: &mut KeyedRng) {
         // Each parameter has its own random stream, so pinning one does not change the others.
         let mut own = KeyedRng::new(
             run.seed,
-            RandomPurpose::Chaos,
+            RandomPurpose::RandomFaultInjection,
             SETTINGS_RANDOM_STREAM_ID,
             1,
             sim::digest::hash_of(parameter.id),
@@ -105,7 +105,7 @@ fn random_value(parameter: &Parameter, draw: &mut KeyedRng) -> ParameterValue {
         }
         (ParameterKind::Span { min, max }, ParameterValue::Span(default)) => {
             // Without this floor, an interval that is disabled by default would often be set to about a microsecond.
-            let min = if default == Span::ZERO { min.max(MIN_RANDOM_INTERVAL) } else { min };
+            let min = if default == Span::ZERO { min.max(MIN_RANDOMIZED_INTERVAL_SETTING) } else { min };
             let micros = |span: Span| span.0 / 1_000;
             ParameterValue::Span(Span(number(micros(default), micros(min), micros(max)) * 1_000).max(min))
         }
@@ -199,7 +199,7 @@ fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
             }
             FaultClass::SlowDisk => {
                 for who in [first, second] {
-                    schedule(at, Command::Disk { who, change: DiskChange::Slow(20), span });
+                    schedule(at, Command::Disk { who, change: DiskFaultOrRepair::Slow(20), span });
                 }
             }
             // A node that can only send or only receive, or a one-way partition between a client and a node.
@@ -246,7 +246,7 @@ mod tests {
     fn varied_runs_are_valid_and_deterministic() {
         for lab in catalog::LABS {
             let run = chaotic(lab.about().id);
-            for seed in 0..testkit::quick_or_deep(2, 40) {
+            for seed in 0..testkit::pick_by_test_depth(2, 40) {
                 let one = randomized_run(&run, seed);
                 assert_eq!(one, randomized_run(&run, seed));
                 for timed in &one.commands {
@@ -264,7 +264,7 @@ mod tests {
         let mut run = chaotic("raft");
         run.parameters.assign("nodes=3").unwrap();
         let (mut lengths, mut differ) = (0, 0);
-        let seeds = testkit::quick_or_deep(10, 200);
+        let seeds = testkit::pick_by_test_depth(10, 200);
         for seed in 0..seeds {
             let one = randomized_run(&run, seed);
             assert_eq!(one.parameters.get_integer("nodes"), 3);
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn values_fill_the_range() {
         const COUNT: Parameter = Parameter::integer("c", 5, 1, 9, "", "");
-        let mut draw = KeyedRng::new(1, RandomPurpose::Chaos, 0, 0, 0);
+        let mut draw = KeyedRng::new(1, RandomPurpose::RandomFaultInjection, 0, 0, 0);
         let mut seen = [false; 10];
         for _ in 0..500 {
             let ParameterValue::Count(n) = random_value(&COUNT, &mut draw) else { panic!("no count") };

@@ -23,7 +23,7 @@ pub const JSON_SCHEMA_VERSION: u32 = 1;
 /// The default budget of checker steps at the end of a run.
 pub const DEFAULT_CHECKER_STEP_BUDGET: u64 = 20_000_000;
 /// The checkers are fed after this many events, while the new records are still in the CPU cache.
-const EVENTS_PER_CHECKER_FEED: u64 = 50_000;
+const EVENTS_BETWEEN_CHECKER_UPDATES: u64 = 50_000;
 
 /// A run that is being executed to its end, with a full trace and incremental checking.
 pub struct RunExecution {
@@ -34,7 +34,7 @@ pub struct RunExecution {
     stop_reason: Option<String>,
     max_events: u64,
     /// Where [`RunExecution::advance_and_check_ended`] stops: the run's end, unless [`RunExecution::stop_at`] set an earlier time.
-    ends_at: Time,
+    effective_end_time: Time,
     is_done: bool,
 }
 
@@ -60,7 +60,7 @@ impl RunExecution {
     fn from_parts(run: &Run, world: Box<dyn Running>, trace: Trace) -> Self {
         Self {
             run: run.clone(),
-            ends_at: run.end,
+            effective_end_time: run.end,
             world,
             trace,
             checker: LiveChecker::new(run.lab(), &run.parameters),
@@ -86,8 +86,8 @@ impl RunExecution {
                 self.is_done = true;
                 break;
             }
-            let slice = left.min(room).min(EVENTS_PER_CHECKER_FEED);
-            let end = RunPosition::end_of(self.ends_at);
+            let slice = left.min(room).min(EVENTS_BETWEEN_CHECKER_UPDATES);
+            let end = RunPosition::end_of(self.effective_end_time);
             let mut used = 0;
             match self.world.advance(end, slice, &mut TraceRecorder::for_trace(&mut self.trace)) {
                 StopReason::EventLimit => used = slice,
@@ -112,7 +112,7 @@ impl RunExecution {
 
     /// Ends the execution at this time if the run is longer.
     pub(crate) fn stop_at(&mut self, end: Time) {
-        self.ends_at = end.min(self.run.end);
+        self.effective_end_time = end.min(self.run.end);
     }
 
     pub(crate) fn snapshot(&self) -> ExecutionSnapshot {
@@ -134,7 +134,7 @@ impl RunExecution {
     }
 
     /// The moment at which to schedule a command now: the roundest time before the next event.
-    pub(crate) fn next_command_moment(&mut self) -> RunPosition {
+    pub(crate) fn position_for_new_command(&mut self) -> RunPosition {
         self.world.hand_moment()
     }
 
@@ -151,7 +151,7 @@ impl RunExecution {
     }
 
     /// The fraction of the run's virtual time that has elapsed, from 0 to 1.
-    pub fn fraction_elapsed(&self) -> f32 {
+    pub fn fraction_of_virtual_time_elapsed(&self) -> f32 {
         (self.world.moment().at.0 as f64 / self.run.end.0.max(1) as f64).min(1.0) as f32
     }
 
@@ -168,7 +168,7 @@ impl RunExecution {
 
     /// Like [`RunExecution::advance_checkers_and_check_done`], but computes only the verdicts and skips the slower search for evidence.
     pub(crate) fn advance_verdicts_and_check_done(&mut self, max_steps: u64) -> bool {
-        self.checker.advance_verdicts(max_steps);
+        self.checker.run_checkers_within_budget(max_steps);
         !self.checker.has_pending_work()
     }
 
@@ -203,8 +203,8 @@ impl RunExecution {
     }
 
     /// The verdict on the lab's main guarantee for the history so far.
-    pub fn main_verdict(&self) -> LiveVerdict {
-        self.checker.main_verdict(&self.trace, self.world.events())
+    pub fn main_guarantee_verdict(&self) -> LiveVerdict {
+        self.checker.main_guarantee_verdict(&self.trace, self.world.events())
     }
 
     /// The status of each of the lab's guarantees.
@@ -268,15 +268,19 @@ impl RunExecution {
     pub fn report_document(&self) -> JsonReportDocument {
         let report = self.report();
         let titles =
-            DisplayTitles::for_lab(self.run.lab(), report.claims.iter().map(|claim| claim.guarantee));
-        JsonReportDocument { report, titles, notes: crate::warnings::all_warnings(&self.run, &self.trace) }
+            ReportTitlesById::for_lab(self.run.lab(), report.claims.iter().map(|claim| claim.guarantee));
+        JsonReportDocument {
+            report,
+            titles,
+            notes: crate::warnings::warnings_for_finished_run(&self.run, &self.trace),
+        }
     }
 
     fn final_state(&self) -> FinalClusterState {
         let view = self.world.view();
         let leads = |actor: &ActorView| {
             let role = actor.role.filter(|role| role.rank == RoleCategory::Leader)?;
-            Some(LeaderReport { node: actor.id.to_string(), role: role.label, replaced: actor.stale })
+            Some(SelfDeclaredLeader { node: actor.id.to_string(), role: role.label, replaced: actor.stale })
         };
         let leaders = view.actors.iter().filter_map(leads).collect();
         let clients = view.actors.iter().filter(|actor| actor.id.is_client());
@@ -310,7 +314,7 @@ impl RunExecution {
             .filter(|_| promise.broken.is_some())
             .and_then(|guarantee| self.checker.counterexample_for(guarantee, &self.trace));
         let blame = promise.broken.as_ref().map(|broken| {
-            self.attribute_violation(promise.guarantee, broken.event).sentence_for_lab(self.run.lab())
+            self.attribute_violation(promise.guarantee, broken.event).describe_for_lab(self.run.lab())
         });
         let (promised, counts) = (promise.is_offered(), promise.can_fail_run());
         let why_not = promise.promised.not_offered_reason().map(str::to_owned);
@@ -345,7 +349,7 @@ impl RunExecution {
     }
 
     fn invariant_reports(&self) -> Vec<InvariantReport> {
-        let dues = blame::invariant_applicability(&self.run, &self.trace, self.event_count());
+        let dues = blame::invariant_applicability_after_events(&self.run, &self.trace, self.event_count());
         let invariants = self.run.lab().invariants().iter().zip(self.invariant_statuses()).zip(dues);
         let one = |((invariant, standing), due): (
             (&sim::lab::Invariant, &InvariantStatus),
@@ -372,7 +376,7 @@ impl RunExecution {
             let says = |holds: &bool| {
                 !*holds
                     || invariant.mode == InvariantMode::Sometimes
-                    || counts && due != InvariantApplicability::AppliesAfterHealing
+                    || counts && due != InvariantApplicability::SuspendedUntilFaultsHeal
             };
             let holds = standing.holds(invariant.mode).filter(says);
             InvariantReport { name, mode, holds, promised, event, sentence, counts }
@@ -406,7 +410,7 @@ pub struct JsonReportDocument {
     #[serde(flatten)]
     pub report: RunReport,
     /// The titles of the IDs in the results.
-    pub titles: DisplayTitles,
+    pub titles: ReportTitlesById,
     /// Warnings about contradictory settings and commands; see [`crate::notes`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
@@ -415,23 +419,25 @@ pub struct JsonReportDocument {
 /// Display titles for the IDs in a [`RunReport`] or in a sweep's summary.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
-pub struct DisplayTitles {
+pub struct ReportTitlesById {
     /// The lab's title.
-    pub lab: &'static str,
+    #[serde(rename = "lab")]
+    pub lab_title: &'static str,
     /// The standard name of each guarantee and invariant, by ID.
-    pub guarantees: SortedMap<&'static str, Cow<'static, str>>,
+    #[serde(rename = "guarantees")]
+    pub titles_by_property_id: SortedMap<&'static str, Cow<'static, str>>,
     /// The title of each measure, by ID.
     pub measures: SortedMap<&'static str, Cow<'static, str>>,
 }
 
-impl DisplayTitles {
+impl ReportTitlesById {
     /// The titles of these claims, and of the lab's invariants and measures.
     pub(crate) fn for_lab(lab: &dyn sim::Lab, claims: impl Iterator<Item = &'static str>) -> Self {
         let guarantees = claims.chain(lab.invariants().iter().map(|invariant| invariant.name));
         let measures = lab.measures().iter().map(|measure| measure.id);
         Self {
-            lab: lab.about().title,
-            guarantees: guarantees
+            lab_title: lab.about().title,
+            titles_by_property_id: guarantees
                 .map(|id| (id, crate::guarantees::describe_guarantee(lab, id).title))
                 .collect(),
             measures: measures.map(|id| (id, lab.names().title(NameKind::Measure, id))).collect(),
@@ -499,14 +505,14 @@ impl RunReport {
 #[derive(Clone, Debug, Serialize)]
 pub struct FinalClusterState {
     /// The nodes that believe they are leaders. Empty if the lab has no such role.
-    pub leaders: Vec<LeaderReport>,
+    pub leaders: Vec<SelfDeclaredLeader>,
     /// The last response that each client received.
     pub told: Vec<LastClientResponse>,
 }
 
 /// A node that believes it is a leader.
 #[derive(Clone, Debug, Serialize)]
-pub struct LeaderReport {
+pub struct SelfDeclaredLeader {
     /// The node's ID, such as `n3`.
     pub node: String,
     /// The lab's name for the role: `leader`, `coordinator`.
@@ -571,7 +577,7 @@ impl OperationCounts {
 
     /// The caveat for a latency measure: `40 of 400 requests got no response`. There is none if every request got a response,
     /// or for any other measure.
-    pub fn latency_caveat(&self, measure: &str) -> Option<String> {
+    pub fn unanswered_requests_caveat(&self, measure: &str) -> Option<String> {
         let ended = self.ok + self.failed + self.unknown;
         let told = || format!("{} of {ended} requests got no response", self.unanswered);
         (measure.starts_with("latency_") && self.unanswered > 0).then(told)

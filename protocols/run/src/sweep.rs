@@ -5,7 +5,7 @@
 use crate::guarantee_status::ViolationCause;
 use crate::measures;
 use crate::report::{
-    DEFAULT_CHECKER_STEP_BUDGET, DisplayTitles, JSON_SCHEMA_VERSION, OperationCounts, RunExecution,
+    DEFAULT_CHECKER_STEP_BUDGET, JSON_SCHEMA_VERSION, OperationCounts, ReportTitlesById, RunExecution,
     run_checkers_to_completion,
 };
 use crate::run::{Run, SEED_UPPER_BOUND};
@@ -113,11 +113,11 @@ pub struct SeedResult {
 
 /// Executes `run` with this seed. The result depends on nothing else.
 pub fn execute_with_seed(run: &Run, seed: u64) -> SeedResult {
-    execute_with_own_seed(&run.with_seed(seed))
+    execute_run_for_sweep(&run.with_seed(seed))
 }
 
 /// Executes a run with its own seed, and returns its result for a sweep.
-pub fn execute_with_own_seed(run: &Run) -> SeedResult {
+pub fn execute_run_for_sweep(run: &Run) -> SeedResult {
     let seed = run.seed;
     let mut execution = RunExecution::new(run);
     while !execution.advance_and_check_ended(u64::MAX) {}
@@ -143,7 +143,7 @@ pub fn execute_with_own_seed(run: &Run) -> SeedResult {
                 invariant,
                 at_ns: at.0,
                 sentence,
-                blame: blame.sentence_for_lab(run.lab()),
+                blame: blame.describe_for_lab(run.lab()),
                 replay: replay_command_line(run),
             });
         };
@@ -200,7 +200,7 @@ pub fn replay_command_line(run: &Run) -> String {
         line.push_str(&format!(" --set {}", names.assignment_with_aliases(&set)));
     }
     if let Some(code) = run.parameters.code().filter(|code| code.is_external()) {
-        line.push_str(&external_program_options(run, code));
+        line.push_str(&external_program_cli_flags(run, code));
     } else if let Some(code) = run.parameters.code() {
         // A program without a file can be passed only in a link.
         let Some(file) = code.file_name() else {
@@ -221,7 +221,7 @@ pub fn replay_command_line(run: &Run) -> String {
 }
 
 /// The options that select a run's external program, each after a space.
-fn external_program_options(run: &Run, program: &sim::ProgramSource) -> String {
+fn external_program_cli_flags(run: &Run, program: &sim::ProgramSource) -> String {
     let mut text = String::new();
     // With `--bin`, these settings do not take the lab's defaults, so they are always spelled out.
     for id in ["workload", "fault_model"] {
@@ -343,7 +343,7 @@ pub struct SweepSummary {
     pub twice: u64,
     /// The outcomes of the client operations, summed over all seeds.
     pub operations: OperationCounts,
-    seed_counts_by_invariant: Vec<u64>,
+    violating_seed_counts_by_invariant: Vec<u64>,
     samples_by_measure: Vec<Vec<f64>>,
 }
 
@@ -358,7 +358,7 @@ impl SweepSummary {
             undecided: 0,
             twice: 0,
             operations: OperationCounts::default(),
-            seed_counts_by_invariant: vec![0; run.lab().invariants().len()],
+            violating_seed_counts_by_invariant: vec![0; run.lab().invariants().len()],
             samples_by_measure: vec![Vec::new(); run.lab().measures().len()],
         }
     }
@@ -370,7 +370,7 @@ impl SweepSummary {
         self.events += result.events;
         self.operations.add(&result.operations);
         self.undecided += u64::from(!result.undecided.is_empty() || result.stopped.is_some());
-        for (count, reached) in self.seed_counts_by_invariant.iter_mut().zip(&result.reached) {
+        for (count, reached) in self.violating_seed_counts_by_invariant.iter_mut().zip(&result.reached) {
             *count += u64::from(*reached);
         }
         for (all, value) in self.samples_by_measure.iter_mut().zip(&result.measures) {
@@ -380,7 +380,7 @@ impl SweepSummary {
 
     /// Returns each `coverage_goal_counts` invariant with the number of seeds that reached it.
     pub fn coverage_goal_counts(&self) -> Vec<(&'static str, u64)> {
-        let invariants = self.run.lab().invariants().iter().zip(&self.seed_counts_by_invariant);
+        let invariants = self.run.lab().invariants().iter().zip(&self.violating_seed_counts_by_invariant);
         invariants
             .filter(|(i, _)| i.mode == InvariantMode::Sometimes)
             .map(|(i, count)| (i.name, *count))
@@ -403,7 +403,7 @@ impl SweepSummary {
                 measure,
                 MeasureDistribution::from_values(
                     values,
-                    measures::is_lower_value_worse(self.run.lab(), measure.id),
+                    measures::is_higher_measure_better(self.run.lab(), measure.id),
                 ),
             )
         };
@@ -434,7 +434,7 @@ impl SweepSummary {
             "operations": self.operations,
             "measures": measures,
             "sometimes": sometimes,
-            "titles": DisplayTitles::for_lab(self.run.lab(), claims.iter().map(|claim| claim.guarantee)),
+            "titles": ReportTitlesById::for_lab(self.run.lab(), claims.iter().map(|claim| claim.guarantee)),
         }})
     }
 

@@ -37,7 +37,7 @@ pub const MAX_TEXT_BYTES: usize = 256 * 1024;
 pub const MAX_LINE_BYTES: usize = 20 * 1024;
 
 /// The length at which a recording is split into lines.
-const RECORDING_LINE_BYTES: usize = 4_000;
+const RECORDING_LINE_WRAP_BYTES: usize = 4_000;
 
 /// An error in the text of a run, with its line number.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -53,7 +53,7 @@ pub struct ParseRunError {
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum ParseRunErrorKind {
     /// The `potholes` header is missing. Holds the start of the first line.
-    #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_first_line(.0))]
+    #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_how_file_starts(.0))]
     NotARun(String),
     /// The format version is not supported.
     #[error(
@@ -127,7 +127,7 @@ fn truncate_for_error(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
-fn describe_first_line(first_line: &str) -> String {
+fn describe_how_file_starts(first_line: &str) -> String {
     if first_line.is_empty() {
         "this file is empty".to_owned()
     } else {
@@ -213,7 +213,7 @@ struct RunTextParser {
     /// The lines of the program read so far.
     program_source: Option<String>,
     /// The parts of the recording read so far.
-    program_recording: Option<String>,
+    recording_read_so_far: Option<String>,
     /// The line number of each command. Commands are validated at the end, once all parameters are known.
     command_line_numbers: Vec<u32>,
 }
@@ -311,7 +311,7 @@ impl RunTextParser {
                         .as_ref()
                         .is_some_and(|text| text.starts_with(code::EXTERNAL_PROGRAM_HEADER)) =>
             {
-                self.program_recording.get_or_insert_default().push_str(rest);
+                self.recording_read_so_far.get_or_insert_default().push_str(rest);
             }
             "at" => self.parse_timed_command_line(rest, false, line)?,
             "off" => match split_first_word(rest) {
@@ -341,10 +341,12 @@ impl RunTextParser {
     fn finish(self, last_line_number: u32) -> Result<ParsedRun, ParseRunError> {
         let at_end = |cause| ParseRunError { line: last_line_number, cause };
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
-        run.parameters.set_code(self.program_source.as_deref().map(|text| match &self.program_recording {
-            Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
-            None => ProgramSource::new(text),
-        }));
+        run.parameters.set_code(self.program_source.as_deref().map(
+            |text| match &self.recording_read_so_far {
+                Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
+                None => ProgramSource::new(text),
+            },
+        ));
         for (timed, line) in run.commands.iter().zip(&self.command_line_numbers) {
             let at_line = |cause| ParseRunError { line: *line, cause };
             if timed.at.at > MAX_RUN_LENGTH {
@@ -422,8 +424,8 @@ impl Run {
     /// longer than the input was (`a|b` becomes `a | b`).
     pub fn fits_size_limit(&self, extra_bytes: usize) -> bool {
         // Space for the new command's moment and for the `shown` and `digest` lines.
-        const TRAILER_RESERVED_BYTES: usize = 200;
-        self.to_text(None, None).len() + extra_bytes + TRAILER_RESERVED_BYTES <= MAX_TEXT_BYTES
+        const BYTES_RESERVED_FOR_FINAL_LINES: usize = 200;
+        self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_TEXT_BYTES
     }
 
     /// Serialises the run as text. The same run and moment always produce the same text.
@@ -448,7 +450,7 @@ impl Run {
             line(format!("{off}at {} {}", timed.at, timed.command));
         }
         let recording = self.parameters.code().and_then(ProgramSource::recorded_output).unwrap_or_default();
-        for part in recording.as_bytes().chunks(RECORDING_LINE_BYTES) {
+        for part in recording.as_bytes().chunks(RECORDING_LINE_WRAP_BYTES) {
             line(format!("recording {}", String::from_utf8_lossy(part)));
         }
         if let Some(digest) = digest {
@@ -475,7 +477,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         expected_digest: None,
         shown_moment: None,
         program_source: None,
-        program_recording: None,
+        recording_read_so_far: None,
         command_line_numbers: Vec::new(),
     };
     let mut has_header = false;

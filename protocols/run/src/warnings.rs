@@ -123,7 +123,7 @@ fn unknown_actor_warning(args: &[std::sync::Arc<str>], population: ActorCounts) 
 }
 
 /// All notes on a run that has been executed to its end.
-pub fn all_warnings(run: &Run, trace: &Trace) -> Vec<String> {
+pub fn warnings_for_finished_run(run: &Run, trace: &Trace) -> Vec<String> {
     let commands = crate::run::enabled_commands(&run.commands);
     let on_commands = commands.iter().filter_map(|timed| {
         Some(format!(

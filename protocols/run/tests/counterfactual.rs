@@ -4,12 +4,12 @@
 
 use std::path::{Path, PathBuf};
 
-use run::failure_search::{GoalCheckedExecution, SearchGoal};
+use run::failure_search::{ExecutionUntilViolation, SearchGoal};
 use run::{Playback, PlaybackProgress, Run};
 use sim::chaos::ChaosLevel;
 use sim::command::{Command, TimedCommand};
 use sim::{RunPosition, Span, Time};
-use testkit::{every_nth_unless_deep, quick_or_deep};
+use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -27,7 +27,7 @@ fn breaks(run: &Run, goal: SearchGoal, pothole: &str, fixed_at: RunPosition, by:
     if run.chaos == ChaosLevel::None {
         run.end = run.end.min(by);
     }
-    let mut look = GoalCheckedExecution::new(run, goal);
+    let mut look = ExecutionUntilViolation::new(run, goal);
     while !look.advance_and_check_done(u64::MAX) {}
     look.violation().is_some_and(|broken| broken.at <= by)
 }
@@ -47,7 +47,7 @@ fn explanation_error(run: Run, pothole: &str) -> Option<String> {
             return Some(format!("{} broke at {broken:?}, and a lesson hears otherwise", promise.guarantee));
         }
     }
-    while playback.advance_decisive_step_search(1_000_000) {}
+    while playback.advance_counterfactual_searches(1_000_000) {}
     let found = playback.find_counterfactual_causes(|found| found.broken == event && found.goal == goal);
     let Some((before, after)) = found.and_then(|found| found.between) else {
         // Liveness and latency violations have no single decisive step. Neither does a guarantee that is claimed only
@@ -67,7 +67,7 @@ fn explanation_error(run: Run, pothole: &str) -> Option<String> {
     }
     let evidence = playback
         .counterexample()
-        .filter(|_| goal == SearchGoal::Guarantee(playback.main_guarantee_and_is_claimed().0.name()));
+        .filter(|_| goal == SearchGoal::Guarantee(playback.main_guarantee_and_whether_claimed().0.name()));
     if evidence.is_some_and(|evidence| !evidence.moments.contains(&mistake)) {
         return Some("“how could it happen?” does not tell it".to_owned());
     }
@@ -93,7 +93,7 @@ fn every_gallery_violation_names_its_decisive_step() {
         assert_eq!(explanation_error(run.clone(), pothole.id), None, "{}", path.display());
         told += 1;
     }
-    assert!(told >= quick_or_deep(2, 10), "{told}");
+    assert!(told >= pick_by_test_depth(2, 10), "{told}");
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn figure_8_is_explained_by_the_commit_of_an_old_term_entry() {
     let mut playback = Playback::new(run);
     playback.seek(RunPosition::end_of(end));
     while playback.advance_pending_work(1_000_000) != PlaybackProgress::Done {}
-    while playback.advance_decisive_step_search(1_000_000) {}
+    while playback.advance_counterfactual_searches(1_000_000) {}
     let moments = &playback.counterexample().unwrap().moments;
     let told = "n1 commits entry 2 of term 1 in term 3 just by counting replicas";
     assert!(moments.iter().any(|step| step.sentence.starts_with(told)), "{moments:#?}");

@@ -9,11 +9,11 @@ use run::failure_search::{
     CandidateRunGenerator, FailureSearch, SearchGoal, SearchProgress, Shrinker, run_until_violation,
 };
 use sim::Time;
-use testkit::{every_nth_unless_deep, quick_or_deep};
+use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
 fn notebook(pothole: bool) -> Run {
     let mut run = Run::new(&support::LAB);
-    run.end = Time::millis(quick_or_deep(1_000, 3_000));
+    run.end = Time::millis(pick_by_test_depth(1_000, 3_000));
     if pothole {
         run.parameters.assign("ack_early=on").unwrap();
     }
@@ -28,7 +28,7 @@ fn first(hunt: &CandidateRunGenerator, attempts: u64) -> Option<(Run, run::failu
 #[test]
 fn a_sound_lab_is_not_broken() {
     let hunt = CandidateRunGenerator::new(&notebook(false), SearchGoal::AnyViolation);
-    assert!(first(&hunt, quick_or_deep(10, 120)).is_none());
+    assert!(first(&hunt, pick_by_test_depth(10, 120)).is_none());
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn each_promise_of_a_pothole_is_broken_and_made_small() {
         let (found, broken) = first(&CandidateRunGenerator::new(&run, goal), 200)
             .unwrap_or_else(|| panic!("{name} was never broken"));
         let mut shrink = Shrinker::new(&found, broken.clone());
-        while !shrink.attempt_and_check_done(50) {}
+        while !shrink.run_attempts_and_check_finished(50) {}
         let small = shrink.smallest_run();
         assert_eq!(shrink.violation().goal, broken.goal, "{name}");
         assert_eq!(run_until_violation(small, broken.goal).0.as_ref(), Some(shrink.violation()), "{name}");
@@ -78,7 +78,7 @@ fn what_is_superfluous_only_together_is_taken_out_together() {
     let goal = SearchGoal::parse(&run, "what-was-acknowledged-is-kept").unwrap();
     let (found, broken) = first(&CandidateRunGenerator::new(&run, goal), 200).unwrap();
     let mut shrink = Shrinker::new(&found, broken);
-    while !shrink.attempt_and_check_done(50) {}
+    while !shrink.run_attempts_and_check_finished(50) {}
     let small = shrink.smallest_run().clone();
     let mut more = small.clone();
     let set_and_back = ["0s link all loss 100%", "1ms link all ok"];
@@ -91,7 +91,7 @@ fn what_is_superfluous_only_together_is_taken_out_together() {
     let alone = run_until_violation(&without, broken.goal).0;
     assert!(alone.is_none(), "without its end it does: {alone:?}");
     let mut shrink = Shrinker::new(&more, broken);
-    while !shrink.attempt_and_check_done(50) {}
+    while !shrink.run_attempts_and_check_finished(50) {}
     assert_eq!(shrink.stats().after, small.commands.len(), "{:?}", shrink.smallest_run().commands);
 }
 
@@ -194,7 +194,7 @@ fn shrinking_keeps_the_workload_that_a_program_was_written_for() {
     run.parameters.assign("workload=echo").unwrap();
     let wrong = with_program(&run, "fn request(r) { reply(r, #{ echo: 0 }); }");
     let mut shrink = Shrinker::new(&wrong, run_until_violation(&wrong, SearchGoal::AnyViolation).0.unwrap());
-    while !shrink.attempt_and_check_done(50) {}
+    while !shrink.run_attempts_and_check_finished(50) {}
     assert_eq!(shrink.smallest_run().parameters.get_choice("workload"), "echo");
     let fixed = with_program(shrink.smallest_run(), "fn request(r) { reply(r, #{ echo: r.echo }); }");
     assert_eq!(run_until_violation(&fixed, SearchGoal::AnyViolation).0, None);

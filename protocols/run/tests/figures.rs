@@ -4,9 +4,9 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests: what fails here fails the test")]
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::{FigureComputation, FigurePlan, SimulatedCurve, provenance};
-use sim::figure::{Figure, FigureMethod, Provenance};
+use sim::figure::{CurveDataSource, Figure, FigureMethod};
 use sim::lab::Lab;
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 pub fn all_figures() -> impl Iterator<Item = (&'static dyn Lab, &'static Figure)> {
     catalog::LABS.iter().flat_map(|lab| lab.figures().iter().map(move |figure| (*lab, figure)))
@@ -34,7 +34,7 @@ pub fn compute(lab: &'static dyn Lab, figure: &Figure, runs: Option<u64>) -> Vec
         parts.into_iter().flat_map(|part| part.join().unwrap()).collect::<Vec<_>>()
     });
     for (piece, made) in parts {
-        making.record_result(piece, made);
+        making.record_task_result(piece, made);
     }
     assert!(making.is_done());
     making.curves()
@@ -100,7 +100,7 @@ fn the_election_scenario_matches_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
     let FigureMethod::Distribution { settings, length, .. } = figure.ours else { panic!("a distribution") };
     for (setting, seed) in
-        settings.iter().flat_map(|setting| (0..quick_or_deep(2, 20)).map(move |seed| (setting, seed)))
+        settings.iter().flat_map(|setting| (0..pick_by_test_depth(2, 20)).map(move |seed| (setting, seed)))
     {
         let mut run = run::Run::new(lab);
         run.end = sim::Time(length.0);
@@ -222,10 +222,10 @@ fn every_reference_curve_declares_its_provenance() {
 #[test]
 fn numbers_that_no_source_reports_are_not_called_published() {
     for (lab, id, expected) in [
-        ("derived", "herd", Provenance::OwnMeasurement),
-        ("functions", "overshoot", Provenance::OwnMeasurement),
-        ("functions", "one-bad", Provenance::OwnMeasurement),
-        ("blocks", "double-spend", Provenance::DerivedFromPublishedFormula),
+        ("derived", "herd", CurveDataSource::OwnMeasurement),
+        ("functions", "overshoot", CurveDataSource::OwnMeasurement),
+        ("functions", "one-bad", CurveDataSource::OwnMeasurement),
+        ("blocks", "double-spend", CurveDataSource::DerivedFromPublishedFormula),
     ] {
         let (lab, figure) = figure(lab, id);
         for curve in figure.published {

@@ -175,7 +175,7 @@ fn hostile() -> Vec<String> {
 
 #[test]
 fn hostile_runs_stop() {
-    let max_events = testkit::quick_or_deep(8_000, 60_000);
+    let max_events = testkit::pick_by_test_depth(8_000, 60_000);
     for text in hostile() {
         let opened = Run::parse(&text, catalog::LABS)
             .unwrap_or_else(|wrong| panic!("{wrong}: {}", &text[..text.len().min(300)]));
@@ -196,7 +196,7 @@ fn hostile_runs_stop() {
         let before = playback.shown_event_count();
         playback.step_back();
         let _ = playback.issue_command(parse_command("crash n1").unwrap());
-        playback.step();
+        playback.step_one_event();
         playback.undo();
         while playback.advance_pending_work(8_000) != PlaybackProgress::Done {}
         assert!(

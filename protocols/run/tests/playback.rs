@@ -145,10 +145,10 @@ fn perform(playback: &mut Playback, action: &Action) {
             playback.advance_pending_work(events);
         }
         Action::Play(span) => playback.advance_to(Time(playback.shown_moment().at.0 + span)),
-        Action::Step => drop(playback.step()),
+        Action::Step => drop(playback.step_one_event()),
         Action::Back => drop(playback.step_back()),
-        Action::Next => drop(playback.step_to_next_significant()),
-        Action::Previous => drop(playback.step_to_previous_significant()),
+        Action::Next => drop(playback.try_seek_next_significant_event()),
+        Action::Previous => drop(playback.step_to_previous_significant_event()),
         Action::Act(which) => drop(playback.issue_command(parse_command(COMMANDS[which]).unwrap())),
         Action::Undo => drop(playback.undo()),
         Action::Redo => drop(playback.redo()),
@@ -201,7 +201,7 @@ proptest! {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: testkit::quick_or_deep(1, 24), max_shrink_iters: 100, failure_persistence: None, ..ProptestConfig::default()
+        cases: testkit::pick_by_test_depth(1, 24), max_shrink_iters: 100, failure_persistence: None, ..ProptestConfig::default()
     })]
 
     #[test]
@@ -223,7 +223,7 @@ fn stepping_visits_every_event_both_ways() {
     playback.issue_command(parse_command("crash n1").unwrap()).unwrap();
     playback.jump_to(RunPosition::START);
     let mut forwards = vec![playback.shown_event_count().0];
-    while playback.shown_moment().at < Time::millis(300) && playback.step() {
+    while playback.shown_moment().at < Time::millis(300) && playback.step_one_event() {
         forwards.push(playback.shown_event_count().0);
     }
     assert!(forwards.len() > 100);
@@ -441,9 +441,9 @@ fn a_run_stops_at_the_event_limit() {
     playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
     assert!(playback.stop_reason().is_some());
     assert!(playback.shown_event_count().0 >= 200 && playback.shown_event_count().0 < 220);
-    assert!(!playback.step());
+    assert!(!playback.step_one_event());
     playback.jump_to(RunPosition::START);
-    assert!(playback.step());
+    assert!(playback.step_one_event());
 }
 
 #[test]

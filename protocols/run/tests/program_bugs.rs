@@ -4,7 +4,7 @@ use run::Run;
 use run::failure_search::{FailureSearch, SearchGoal, run_until_violation};
 use sim::command::parse_timed_command;
 use sim::{ProgramSource, Span, Time};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 
 const RAFT: &str = "bugs/raft.rhai";
 const PAXOS: &str = "bugs/paxos.rhai";
@@ -123,7 +123,7 @@ fn the_search_finds_and_shrinks_figure_8() {
 #[test]
 fn the_search_finds_the_bugs() {
     let is_tried =
-        |bug: &Bug| quick_or_deep(bug.value("bug") == "last-promise-wins", bug.value("bug") != HARDEST);
+        |bug: &Bug| pick_by_test_depth(bug.value("bug") == "last-promise-wins", bug.value("bug") != HARDEST);
     for bug in Bug::all().into_iter().filter(is_tried) {
         let [_, buggy] = bug.runs();
         assert!(search(&buggy, BUDGET).smallest_failure().is_some(), "{}", bug.value("bug"));
@@ -135,6 +135,6 @@ fn the_search_finds_nothing_in_correct_programs() {
     for program in [RAFT, PAXOS, OTHER_RAFT] {
         let mut run = key_value_store(&read(program));
         run.end = Time::millis(8_000);
-        assert_eq!(search(&run, quick_or_deep(5_000, 500_000)).smallest_failure(), None);
+        assert_eq!(search(&run, pick_by_test_depth(5_000, 500_000)).smallest_failure(), None);
     }
 }

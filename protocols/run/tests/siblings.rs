@@ -16,7 +16,7 @@ fn verdict(set: &[&str], commands: &[&str]) -> LiveVerdict {
     let mut execution = RunExecution::new(&run);
     while !execution.advance_and_check_ended(1_000_000) {}
     while !execution.advance_checkers_and_check_done(report::DEFAULT_CHECKER_STEP_BUDGET) {}
-    execution.main_verdict()
+    execution.main_guarantee_verdict()
 }
 
 #[test]

@@ -202,7 +202,7 @@ fn a_digest_mismatch_warns_at_the_saved_moment() {
     let open = |link: &str| {
         let mut playback = run::Playback::open(Run::from_link(link, &[&support::LAB]).unwrap());
         while playback.advance_pending_work(1_000) != run::PlaybackProgress::Done {}
-        playback.replay_warning().map(str::to_owned)
+        playback.replay_mismatch_warning().map(str::to_owned)
     };
     assert_eq!(open(&first.shareable_link()), None);
     let other = first.run().to_link(first.shown_moment(), Some(first.trace_digest() ^ 1));

@@ -67,11 +67,11 @@ fn latency_is_reported_with_the_number_of_unanswered_requests() {
     let ended = operations.ok + operations.failed + operations.unknown;
     assert!(operations.unanswered >= 4, "{operations:?}");
     assert_eq!(
-        operations.latency_caveat("latency_p99"),
+        operations.unanswered_requests_caveat("latency_p99"),
         Some(format!("{} of {ended} requests got no response", operations.unanswered))
     );
-    assert_eq!(operations.latency_caveat("answered"), None);
-    assert_eq!(execute_run(&raft(5_000, &[])).operations.latency_caveat("latency_p99"), None);
+    assert_eq!(operations.unanswered_requests_caveat("answered"), None);
+    assert_eq!(execute_run(&raft(5_000, &[])).operations.unanswered_requests_caveat("latency_p99"), None);
 }
 
 /// The client's last request is lost just before the partition heals, and the client gives up before its next retry.

@@ -5,15 +5,15 @@ use sharding::index::LAB;
 use sim::chaos::ChaosLevel;
 use sim::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{FinishedRun, build_run_setup, parameters_with_overrides, run_to_end};
 
 tests::conformance!(LAB);
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_scan_finds_violations(&LAB, &["all_at_once=on"], &["one index server is away by order"]);
+    assert_scan_reports_each_invariant(&LAB, &["all_at_once=on"], &["one index server is away by order"]);
 }
 
 fn play_without_chaos(seed: u64, set: &[&str], commands: &[&str]) -> FinishedRun {
@@ -70,7 +70,7 @@ fn a_server_paused_past_its_lease_rejects_requests() {
 #[test]
 fn dynamodb_2015_a_brief_partition_causes_a_thundering_herd() {
     const BLIP: &str = "5s cut n2 n3 n4 | n5 n6 n7 n8 n9 n10 n11 n12 n13 for 5s";
-    for seed in 0..quick_or_deep(1, 10) {
+    for seed in 0..pick_by_test_depth(1, 10) {
         let soon = outage_seconds(&play_without_chaos(seed, &[], &[BLIP]), 11);
         assert!(soon < 2.0, "seed {seed}, with pauses: nobody answered for {soon} s");
         // The servers whose lookups were first in the queue after the partition get one more lease.
@@ -86,7 +86,7 @@ fn dynamodb_2015_a_brief_partition_causes_a_thundering_herd() {
 /// no longer fit into one timeout, a chance collision is enough.
 #[test]
 fn no_outage_without_a_trigger_while_two_lookups_fit_in_a_timeout() {
-    for seed in 0..quick_or_deep(2, 30) {
+    for seed in 0..pick_by_test_depth(2, 30) {
         for set in [&[][..], &["no_backoff=on"], &["cost=140ms"]] {
             let outage = outage_seconds(&play_without_chaos(seed, set, &[]), 0);
             assert!(outage < 1.0, "seed {seed}, {set:?}: nobody answered for {outage} s");

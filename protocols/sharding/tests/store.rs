@@ -6,8 +6,8 @@ use sim::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
 use sim::view::ActorStatus;
 use sim::{ActorId, Lab, RunPosition, Span, Time};
-use testkit::quick_or_deep;
-use tests::conformance::{assert_scan_finds_violations, extreme_setting_assignments};
+use testkit::pick_by_test_depth;
+use tests::conformance::{assert_scan_reports_each_invariant, min_and_max_assignments};
 use tests::parallel::run_seeds_in_parallel;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
@@ -31,7 +31,7 @@ fn nothing_breaks_however_shards_are_placed() {
 #[test]
 fn extreme_settings_break_nothing_and_can_be_displayed() {
     for end in
-        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(extreme_setting_assignments)
+        LAB.parameters().iter().filter(|parameter| !parameter.pothole).flat_map(min_and_max_assignments)
     {
         for set in [&[&*end][..], &["placement=ring", &end]] {
             let played = run_to_end(
@@ -40,7 +40,7 @@ fn extreme_settings_break_nothing_and_can_be_displayed() {
                     &LAB,
                     3,
                     ChaosLevel::High,
-                    Time::millis(quick_or_deep(1_000, 6_000)),
+                    Time::millis(pick_by_test_depth(1_000, 6_000)),
                     set,
                     &[],
                 ),
@@ -121,7 +121,7 @@ fn arbitrary_user_commands_break_nothing() {
 /// Some time after the faults heal, every shard is on its planned owner, provided that all nodes are up.
 #[test]
 fn all_moves_eventually_complete() {
-    let (mut settled, seeds) = (0, quick_or_deep(3, 30));
+    let (mut settled, seeds) = (0, pick_by_test_depth(3, 30));
     for seed in 0..seeds {
         let mut played = run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::High, END, &[], &[]));
         let until = RunPosition::end_of(END + Span::secs(30));
@@ -142,7 +142,7 @@ fn all_moves_eventually_complete() {
 fn one_failed_server_does_not_block_the_others() {
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &[]));
     let within = claims.iter().find_map(|claim| claim.within).unwrap();
-    for seed in 0..quick_or_deep(4, 30) {
+    for seed in 0..pick_by_test_depth(4, 30) {
         let crash = format!("24s crash n{}", 2 + seed % 4);
         let played = run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::None, END, &[], &[&crash]));
         assert_eq!(
@@ -195,5 +195,5 @@ fn splits_spread_the_load_but_not_a_hot_key() {
 
 #[test]
 fn a_scan_finds_a_shard_with_two_servers() {
-    assert_scan_finds_violations(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
+    assert_scan_reports_each_invariant(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
 }

@@ -6,7 +6,7 @@
 use crate::time::{Span, Time};
 
 /// Budgets stop growing after this much virtual time.
-const MAX_BUDGET_GROWTH_TIME: Span = Span::secs(1_200);
+const BUDGETS_STOP_GROWING_AFTER: Span = Span::secs(1_200);
 
 /// How much of one resource a run may use.
 #[derive(Clone, Copy, Debug)]
@@ -24,9 +24,9 @@ pub struct ResourceBudget {
 
 impl ResourceBudget {
     /// Scales an amount by how much this budget has grown at time `now`.
-    fn scale_for_growth(&self, amount: u64, now: Time) -> u64 {
+    fn scale_by_budget_growth(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.growth_period else { return amount };
-        let extra = u128::from(amount) * u128::from(now.0.min(MAX_BUDGET_GROWTH_TIME.0))
+        let extra = u128::from(amount) * u128::from(now.0.min(BUDGETS_STOP_GROWING_AFTER.0))
             / u128::from(period.0.max(1));
         amount.saturating_add(u64::try_from(extra).unwrap_or(u64::MAX))
     }
@@ -46,7 +46,7 @@ pub struct BudgetBalance {
 struct TokenBucket {
     resource_name: &'static str,
     /// Spent and not yet refilled, in billionths, so that a refill over one nanosecond is exact.
-    spent_billionths: u128,
+    spent_token_billionths: u128,
     updated_at: Time,
 }
 
@@ -63,7 +63,7 @@ impl TokenBuckets {
                 || {
                     self.0.push(TokenBucket {
                         resource_name: budget.resource_name,
-                        spent_billionths: 0,
+                        spent_token_billionths: 0,
                         updated_at: now,
                     });
                     self.0.len() - 1
@@ -71,12 +71,12 @@ impl TokenBuckets {
             );
         let bucket = &mut self.0[index];
         let elapsed = u128::from(now.0.saturating_sub(bucket.updated_at.0));
-        let refill = elapsed * u128::from(budget.scale_for_growth(budget.refill_per_second, now));
-        bucket.spent_billionths =
-            bucket.spent_billionths.saturating_sub(refill).saturating_add(u128::from(amount) * second);
+        let refill = elapsed * u128::from(budget.scale_by_budget_growth(budget.refill_per_second, now));
+        bucket.spent_token_billionths =
+            bucket.spent_token_billionths.saturating_sub(refill).saturating_add(u128::from(amount) * second);
         bucket.updated_at = now;
-        let capacity = budget.scale_for_growth(budget.burst_capacity, now);
-        let spent = u64::try_from(bucket.spent_billionths.div_ceil(second)).unwrap_or(u64::MAX);
+        let capacity = budget.scale_by_budget_growth(budget.burst_capacity, now);
+        let spent = u64::try_from(bucket.spent_token_billionths.div_ceil(second)).unwrap_or(u64::MAX);
         BudgetBalance { available: capacity.saturating_sub(spent), capacity }
     }
 }

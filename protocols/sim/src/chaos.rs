@@ -12,8 +12,8 @@
 //! Each class has its own random stream, so its faults do not depend on which other classes the lab tolerates.
 
 use crate::command::{
-    ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
-    TimedCommand, parse_command,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
+    MessageSelector, TimedCommand, parse_command,
 };
 use crate::ids::ActorId;
 use crate::lab::info::{ActorCounts, FaultClass};
@@ -69,7 +69,7 @@ impl fmt::Display for ChaosLevel {
 
 impl ChaosLevel {
     /// Returns the probability that a fault class is enabled, in basis points, and the interval between its faults, as a
-    /// percentage of the mean from [`rng_stream_and_mean_interval`].
+    /// percentage of the mean from [`stream_id_and_interval_millis`].
     const fn enable_chance_and_interval_percent(self) -> (u32, u64) {
         match self {
             ChaosLevel::None => (0, 100),
@@ -97,7 +97,7 @@ const HEAL_AT_RUN_PERCENT: u64 = 80;
 const MAX_FAULTS_PER_CLASS: u64 = 400;
 
 /// Returns the ID of a class's random stream, and the mean interval between its faults in milliseconds.
-fn rng_stream_and_mean_interval(class: &FaultClass) -> (u64, u64) {
+fn stream_id_and_interval_millis(class: &FaultClass) -> (u64, u64) {
     match class {
         FaultClass::Crash => (1, 2_500),
         FaultClass::Partition => (2, 3_000),
@@ -135,8 +135,8 @@ pub fn plan_faults(
     let (share, pace) = level.enable_chance_and_interval_percent();
     let (mut commands, mut lasting, mut disabled_classes) = (Vec::new(), Vec::new(), Vec::new());
     for class in faults {
-        let (stream, gap) = rng_stream_and_mean_interval(class);
-        let mut draw = KeyedRng::new(seed, RandomPurpose::Chaos, stream, 0, 0);
+        let (stream, gap) = stream_id_and_interval_millis(class);
+        let mut draw = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, stream, 0, 0);
         if draw.random_bool_basis_points(share) {
             FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands_into(
                 gap * pace / 100,
@@ -149,8 +149,8 @@ pub fn plan_faults(
     }
     // A run without faults would test nothing, so enable one class if the seed picked none.
     if disabled_classes.len() == faults.len() {
-        let pick =
-            KeyedRng::new(seed, RandomPurpose::Chaos, 0, 0, 0).random_below(disabled_classes.len() as u64);
+        let pick = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, 0, 0, 0)
+            .random_below(disabled_classes.len() as u64);
         let (class, gap, draw) = disabled_classes.swap_remove(pick as usize);
         FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands_into(
             gap * pace / 100,
@@ -172,13 +172,20 @@ struct FaultGenerator<'a> {
     heal_time: Time,
     rng: KeyedRng,
     /// The nodes that turn Byzantine or lose their disk. They are chosen once per run.
-    faulty_nodes: Vec<ActorId>,
+    byzantine_or_disk_loss_nodes: Vec<ActorId>,
     commands: Vec<TimedCommand>,
 }
 
 impl<'a> FaultGenerator<'a> {
     fn new(class: &'a FaultClass, targets: &'a ChaosTargets, heal_time: Time, rng: KeyedRng) -> Self {
-        Self { class, targets, heal_time, rng, faulty_nodes: Vec::new(), commands: Vec::new() }
+        Self {
+            class,
+            targets,
+            heal_time,
+            rng,
+            byzantine_or_disk_loss_nodes: Vec::new(),
+            commands: Vec::new(),
+        }
     }
 
     /// Appends the faults before the heal to `commands`, and the Byzantine faults that outlast it to `post_heal_commands`. `mean_interval_ms` is the
@@ -206,7 +213,7 @@ impl<'a> FaultGenerator<'a> {
         }
         commands.append(&mut self.commands);
         if matches!(self.class, FaultClass::Lies { .. }) && self.rng.random_bool_basis_points(5_000) {
-            for liar in std::mem::take(&mut self.faulty_nodes) {
+            for liar in std::mem::take(&mut self.byzantine_or_disk_loss_nodes) {
                 self.inject_byzantine_fault(self.heal_time + Span::millis(1), liar, false);
             }
             post_heal_commands.append(&mut self.commands);
@@ -242,7 +249,7 @@ impl<'a> FaultGenerator<'a> {
         let mut nodes = self.initial_nodes();
         self.shuffle(&mut nodes);
         nodes.truncate(usize::from(count));
-        self.faulty_nodes = nodes;
+        self.byzantine_or_disk_loss_nodes = nodes;
     }
 
     fn schedule(&mut self, at: Time, command: Command) {
@@ -290,12 +297,12 @@ impl<'a> FaultGenerator<'a> {
                 self.schedule(at, Command::Clock { who, change: ClockChange::Step(nanos), span: None });
             }
             FaultClass::SlowDisk => {
-                let change = DiskChange::Slow(self.pick_random(&[2, 5, 20, 100]));
+                let change = DiskFaultOrRepair::Slow(self.pick_random(&[2, 5, 20, 100]));
                 let (who, span) = (self.random_node_selector(), Some(self.random_duration()));
                 self.schedule(at, Command::Disk { who, change, span });
             }
-            FaultClass::FailingDisk => self.inject_disk_failure(at, DiskChange::Fail),
-            FaultClass::FullDisk => self.inject_disk_failure(at, DiskChange::Full),
+            FaultClass::FailingDisk => self.inject_disk_failure(at, DiskFaultOrRepair::FailWritesAndSyncs),
+            FaultClass::FullDisk => self.inject_disk_failure(at, DiskFaultOrRepair::Full),
             FaultClass::WipedDisk => self.inject_disk_wipe(at),
             FaultClass::Lies { .. } => self.inject_random_byzantine_fault(at),
             FaultClass::Verb(words) => self.inject_lab_command(at, words),
@@ -482,7 +489,7 @@ impl<'a> FaultGenerator<'a> {
     }
 
     /// Breaks a disk for a while, then restarts its node, because a node aborts when its disk fails.
-    fn inject_disk_failure(&mut self, at: Time, change: DiskChange) {
+    fn inject_disk_failure(&mut self, at: Time, change: DiskFaultOrRepair) {
         let (who, span) = (ActorSelector::Actor(self.random_node_id()), self.random_duration());
         self.schedule(at, Command::Disk { who: who.clone(), change, span: Some(span) });
         let later = at + span + Span::millis(self.rng.random_between(1, 500));
@@ -490,20 +497,21 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn inject_disk_wipe(&mut self, at: Time) {
-        let Some(node) = self.faulty_nodes.first().copied() else { return };
+        let Some(node) = self.byzantine_or_disk_loss_nodes.first().copied() else { return };
         // Wipe only once per run: losing two disks could lose data that a majority had stored.
-        self.faulty_nodes.clear();
+        self.byzantine_or_disk_loss_nodes.clear();
         self.schedule(
             at,
-            Command::Disk { who: ActorSelector::Actor(node), change: DiskChange::Wipe, span: None },
+            Command::Disk { who: ActorSelector::Actor(node), change: DiskFaultOrRepair::Wipe, span: None },
         );
         let later = at + self.random_duration();
         self.schedule(later, Command::Restart(ActorSelector::Actor(node)));
     }
 
     fn inject_random_byzantine_fault(&mut self, at: Time) {
-        if !self.faulty_nodes.is_empty() {
-            let liar = self.faulty_nodes[self.rng.random_below(self.faulty_nodes.len() as u64) as usize];
+        if !self.byzantine_or_disk_loss_nodes.is_empty() {
+            let liar = self.byzantine_or_disk_loss_nodes
+                [self.rng.random_below(self.byzantine_or_disk_loss_nodes.len() as u64) as usize];
             self.inject_byzantine_fault(at, liar, true);
         }
     }

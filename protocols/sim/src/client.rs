@@ -393,13 +393,13 @@ pub fn key_value_operation_to_command(operation: &OperationRecord) -> Option<Str
 /// Returns a distinct shopping-list item for each number: `milk`, `rice`, and later `milk2`. Histories are much faster to
 /// check if every write has a unique value.
 pub fn unique_value(number: u64) -> Arc<str> {
-    const SHOPPING_ITEM_VALUE_NAMES: [&str; 24] = [
+    const GROCERY_ITEM_NAMES: [&str; 24] = [
         "milk", "rice", "tea", "salt", "bread", "eggs", "soap", "oats", "figs", "beans", "flour", "plums",
         "honey", "corn", "pears", "leeks", "nuts", "kale", "dates", "mint", "limes", "cocoa", "peas",
         "yeast",
     ];
-    let count = SHOPPING_ITEM_VALUE_NAMES.len() as u64;
-    let word = SHOPPING_ITEM_VALUE_NAMES[usize::try_from(number % count).unwrap_or_default()];
+    let count = GROCERY_ITEM_NAMES.len() as u64;
+    let word = GROCERY_ITEM_NAMES[usize::try_from(number % count).unwrap_or_default()];
     let round = number / count;
     if round == 0 { word.into() } else { format!("{word}{}", round + 1).into() }
 }

@@ -15,9 +15,9 @@ pub const EXTERNAL_PROGRAM_HEADER: &str = "//! The nodes run an external program
 
 /// A program's source. Clones are cheap and share the parsed form, so a sweep parses the program only once.
 #[derive(Clone)]
-pub struct ProgramSource(Arc<ProgramSourceInner>);
+pub struct ProgramSource(Arc<ProgramTextAndOrigin>);
 
-struct ProgramSourceInner {
+struct ProgramTextAndOrigin {
     source: Box<str>,
     /// The file it was loaded from, if any.
     file_name: Option<Box<str>>,
@@ -63,7 +63,7 @@ impl ProgramSource {
         recorded_output: Option<Box<str>>,
     ) -> Self {
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
-        Self(Arc::new(ProgramSourceInner {
+        Self(Arc::new(ProgramTextAndOrigin {
             source: text.into(),
             file_name,
             command_line_options,
@@ -121,7 +121,7 @@ impl fmt::Debug for ProgramSource {
 #[non_exhaustive]
 pub struct ProgramTimers {
     /// The names that are written as string literals.
-    pub literal_names: Vec<String>,
+    pub names_given_as_string_literals: Vec<String>,
     /// Whether the program also computes names, so that any name may be valid.
     pub has_computed_names: bool,
 }
@@ -141,8 +141,8 @@ impl ProgramTimers {
                 _ => None,
             };
             match literal {
-                Some(name) if timers.literal_names.iter().any(|known| known == name) => {}
-                Some(name) => timers.literal_names.push(name.to_owned()),
+                Some(name) if timers.names_given_as_string_literals.iter().any(|known| known == name) => {}
+                Some(name) => timers.names_given_as_string_literals.push(name.to_owned()),
                 None => timers.has_computed_names = true,
             }
         }
@@ -267,11 +267,14 @@ mod tests {
         let scan = |text| ProgramTimers::from_source(text, "set");
         let literal = scan(r#"set("a", 1); /* set("b", 1) */ set( "c" , 2); set("a", 3); log("d")"#);
         assert_eq!(
-            (literal.literal_names, literal.has_computed_names),
+            (literal.names_given_as_string_literals, literal.has_computed_names),
             (vec!["a".into(), "c".into()], false)
         );
         for text in ["set(NAME, 1)", r#"set("a" + b, 1)"#, "set(`a${b}`, 1)", "set"] {
-            assert!(scan(text).has_computed_names && scan(text).literal_names.is_empty(), "{text}");
+            assert!(
+                scan(text).has_computed_names && scan(text).names_given_as_string_literals.is_empty(),
+                "{text}"
+            );
         }
     }
 

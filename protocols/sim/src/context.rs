@@ -6,7 +6,7 @@ use crate::code::ProgramError;
 use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::transmission::OutgoingMessage;
 use crate::kernel::{ActorIndex, Kernel};
-use crate::protocol::storage::MessagesAndDisks;
+use crate::protocol::storage::PayloadAndDiskStore;
 use crate::protocol::{DecisionNote, Fact, Message, Protocol, Timer};
 use crate::random::{KeyedRng, RandomPurpose};
 use crate::rules::RuleFiring;
@@ -21,13 +21,13 @@ use std::sync::Arc;
 /// A handler's view of the simulator: the actor's identity and all the side effects it can perform.
 pub struct Context<'a, P: Protocol> {
     kernel: &'a mut Kernel,
-    messages_and_disks: &'a mut MessagesAndDisks<P>,
+    messages_and_disks: &'a mut PayloadAndDiskStore<P>,
     settings: &'a P::Settings,
     recorder: TraceRecorder<'a>,
     actor_index: ActorIndex,
     current_event: EventId,
     /// The simulated processing time of this handler so far.
-    processing_time: Span,
+    handler_processing_time: Span,
     reported_facts: &'a mut SmallVec<[P::Fact; 4]>,
     abort_reason: Option<AbortReason>,
 }
@@ -36,7 +36,7 @@ impl<'a, P: Protocol> Context<'a, P> {
     #[inline]
     pub(crate) fn new(
         kernel: &'a mut Kernel,
-        messages_and_disks: &'a mut MessagesAndDisks<P>,
+        messages_and_disks: &'a mut PayloadAndDiskStore<P>,
         settings: &'a P::Settings,
         recorder: TraceRecorder<'a>,
         actor_index: ActorIndex,
@@ -50,7 +50,7 @@ impl<'a, P: Protocol> Context<'a, P> {
             recorder,
             actor_index,
             current_event,
-            processing_time: Span::ZERO,
+            handler_processing_time: Span::ZERO,
             reported_facts,
             abort_reason: None,
         }
@@ -58,8 +58,8 @@ impl<'a, P: Protocol> Context<'a, P> {
 
     /// Returns the handler's processing time and, if the node aborts, the reason.
     #[inline]
-    pub(crate) fn into_processing_time_and_abort(self) -> (Span, Option<AbortReason>) {
-        (self.processing_time, self.abort_reason)
+    pub(crate) fn into_duration_and_abort_reason(self) -> (Span, Option<AbortReason>) {
+        (self.handler_processing_time, self.abort_reason)
     }
 }
 
@@ -121,14 +121,14 @@ impl<P: Protocol> Context<'_, P> {
             size_bytes: message.bytes(),
             heap_bytes: message.heap_bytes(),
             awaited_sync,
-            processing_time: self.processing_time,
+            processing_time: self.handler_processing_time,
             send_event: self.current_event,
         };
         let (first, second) = self.kernel.send(&outgoing, &mut self.recorder);
         if let Some(copy) = second {
-            self.messages_and_disks.put_message(copy, message.clone());
+            self.messages_and_disks.store_message_at_handle(copy, message.clone());
         }
-        self.messages_and_disks.put_message(first, message);
+        self.messages_and_disks.store_message_at_handle(first, message);
     }
 
     /// Sets a timer to fire when `after` has elapsed on this actor's monotonic clock. A pending timer is rescheduled.
@@ -138,7 +138,7 @@ impl<P: Protocol> Context<'_, P> {
             timer.pack(),
             timer.shown(),
             after,
-            self.processing_time,
+            self.handler_processing_time,
             self.current_event,
         );
     }
@@ -155,7 +155,7 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Writes to the disk. The write is guaranteed to survive a crash only once a later sync has completed.
     pub fn write(&mut self, write: P::Write) {
-        if self.kernel.try_accept_write(self.actor_index) {
+        if self.kernel.try_accept_disk_write(self.actor_index) {
             self.messages_and_disks.disk_mut(self.actor_index).write(write);
         }
     }
@@ -163,7 +163,7 @@ impl<P: Protocol> Context<'_, P> {
     /// Starts an fsync of all writes so far. [`crate::Event::Synced`] reports its completion.
     pub fn sync(&mut self) -> SyncId {
         let written = self.messages_and_disks.disk_mut(self.actor_index).total_write_count();
-        self.kernel.start_sync(self.actor_index, written, self.processing_time, self.current_event)
+        self.kernel.start_sync(self.actor_index, written, self.handler_processing_time, self.current_event)
     }
 
     /// Returns the disk's current contents, including unsynced writes.
@@ -174,21 +174,22 @@ impl<P: Protocol> Context<'_, P> {
     /// Simulates `span` of processing time, multiplied by any slowdown. The handler's later effects are delayed by it, and
     /// incoming events are queued meanwhile.
     pub fn simulate_processing_time(&mut self, span: Span) {
-        self.processing_time = self.processing_time + self.kernel.scale_by_slowdown(self.actor_index, span);
+        self.handler_processing_time =
+            self.handler_processing_time + self.kernel.scale_by_slowdown(self.actor_index, span);
     }
 
     /// Reports that this handler took as much real time as `event_equivalents` typical events, so that a caller that advances the run in
     /// slices can end the slice early. This does not affect the run.
     pub fn report_cpu_cost(&mut self, event_equivalents: u64) {
-        self.kernel.reported_cost_in_event_equivalents =
-            self.kernel.reported_cost_in_event_equivalents.saturating_add(event_equivalents);
+        self.kernel.extra_slice_cost_in_events =
+            self.kernel.extra_slice_cost_in_events.saturating_add(event_equivalents);
     }
 
     /// Charges `amount` to a budget that all nodes share, and returns what remains. Spend 0 to read the balance. The kernel
     /// only keeps the account: the caller decides what happens when nothing is left.
     pub fn spend_budget(&mut self, budget: &ResourceBudget, amount: u64) -> BudgetBalance {
         let now = self.kernel.now();
-        self.kernel.budget_buckets.spend(budget, amount, now)
+        self.kernel.remaining_resource_budgets.spend(budget, amount, now)
     }
 
     /// The [heap memory](Message::heap_bytes) of all undelivered messages in the cluster. This is for enforcing resource

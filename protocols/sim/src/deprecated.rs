@@ -69,7 +69,7 @@ macro_rules! aliases {
         use MAX_COUNT => MAX_MESSAGE_COUNT;
         use MAX_FACTOR => MAX_SLOWDOWN_FACTOR;
         use MAX_GROUPS => MAX_PARTITION_GROUPS;
-        use MAX_NAMES => MAX_NAMED_ACTORS;
+        use MAX_NAMES => MAX_ACTORS_PER_COMMAND;
         use MAX_TEXT => MAX_COMMAND_BYTES;
         use MAX_WORD => MAX_ARG_CHARS;
         use MAX_WORDS => MAX_LAB_COMMAND_ARGS;
@@ -79,9 +79,14 @@ macro_rules! aliases {
         use Quality => LinkQualityOverrides;
         use Who => ActorSelector;
         use tell => describe_command;
+        use DiskChange => DiskFaultOrRepair;
     } };
     (command::syntax) => { derive::renamed! {
-        impl DiskChange { Ok => Healthy; }
+        impl DiskFaultOrRepair {
+            Ok => Healthy;
+            Fail => FailWritesAndSyncs;
+            Corrupt => CorruptLatestDurableWrite;
+        }
         impl Command { fn disturbs(&self) -> bool => is_fault; }
     } };
     (context) => { derive::renamed! {
@@ -129,12 +134,12 @@ macro_rules! aliases {
     } };
     (facts) => { derive::renamed! {
         use Values => LazyFactValues;
-        use Sentence => LazyFactSentence;
+        use Sentence => LazyFactDescription;
         struct Facts => FactLog;
         impl FactLog {
-            fn from(&self, event: EventId) -> usize => first_index_from_event;
+            fn from(&self, event: EventId) -> usize => first_index_at_or_after;
             fn of(&self, event: EventId) -> crate::paged_vec::Iter<'_, FactLog> => iter_for_event;
-            fn next_that_matters(&self, from: usize) -> Option<usize> => next_significant_index;
+            fn next_that_matters(&self, from: usize) -> Option<usize> => next_significant_fact_index;
             fn last_that_matters(&self, before: usize) -> Option<usize> => previous_significant_index;
             fn weight(&self) -> u64 => size_bytes;
         }
@@ -265,7 +270,7 @@ macro_rules! aliases {
             fn at(actor_clock: Time, reference_clock: Option<Time>) -> Self => with_clocks;
             fn clock(&self) -> Time => actor_monotonic_time;
             fn reference(&self) -> Option<Time> => reference_clock_time;
-            fn in_a_whole(self, is_healthy: bool) -> Self => with_cluster_health;
+            fn in_a_whole(self, is_healthy: bool) -> Self => with_fault_free_flag;
             fn whole(&self) -> bool => is_cluster_healthy;
             fn broken(&mut self, invariant: impl Place, sentence: String) => violation;
             fn all_broken(&self) -> impl Iterator<Item = (usize, &str)> => all_violations;
@@ -293,6 +298,7 @@ macro_rules! aliases {
             Duplicate => MessageDuplication;
             Reorder => MessageReordering;
             Sync => DiskSyncLatency;
+            Chaos => RandomFaultInjection;
             Clock => ClockError;
         }
         impl KeyedRng {
@@ -304,7 +310,7 @@ macro_rules! aliases {
         }
     } };
     (sites) => { derive::renamed! {
-        fn given<'a>(initial_sites: &Sites, marks: impl IntoIterator<Item = &'a ExecutedCommand>) -> Vec<(Command, &'a ExecutedCommand)> => expand_recorded_commands;
+        fn given<'a>(initial_sites: &Sites, marks: impl IntoIterator<Item = &'a ExecutedCommand>) -> Vec<(Command, &'a ExecutedCommand)> => expand_sites_in_recorded_commands;
         impl Sites {
             fn at(&self, name: &str) -> &[ActorId] => members_of;
             fn of(&self, actor: ActorId) -> Option<&Arc<str>> => site_of;
@@ -349,14 +355,16 @@ macro_rules! aliases {
     } };
     (trace) => { derive::renamed! {
         struct Links => CausalLinks;
-        use LinksOf => CausalLinksBlock;
+        use LinksOf => ConsecutiveEventsCausalLinks;
         struct Actors => ActorSet;
         struct Events => EventLog;
         struct Note => DecisionNote;
         use Recorder => TraceRecorder;
         use Facts => FactLog;
         impl EventKind { Start => ActorStarted; Synced => DiskSynced; Verb => LabCommand; }
-        impl CausalLinksBlock<'_> { fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => mask_if_causally_closed; }
+        impl ConsecutiveEventsCausalLinks<'_> {
+            fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => member_event_mask_if_closed;
+        }
         impl ActorSet {
             fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_for;
             fn has(&self, actor: Option<ActorId>) -> bool => is_member;
@@ -364,13 +372,16 @@ macro_rules! aliases {
         }
         impl EventLog {
             fn links(&self, index: usize) -> Option<CausalLinks> => causal_links;
-            fn links_of_64(&self, block_index: usize) -> CausalLinksBlock<'_> => causal_links_block;
+            fn links_of_64(&self, block_index: usize) -> ConsecutiveEventsCausalLinks<'_> => causal_links_block;
         }
-        impl Trace { fn weight(&self) -> u64 => size_bytes; }
+        impl Trace {
+            fn weight(&self) -> u64 => size_bytes;
+            fn facts_before<'a>(&'a self, event: EventId, name: &'a str) -> impl Iterator<Item = FactRecord<'a>> => named_facts_at_or_before;
+        }
         impl<'a> TraceRecorder<'a> {
             fn silent() -> Self => discarding;
             fn into(trace: &'a mut Trace) -> Self => for_trace;
-            fn notes(notes: &'a mut Vec<DecisionNote>) -> Self => notes_only;
+            fn notes(notes: &'a mut Vec<DecisionNote>) -> Self => recording_only_decision_notes;
         }
     } };
     (view) => { derive::renamed! {
@@ -408,7 +419,7 @@ macro_rules! aliases {
             fn detail(self, detail: impl Into<Arc<str>>) -> Self => with_tooltip;
         }
     } };
-    (world) => { derive::renamed! { use Stores => MessagesAndDisks; } };
+    (world) => { derive::renamed! { use Stores => PayloadAndDiskStore; } };
 }
 
 pub(crate) use aliases;

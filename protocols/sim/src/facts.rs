@@ -30,7 +30,7 @@ pub struct FactRecord<'a> {
     /// The fact's values, such as a term and a log index.
     pub values: LazyFactValues<'a>,
     /// The sentence that describes the fact to the user.
-    pub sentence: LazyFactSentence<'a>,
+    pub sentence: LazyFactDescription<'a>,
     /// Whether the fact is significant, so that stepping to the next significant event stops at it.
     pub matters: bool,
 }
@@ -38,27 +38,27 @@ pub struct FactRecord<'a> {
 impl<'a> FactRecord<'a> {
     /// The fact as a value of the lab's own type `F`. Returns `None` for the kernel's own facts.
     pub fn downcast<F: Fact>(&self) -> Option<&'a F> {
-        let FactStorage::Protocol(column, index) = self.values.source else { return None };
+        let FactStorage::Protocol(column, index) = self.values.storage else { return None };
         column.as_any_ref().downcast_ref::<TypedFactColumn<F>>()?.facts.get(index)
     }
 
     /// Whether this is the kernel's record that the actor crashed.
     pub fn is_crash(&self) -> bool {
-        matches!(self.values.source, FactStorage::Kernel(_)) && self.name == "crashed"
+        matches!(self.values.storage, FactStorage::KernelSentence(_)) && self.name == "crashed"
     }
 }
 
 /// A fact's values, computed on first access. Dereferences to a slice of [`Value`]s.
 #[derive(Clone)]
 pub struct LazyFactValues<'a> {
-    source: FactStorage<'a>,
+    storage: FactStorage<'a>,
     cache: OnceCell<SmallVec<[Value; 3]>>,
 }
 
 /// A fact's description, formatted on first access. Dereferences to a string.
 #[derive(Clone)]
-pub struct LazyFactSentence<'a> {
-    source: FactStorage<'a>,
+pub struct LazyFactDescription<'a> {
+    fact_storage: FactStorage<'a>,
     actor: ActorId,
     cache: OnceCell<String>,
 }
@@ -67,36 +67,36 @@ pub struct LazyFactSentence<'a> {
 #[derive(Clone, Copy)]
 enum FactStorage<'a> {
     Protocol(&'a dyn Column, usize),
-    Kernel(&'a str),
+    KernelSentence(&'a str),
 }
 
 impl Deref for LazyFactValues<'_> {
     type Target = [Value];
     fn deref(&self) -> &[Value] {
-        self.cache.get_or_init(|| match self.source {
+        self.cache.get_or_init(|| match self.storage {
             FactStorage::Protocol(column, at) => column.values(at),
-            FactStorage::Kernel(_) => SmallVec::new(),
+            FactStorage::KernelSentence(_) => SmallVec::new(),
         })
     }
 }
 
-impl Deref for LazyFactSentence<'_> {
+impl Deref for LazyFactDescription<'_> {
     type Target = str;
     fn deref(&self) -> &str {
-        match self.source {
+        match self.fact_storage {
             FactStorage::Protocol(column, at) => self.cache.get_or_init(|| column.sentence(at, self.actor)),
-            FactStorage::Kernel(text) => text,
+            FactStorage::KernelSentence(text) => text,
         }
     }
 }
 
-impl fmt::Display for LazyFactSentence<'_> {
+impl fmt::Display for LazyFactDescription<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self)
     }
 }
 
-impl fmt::Debug for LazyFactSentence<'_> {
+impl fmt::Debug for LazyFactDescription<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(&**self, f)
     }
@@ -141,9 +141,9 @@ struct FactMetadata {
 pub struct FactLog {
     metadata: PagedVec<FactMetadata>,
     /// The facts that the protocol reported. `None` until the first one.
-    protocol_facts: Option<Box<dyn Column>>,
+    facts_reported_by_protocol: Option<Box<dyn Column>>,
     /// The name and sentence of each fact that the kernel reported.
-    kernel_facts: Vec<(&'static str, Arc<str>)>,
+    kernel_fact_names_and_sentences: Vec<(&'static str, Arc<str>)>,
     /// The display titles and aliases of the lab that reported these facts; see [`Trace::names`](crate::Trace::names).
     pub(crate) display_names: DisplayNames,
 }
@@ -168,15 +168,15 @@ impl FactLog {
         let FactMetadata { at, event_index, storage_index, actor, is_kernel_fact, is_significant } =
             *self.metadata.get(index)?;
         let storage_index = storage_index as usize;
-        let (name, source) = if is_kernel_fact {
-            let (name, sentence) = self.kernel_facts.get(storage_index)?;
-            (*name, FactStorage::Kernel(sentence))
+        let (name, storage) = if is_kernel_fact {
+            let (name, sentence) = self.kernel_fact_names_and_sentences.get(storage_index)?;
+            (*name, FactStorage::KernelSentence(sentence))
         } else {
-            let column = self.protocol_facts.as_deref()?;
+            let column = self.facts_reported_by_protocol.as_deref()?;
             (column.name(storage_index), FactStorage::Protocol(column, storage_index))
         };
-        let values = LazyFactValues { source, cache: OnceCell::new() };
-        let sentence = LazyFactSentence { source, actor, cache: OnceCell::new() };
+        let values = LazyFactValues { storage, cache: OnceCell::new() };
+        let sentence = LazyFactDescription { fact_storage: storage, actor, cache: OnceCell::new() };
         Some(FactRecord {
             at,
             event: EventId(event_index.into()),
@@ -191,7 +191,8 @@ impl FactLog {
     /// Records a fact that the protocol reported.
     pub(crate) fn push_protocol_fact<F: Fact>(&mut self, at: Time, event: EventId, actor: ActorId, fact: F) {
         let is_significant = fact.matters();
-        let column = self.protocol_facts.get_or_insert_with(|| Box::new(TypedFactColumn::<F>::default()));
+        let column =
+            self.facts_reported_by_protocol.get_or_insert_with(|| Box::new(TypedFactColumn::<F>::default()));
         // A run has one protocol, so the downcast cannot fail.
         let Some(stated) = column.as_any().downcast_mut::<TypedFactColumn<F>>() else { return };
         let storage_index = stated.facts.len() as u32;
@@ -215,8 +216,8 @@ impl FactLog {
         name: &'static str,
         sentence: Arc<str>,
     ) {
-        let storage_index = self.kernel_facts.len() as u32;
-        self.kernel_facts.push((name, sentence));
+        let storage_index = self.kernel_fact_names_and_sentences.len() as u32;
+        self.kernel_fact_names_and_sentences.push((name, sentence));
         self.metadata.push(FactMetadata {
             at,
             event_index: narrow_id_to_u32(event.0),
@@ -229,12 +230,19 @@ impl FactLog {
 
     /// The facts that the protocol reported, as values of its own type. `None` if there are none or `F` is another type.
     pub(crate) fn typed_protocol_facts<F: Fact>(&self) -> Option<&PagedVec<F>> {
-        Some(&self.protocol_facts.as_deref()?.as_any_ref().downcast_ref::<TypedFactColumn<F>>()?.facts)
+        Some(
+            &self
+                .facts_reported_by_protocol
+                .as_deref()?
+                .as_any_ref()
+                .downcast_ref::<TypedFactColumn<F>>()?
+                .facts,
+        )
     }
 
     /// Whether the protocol has reported any fact.
     pub(crate) fn has_protocol_facts(&self) -> bool {
-        self.protocol_facts.is_some()
+        self.facts_reported_by_protocol.is_some()
     }
 
     /// The time and actor of a fact, and its index in [`FactLog::typed_protocol_facts`]. `None` for the kernel's own facts.
@@ -249,20 +257,20 @@ impl FactLog {
     }
 
     /// Returns the index of the first fact at or after an event.
-    pub fn first_index_from_event(&self, event: EventId) -> usize {
+    pub fn first_index_at_or_after(&self, event: EventId) -> usize {
         partition_point(&self.metadata, |index| u64::from(index.event_index) < event.0)
     }
 
     /// Iterates over the facts of one event.
     pub fn iter_for_event(&self, event: EventId) -> crate::paged_vec::Iter<'_, FactLog> {
         self.range(
-            self.first_index_from_event(event)
-                ..self.first_index_from_event(EventId(event.0.saturating_add(1))),
+            self.first_index_at_or_after(event)
+                ..self.first_index_at_or_after(EventId(event.0.saturating_add(1))),
         )
     }
 
     /// Returns the index of the first significant fact at or after index `from`.
-    pub fn next_significant_index(&self, from: usize) -> Option<usize> {
+    pub fn next_significant_fact_index(&self, from: usize) -> Option<usize> {
         (from..self.len()).find(|index| self.is_significant(*index))
     }
 
@@ -283,9 +291,9 @@ impl FactLog {
         };
         let (own, stated) = (first(true), first(false));
         if let Some(own) = own {
-            self.kernel_facts.truncate(own);
+            self.kernel_fact_names_and_sentences.truncate(own);
         }
-        if let (Some(stated), Some(column)) = (stated, &mut self.protocol_facts) {
+        if let (Some(stated), Some(column)) = (stated, &mut self.facts_reported_by_protocol) {
             column.truncate(stated);
         }
         self.metadata.truncate(len);
@@ -293,20 +301,24 @@ impl FactLog {
 
     /// The approximate memory use, in bytes.
     pub fn size_bytes(&self) -> u64 {
-        let own: usize = self.kernel_facts.iter().map(|(_, sentence)| sentence.len() + 48).sum();
+        let own: usize =
+            self.kernel_fact_names_and_sentences.iter().map(|(_, sentence)| sentence.len() + 48).sum();
         self.metadata.size_bytes()
-            + self.protocol_facts.as_ref().map_or(0, |column| column.weight())
+            + self.facts_reported_by_protocol.as_ref().map_or(0, |column| column.weight())
             + own as u64
     }
 }
 
 impl Clone for FactLog {
     fn clone(&self) -> Self {
-        let protocol_facts = self.protocol_facts.as_ref().map(|protocol_facts| protocol_facts.copy());
+        let facts_reported_by_protocol = self
+            .facts_reported_by_protocol
+            .as_ref()
+            .map(|facts_reported_by_protocol| facts_reported_by_protocol.copy());
         Self {
             metadata: self.metadata.clone(),
-            protocol_facts,
-            kernel_facts: self.kernel_facts.clone(),
+            facts_reported_by_protocol,
+            kernel_fact_names_and_sentences: self.kernel_fact_names_and_sentences.clone(),
             display_names: self.display_names,
         }
     }
@@ -443,7 +455,7 @@ mod tests {
         let facts = facts();
         let mattering: Vec<usize> = (0..facts.len()).filter(|at| facts.get(*at).unwrap().matters).collect();
         let (mut forward, mut from) = (Vec::new(), 0);
-        while let Some(place) = facts.next_significant_index(from) {
+        while let Some(place) = facts.next_significant_fact_index(from) {
             forward.push(place);
             from = place + 1;
         }

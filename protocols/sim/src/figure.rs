@@ -103,7 +103,7 @@ pub struct ReferenceCurve {
 
 /// Where the numbers of a curve come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Provenance {
+pub enum CurveDataSource {
     /// The cited source prints or plots these numbers.
     Published,
     /// The numbers were computed from a formula or rule that the cited source states.
@@ -120,7 +120,7 @@ pub struct CurveProvenance {
     /// The curve's name. An empty name stands for every reference curve that has no entry of its own.
     pub curve_name: &'static str,
     /// Where its numbers come from.
-    pub provenance: Provenance,
+    pub provenance: CurveDataSource,
 }
 
 /// A computed point of a figure: the index of its curve, x and y.

@@ -34,7 +34,7 @@ mod slots;
 pub use crate::english::{
     capitalized, join_and, ordinal, plural, pluralize, quote_result, with_indefinite_article,
 };
-pub use charts::enumerate_as_points;
+pub use charts::points_with_index_as_x;
 pub use defaults::{LabSettings, NoFacts, NoMonitor, TickTimer};
 pub use experiment::Experiment;
 pub use faults::ToleratedFaults;

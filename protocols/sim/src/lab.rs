@@ -14,7 +14,7 @@ use crate::chaos::ChaosLevel;
 use crate::code::ProgramError;
 use crate::command::{Command, CommandError, TimedCommand};
 use crate::compare::FieldComparison;
-use crate::figure::{Figure, Plot, PlottedQuantity, Provenance};
+use crate::figure::{CurveDataSource, Figure, Plot, PlottedQuantity};
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::names::DisplayNames;
 use crate::parameter::{Parameter, Parameters};
@@ -159,7 +159,7 @@ pub trait Lab: Sync + Send {
     fn about(&self) -> &'static LabDescription;
     /// Display titles and aliases for its IDs.
     fn names(&self) -> DisplayNames {
-        DisplayNames::COMMON_ONLY.with_potholes(self.potholes())
+        DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.with_potholes(self.potholes())
     }
     /// The text of its [rule card](crate::rules). Empty if it has none, and in the web app, which fetches cards on demand.
     fn card(&self) -> &'static str {
@@ -208,7 +208,7 @@ pub trait Lab: Sync + Send {
         Vec::new()
     }
     /// Where a figure's reference curve comes from, if the lab declares it.
-    fn provenance(&self, _figure: &str, _curve: &str) -> Option<Provenance> {
+    fn provenance(&self, _figure: &str, _curve: &str) -> Option<CurveDataSource> {
         None
     }
     /// The data model that the history is checked against with these parameters.
@@ -361,7 +361,7 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn write_quorums(&self, parameters: &Parameters) -> Vec<Quorum> {
         P::write_quorums(&P::settings(parameters))
     }
-    fn provenance(&self, figure: &str, curve: &str) -> Option<Provenance> {
+    fn provenance(&self, figure: &str, curve: &str) -> Option<CurveDataSource> {
         let find = |name| {
             P::CURVE_SOURCES.iter().find(|source| source.figure_id == figure && source.curve_name == name)
         };

@@ -274,7 +274,7 @@ impl Parameters {
             specs,
             values: specs.iter().map(|p| p.default).collect(),
             program: None,
-            names: DisplayNames::COMMON_ONLY,
+            names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
 
@@ -284,7 +284,7 @@ impl Parameters {
             specs,
             values: specs.iter().map(|p| p.default_at_revision(revision)).collect(),
             program: None,
-            names: DisplayNames::COMMON_ONLY,
+            names: DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
         }
     }
 

@@ -49,7 +49,7 @@ pub enum RandomPurpose {
     /// How a message is tampered with.
     MessageTampering,
     /// The random faults that are injected into a run.
-    Chaos,
+    RandomFaultInjection,
     /// A clock's initial skew and drift.
     ClockError,
     /// A workload generator's choices.
@@ -65,9 +65,9 @@ impl RandomPurpose {
 
 /// The precomputed hash of the seed and each purpose, which is the common prefix of a run's random keys.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct RandomKeys([u64; RandomPurpose::COUNT]);
+pub(crate) struct RandomKeyPrefixByPurpose([u64; RandomPurpose::COUNT]);
 
-impl RandomKeys {
+impl RandomKeyPrefixByPurpose {
     pub fn new(seed: u64) -> Self {
         let mut keys = [0; RandomPurpose::COUNT];
         for (key, purpose) in keys.iter_mut().zip(1..) {
@@ -77,7 +77,7 @@ impl RandomKeys {
     }
 
     /// Returns the keys for an alternative future, in which all later random numbers differ.
-    pub fn reseeded(mut self, number: u32) -> Self {
+    pub fn reseeded_for_alternative_future(mut self, number: u32) -> Self {
         for key in &mut self.0 {
             *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), number.into());
         }
@@ -188,7 +188,7 @@ mod tests {
         let first = |a, b, c, d| KeyedRng::new(a, RandomPurpose::MessageLatency, b, c, d).random_u64();
         let base = first(1, 2, 3, 4);
         assert_eq!(base, first(1, 2, 3, 4));
-        let keys = RandomKeys::new(1);
+        let keys = RandomKeyPrefixByPurpose::new(1);
         assert_eq!(base, keys.rng_for(RandomPurpose::MessageLatency, 2, 3, 4).random_u64());
         assert_eq!(
             keys.rng_for(RandomPurpose::Workload, 2, 3, 4),

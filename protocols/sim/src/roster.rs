@@ -121,7 +121,7 @@ impl Roster {
     }
 
     /// Whether the lab declares which actors are connected.
-    pub fn has_connections(&self) -> bool {
+    pub fn declares_connection_topology(&self) -> bool {
         !self.connections.is_empty()
     }
 

@@ -100,13 +100,13 @@ impl Sites {
         all_actors: &[ActorId],
         resolve_role: &dyn Fn(&ActorSelector) -> Option<ActorId>,
     ) -> Vec<Command> {
-        CommandExpander { sites: self, all_actors, resolve_role }.expand_command(command)
+        SiteCommandExpander { sites: self, all_actors, resolve_role }.expand_command(command)
     }
 }
 
 /// Returns the commands that `marks` record, expanded with [`Sites::expand_command`] starting from the sites `initial_sites`. Roles are
 /// left unresolved, and a partition of a single site does not list its other side.
-pub fn expand_recorded_commands<'a>(
+pub fn expand_sites_in_recorded_commands<'a>(
     initial_sites: &Sites,
     marks: impl IntoIterator<Item = &'a ExecutedCommand>,
 ) -> Vec<(Command, &'a ExecutedCommand)> {
@@ -122,13 +122,13 @@ pub fn expand_recorded_commands<'a>(
     given
 }
 
-struct CommandExpander<'a> {
+struct SiteCommandExpander<'a> {
     sites: &'a Sites,
     all_actors: &'a [ActorId],
     resolve_role: &'a dyn Fn(&ActorSelector) -> Option<ActorId>,
 }
 
-impl CommandExpander<'_> {
+impl SiteCommandExpander<'_> {
     fn expand_selector(&self, selector: &ActorSelector) -> Vec<ActorSelector> {
         match selector {
             ActorSelector::Site(name) => {

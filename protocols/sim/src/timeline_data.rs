@@ -336,7 +336,7 @@ impl From<PackedMessageArrow> for MessageArrow {
 /// A story's arrows, indexed by [`MessageId`]. They are stored packed and returned by value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageArrows {
-    packed: PagedVec<PackedMessageArrow>,
+    packed_arrows: PagedVec<PackedMessageArrow>,
     /// The index of the first arrow of each kind.
     first_arrow_index_by_kind: Vec<u32>,
 }
@@ -347,12 +347,12 @@ impl List for MessageArrows {
     type Item<'a> = MessageArrow;
 
     fn count(&self) -> usize {
-        self.packed.len()
+        self.packed_arrows.len()
     }
 
     #[inline]
     fn at(&self, index: usize) -> MessageArrow {
-        self.packed.at(index).into()
+        self.packed_arrows.at(index).into()
     }
 }
 
@@ -363,12 +363,12 @@ impl MessageArrows {
         if usize::from(arrow.kind) >= self.first_arrow_index_by_kind.len() {
             self.register_message_kind(arrow.kind);
         }
-        self.packed.push(arrow.into());
+        self.packed_arrows.push(arrow.into());
     }
 
     #[cold]
     fn register_message_kind(&mut self, kind: u16) {
-        self.first_arrow_index_by_kind.resize(usize::from(kind) + 1, self.packed.len() as u32);
+        self.first_arrow_index_by_kind.resize(usize::from(kind) + 1, self.packed_arrows.len() as u32);
     }
 
     /// Records a message's outcome. Returns the time it was sent, or `None` if there is no such arrow.
@@ -380,7 +380,7 @@ impl MessageArrows {
         at: Time,
         event: EventId,
     ) -> Option<Time> {
-        let arrow = self.packed.get_mut(usize::try_from(id.0).ok()?)?;
+        let arrow = self.packed_arrows.get_mut(usize::try_from(id.0).ok()?)?;
         (arrow.ended_at, arrow.end_event) = (at, narrow_id_to_u32(event.0));
         arrow.outcome_role_and_flags = arrow.outcome_role_and_flags & !7 | end as u8;
         Some(arrow.sent_at)
@@ -388,13 +388,13 @@ impl MessageArrows {
 
     /// Keeps the first `len` arrows and discards the rest.
     pub fn truncate(&mut self, len: usize) {
-        self.packed.truncate(len);
+        self.packed_arrows.truncate(len);
         let kinds = self.first_arrow_index_by_kind.partition_point(|first| (*first as usize) < len);
         self.first_arrow_index_by_kind.truncate(kinds);
     }
 
     pub(crate) fn size_bytes(&self) -> u64 {
-        self.packed.size_bytes()
+        self.packed_arrows.size_bytes()
     }
 }
 
@@ -565,7 +565,7 @@ impl TimelineData {
         self.kinds.truncate(self.arrows.first_arrow_index_by_kind.len());
         let event = narrow_id_to_u32(event.0);
         for index in self.arrow_indices_between(end, Time::MAX) {
-            let Some(arrow) = self.arrows.packed.get_mut(index) else { break };
+            let Some(arrow) = self.arrows.packed_arrows.get_mut(index) else { break };
             if arrow.outcome_role_and_flags & 7 != MessageOutcome::InFlight as u8 && arrow.end_event >= event
             {
                 (arrow.ended_at, arrow.end_event) = (Time::MAX, u32::MAX);

@@ -86,28 +86,29 @@ pub struct CausalLinks {
 
 /// The [`CausalLinks`] of consecutive events.
 #[derive(Clone, Copy, Debug)]
-pub struct CausalLinksBlock<'a> {
-    packed: &'a [PackedEvent],
+pub struct ConsecutiveEventsCausalLinks<'a> {
+    packed_events: &'a [PackedEvent],
 }
 
-impl CausalLinksBlock<'_> {
+impl ConsecutiveEventsCausalLinks<'_> {
     /// Iterates over the links in event order.
     #[inline(always)]
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = CausalLinks> + ExactSizeIterator + '_ {
-        self.packed.iter().map(PackedEvent::causal_links)
+        self.packed_events.iter().map(PackedEvent::causal_links)
     }
 
     /// Returns a bitmask of the events that belong to `actors`, with the first event in the lowest bit. Returns `None` unless
     /// all their causes are known to belong to `actors` too. That can be known only for deliveries, syncs, and timers that
     /// are the first event of their instant.
     #[inline]
-    pub fn mask_if_causally_closed(&self, actors: &ActorSet) -> Option<u64> {
+    pub fn member_event_mask_if_closed(&self, actors: &ActorSet) -> Option<u64> {
         // Check every event, to avoid branching.
         let (mut word, mut sure) = (0, true);
-        for (bit, event) in self.packed.iter().enumerate() {
+        for (bit, event) in self.packed_events.iter().enumerate() {
             let within = actors.is_member_by_actor_id[usize::from(event.raw_actor_id)];
             word |= u64::from(within) << bit;
-            sure &= !within | actors.is_hash_bucket_complete[usize::from(event.trigger_actor_bucket)];
+            sure &=
+                !within | actors.contains_all_in_hash_bucket[usize::from(event.bucket_of_triggering_actor)];
         }
         sure.then_some(word)
     }
@@ -119,22 +120,22 @@ pub struct ActorSet {
     /// Membership, indexed by raw actor ID.
     is_member_by_actor_id: Vec<bool>,
     /// For each [`actor_hash_bucket`], whether the set contains every actor in that bucket.
-    is_hash_bucket_complete: [bool; 256],
+    contains_all_in_hash_bucket: [bool; 256],
     /// For each bucket, the number of its actors that are not in the set.
-    missing_count_by_bucket: [u16; 256],
+    non_member_count_by_bucket: [u16; 256],
 }
 
 impl ActorSet {
     /// Creates an empty set. `all_actors` must list every actor of the run.
     pub fn empty_for(all_actors: impl IntoIterator<Item = ActorId>) -> Self {
-        let mut missing_count_by_bucket = [0; 256];
+        let mut non_member_count_by_bucket = [0; 256];
         all_actors
             .into_iter()
-            .for_each(|actor| missing_count_by_bucket[usize::from(actor_hash_bucket(actor))] += 1);
+            .for_each(|actor| non_member_count_by_bucket[usize::from(actor_hash_bucket(actor))] += 1);
         Self {
             is_member_by_actor_id: vec![false; usize::from(u16::MAX) + 1],
-            is_hash_bucket_complete: [false; 256],
-            missing_count_by_bucket,
+            contains_all_in_hash_bucket: [false; 256],
+            non_member_count_by_bucket,
         }
     }
 
@@ -148,8 +149,8 @@ impl ActorSet {
     pub fn insert(&mut self, actor: ActorId) {
         if !std::mem::replace(&mut self.is_member_by_actor_id[usize::from(actor.raw())], true) {
             let name = usize::from(actor_hash_bucket(actor));
-            self.missing_count_by_bucket[name] = self.missing_count_by_bucket[name].saturating_sub(1);
-            self.is_hash_bucket_complete[name] = self.missing_count_by_bucket[name] == 0;
+            self.non_member_count_by_bucket[name] = self.non_member_count_by_bucket[name].saturating_sub(1);
+            self.contains_all_in_hash_bucket[name] = self.non_member_count_by_bucket[name] == 0;
         }
     }
 }
@@ -161,7 +162,7 @@ fn actor_hash_bucket(actor: ActorId) -> u8 {
 }
 
 /// The bucket that stands for no actor.
-const NO_ACTOR_BUCKET: u8 = 0;
+const BUCKET_FOR_NO_ACTOR: u8 = 0;
 
 /// The stored form of an [`EventRecord`], half its size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -174,8 +175,8 @@ struct PackedEvent {
     /// The raw actor ID, or 0 for none.
     raw_actor_id: u16,
     kind_tag: u8,
-    /// The bucket of the actor whose event triggered this one, or [`NO_ACTOR_BUCKET`] if there may be other causes.
-    trigger_actor_bucket: u8,
+    /// The bucket of the actor whose event triggered this one, or [`BUCKET_FOR_NO_ACTOR`] if there may be other causes.
+    bucket_of_triggering_actor: u8,
 }
 
 impl PackedEvent {
@@ -192,7 +193,7 @@ impl PackedEvent {
     }
 }
 
-/// A placeholder for a timer that does not fit in 32 bits, and is stored in [`EventLog::wide_timer_ids`].
+/// A placeholder for a timer that does not fit in 32 bits, and is stored in [`EventLog::wide_timer_ids_by_event`].
 const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
 
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
@@ -200,7 +201,7 @@ const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
 pub struct EventLog {
     packed: PagedVec<PackedEvent>,
     /// The packed timers that need more than 32 bits, sorted by event index.
-    wide_timer_ids: Vec<(u32, u64)>,
+    wide_timer_ids_by_event: Vec<(u32, u64)>,
 }
 
 list!(EventLog, EventRecord);
@@ -247,8 +248,8 @@ impl EventLog {
 
     /// Returns the [`EventLog::causal_links`] of up to 64 events, starting at index `64 * word`, for bulk scans.
     #[inline]
-    pub fn causal_links_block(&self, block_index: usize) -> CausalLinksBlock<'_> {
-        CausalLinksBlock { packed: self.packed.slice_within_page(block_index * 64, 64) }
+    pub fn causal_links_block(&self, block_index: usize) -> ConsecutiveEventsCausalLinks<'_> {
+        ConsecutiveEventsCausalLinks { packed_events: self.packed.slice_within_page(block_index * 64, 64) }
     }
 
     /// Appends an event.
@@ -256,7 +257,7 @@ impl EventLog {
     pub fn push(&mut self, record: EventRecord) {
         let event_kind_payload = match record.kind {
             EventKind::Deliver(id) | EventKind::Lost(id) => narrow_id_to_u32(id.0),
-            EventKind::Timer(packed) => self.pack_timer(packed),
+            EventKind::Timer(packed) => self.narrow_timer_id_to_u32(packed),
             EventKind::Command(mark) => mark,
             _ => 0,
         };
@@ -267,14 +268,14 @@ impl EventLog {
             event_kind_payload,
             raw_actor_id: record.actor.map_or(0, ActorId::raw),
             kind_tag: record.kind.stable_code() as u8,
-            trigger_actor_bucket: self.trigger_actor_bucket(record),
+            bucket_of_triggering_actor: self.hash_bucket_of_triggering_actor(record),
         });
     }
 
-    /// Returns the bucket of the actor that triggered a new event. Returns [`NO_ACTOR_BUCKET`] if the event may have other causes: a
+    /// Returns the bucket of the actor that triggered a new event. Returns [`BUCKET_FOR_NO_ACTOR`] if the event may have other causes: a
     /// command can cause a start, or a timer that is not the first event of its instant.
     #[inline]
-    fn trigger_actor_bucket(&self, record: EventRecord) -> u8 {
+    fn hash_bucket_of_triggering_actor(&self, record: EventRecord) -> u8 {
         let plain = match record.kind {
             EventKind::Deliver(_) | EventKind::DiskSynced => true,
             EventKind::Timer(_) => {
@@ -288,40 +289,40 @@ impl EventLog {
         let actor = trigger.map_or(record.actor, |trigger| {
             (trigger.raw_actor_id != 0).then(|| ActorId::from_raw(trigger.raw_actor_id))
         });
-        actor.filter(|_| plain && record.actor.is_some()).map_or(NO_ACTOR_BUCKET, actor_hash_bucket)
+        actor.filter(|_| plain && record.actor.is_some()).map_or(BUCKET_FOR_NO_ACTOR, actor_hash_bucket)
     }
 
     #[inline]
-    fn pack_timer(&mut self, packed: u64) -> u32 {
+    fn narrow_timer_id_to_u32(&mut self, packed: u64) -> u32 {
         let narrow = narrow_id_to_u32(packed);
         if narrow == OVERSIZED_TIMER_MARKER {
-            self.push_oversized_timer(packed);
+            self.store_wide_timer_id(packed);
         }
         narrow
     }
 
     #[cold]
-    fn push_oversized_timer(&mut self, packed: u64) {
-        self.wide_timer_ids.push((self.packed.len() as u32, packed));
+    fn store_wide_timer_id(&mut self, packed: u64) {
+        self.wide_timer_ids_by_event.push((self.packed.len() as u32, packed));
     }
 
     fn unpack_timer(&self, index: usize, payload: u32) -> u64 {
         if payload != OVERSIZED_TIMER_MARKER {
             return payload.into();
         }
-        let found = self.wide_timer_ids.binary_search_by_key(&(index as u32), |(event, _)| *event);
-        found.map_or(u64::MAX, |at| self.wide_timer_ids[at].1)
+        let found = self.wide_timer_ids_by_event.binary_search_by_key(&(index as u32), |(event, _)| *event);
+        found.map_or(u64::MAX, |at| self.wide_timer_ids_by_event[at].1)
     }
 
     /// Keeps the first `len` events and discards the rest.
     pub fn truncate(&mut self, len: usize) {
         self.packed.truncate(len);
-        self.wide_timer_ids
-            .truncate(self.wide_timer_ids.partition_point(|(event, _)| (*event as usize) < len));
+        self.wide_timer_ids_by_event
+            .truncate(self.wide_timer_ids_by_event.partition_point(|(event, _)| (*event as usize) < len));
     }
 
     fn size_bytes(&self) -> u64 {
-        self.packed.size_bytes() + (self.wide_timer_ids.capacity() * size_of::<(u32, u64)>()) as u64
+        self.packed.size_bytes() + (self.wide_timer_ids_by_event.capacity() * size_of::<(u32, u64)>()) as u64
     }
 }
 
@@ -385,8 +386,12 @@ impl Trace {
     }
 
     /// The facts of this name, newest first, at or before an event.
-    pub fn facts_before<'a>(&'a self, event: EventId, name: &'a str) -> impl Iterator<Item = FactRecord<'a>> {
-        let end = self.facts.first_index_from_event(EventId(event.0.saturating_add(1)));
+    pub fn named_facts_at_or_before<'a>(
+        &'a self,
+        event: EventId,
+        name: &'a str,
+    ) -> impl Iterator<Item = FactRecord<'a>> {
+        let end = self.facts.first_index_at_or_after(EventId(event.0.saturating_add(1)));
         self.facts.range(..end).rev().filter(move |fact| fact.name == name)
     }
 
@@ -396,7 +401,7 @@ impl Trace {
     pub fn truncate(&mut self, event_count: EventId, message_count: MessageId, end: Time) {
         let before = |event: EventId| event < event_count;
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
-        self.facts.truncate(self.facts.first_index_from_event(event_count));
+        self.facts.truncate(self.facts.first_index_at_or_after(event_count));
         self.violations.truncate(self.violations.partition_point(|v| before(v.event)));
         self.history.truncate(self.history.partition_point(|(event, _)| before(*event)));
         let story = &mut self.story;
@@ -456,7 +461,7 @@ impl<'a> TraceRecorder<'a> {
     }
 
     /// Creates a recorder that collects only the nodes' notes.
-    pub fn notes_only(notes: &'a mut Vec<DecisionNote>) -> Self {
+    pub fn recording_only_decision_notes(notes: &'a mut Vec<DecisionNote>) -> Self {
         Self { trace: None, notes: Some(notes) }
     }
 }
@@ -483,16 +488,16 @@ mod tests {
         push(3, Some(n(1)), EventKind::Timer(5), 0);
         let three = push(3, Some(n(2)), EventKind::DiskSynced, 1);
         let mut actors = ActorSet::empty_for([1, 2, 256].map(n));
-        assert_eq!(three.causal_links_block(0).mask_if_causally_closed(&actors), Some(0));
+        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), Some(0));
         actors.insert(n(2));
-        assert_eq!(three.causal_links_block(0).mask_if_causally_closed(&actors), None, "n2 heard of n1");
+        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), None, "n2 heard of n1");
         actors.insert(n(1));
-        assert_eq!(three.causal_links_block(0).mask_if_causally_closed(&actors), None, "or of n256");
+        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), None, "or of n256");
         actors.insert(n(256));
-        assert_eq!(three.causal_links_block(0).mask_if_causally_closed(&actors), Some(0b1111));
+        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), Some(0b1111));
         let second = push(3, Some(n(1)), EventKind::Timer(6), 2);
         assert_eq!(
-            second.causal_links_block(0).mask_if_causally_closed(&actors),
+            second.causal_links_block(0).member_event_mask_if_closed(&actors),
             None,
             "a command may be behind it"
         );

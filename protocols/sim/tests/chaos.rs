@@ -183,7 +183,7 @@ fn small_casts_and_long_runs_are_no_trouble() {
         ChaosTargets { population: ActorCounts { nodes: 1, spares: 0, clients: 0 }, roles: &[], lies: &[] };
     let nobody =
         ChaosTargets { population: ActorCounts { nodes: 0, spares: 0, clients: 0 }, roles: &[], lies: &[] };
-    for seed in 0..testkit::quick_or_deep(2, 100) {
+    for seed in 0..testkit::pick_by_test_depth(2, 100) {
         for stage in [&alone, &nobody] {
             for end in [Time(1), Time::millis(3), Time::millis(100), END] {
                 plan_faults(seed, ChaosLevel::High, &every_class(), stage, end);

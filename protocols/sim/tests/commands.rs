@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 use sim::command::{
-    ActorSelector, ClockChange, Command, CommandError, DiskChange, LinkQualityOverrides, LinkSelector,
+    ActorSelector, ClockChange, Command, CommandError, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MAX_BYTES_PER_SECOND, MAX_MESSAGE_COUNT, MAX_SLOWDOWN_FACTOR, MessageSelector, TimedCommand,
     parse_command, parse_timed_command,
 };
@@ -90,11 +90,15 @@ fn cut() -> impl Strategy<Value = Command> {
 
 fn disk() -> impl Strategy<Value = Command> {
     let lasting_ones = prop_oneof![
-        (1..=MAX_SLOWDOWN_FACTOR).prop_map(DiskChange::Slow),
-        Just(DiskChange::Fail),
-        Just(DiskChange::Full),
+        (1..=MAX_SLOWDOWN_FACTOR).prop_map(DiskFaultOrRepair::Slow),
+        Just(DiskFaultOrRepair::FailWritesAndSyncs),
+        Just(DiskFaultOrRepair::Full),
     ];
-    let sudden = prop_oneof![Just(DiskChange::Wipe), Just(DiskChange::Corrupt), Just(DiskChange::Healthy)];
+    let sudden = prop_oneof![
+        Just(DiskFaultOrRepair::Wipe),
+        Just(DiskFaultOrRepair::CorruptLatestDurableWrite),
+        Just(DiskFaultOrRepair::Healthy)
+    ];
     prop_oneof![
         (who(), lasting_ones, lasting()).prop_map(|(who, change, span)| Command::Disk { who, change, span }),
         (who(), sudden).prop_map(|(who, change)| Command::Disk { who, change, span: None }),
@@ -183,7 +187,7 @@ fn command() -> impl Strategy<Value = Command> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(testkit::quick_or_deep(200, 4_000)))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::pick_by_test_depth(200, 4_000)))]
 
     #[test]
     fn commands_round_trip(command in command()) {

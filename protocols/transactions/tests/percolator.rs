@@ -4,10 +4,10 @@ use sim::chaos::ChaosLevel;
 use sim::command::parse_timed_command;
 use sim::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Time};
-use testkit::quick_or_deep;
-use tests::conformance::assert_scan_finds_violations;
+use testkit::pick_by_test_depth;
+use tests::conformance::assert_scan_reports_each_invariant;
 use tests::run_helpers::{
-    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held, high_chaos_run, run_to_end,
+    assert_guarantees_hold_under_chaos, build_run_setup, guarantee_held_with_seed, high_chaos_run, run_to_end,
 };
 use transactions::percolator::LAB;
 
@@ -36,10 +36,10 @@ fn nothing_breaks_under_contention_with_stale_reads() {
 fn snapshots_alone_let_write_skew_through() {
     let mut run = high_chaos_run(&LAB);
     run.parameters.assign("isolation=snapshot").unwrap();
-    for seed in 0..quick_or_deep(1, 5) {
-        assert_eq!(guarantee_held(&run, seed, "snapshot-isolation"), Some(true), "seed {seed}");
+    for seed in 0..pick_by_test_depth(1, 5) {
+        assert_eq!(guarantee_held_with_seed(&run, seed, "snapshot-isolation"), Some(true), "seed {seed}");
     }
-    assert!((0..20).any(|seed| guarantee_held(&run, seed, "serializable") == Some(false)));
+    assert!((0..20).any(|seed| guarantee_held_with_seed(&run, seed, "serializable") == Some(false)));
 }
 
 /// There are no read-only transactions here, so declined withdrawals are the only reads that can go
@@ -65,7 +65,7 @@ fn declined_transactions_are_serializable() {
 /// look expired.
 #[test]
 fn no_live_transaction_is_rolled_back_without_faults() {
-    for seed in 0..quick_or_deep(3, 40) {
+    for seed in 0..pick_by_test_depth(3, 40) {
         let run =
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(10_000), &[], &[]));
         assert!(!run.reached_coverage_goals().contains("a live worker finds its lock gone"), "seed {seed}");
@@ -82,7 +82,7 @@ fn an_idle_client_does_not_violate_progress() {
     let restart = ["1s cut n2 | c1", "1.1s crash n2", "1.2s restart n2", "2s heal"];
     let commands = restart.into_iter().chain(["10s take c1 ann 10", "14.7s take c1 ann 10"]);
     run.commands = commands.map(|command| parse_timed_command(command).unwrap()).collect();
-    assert_eq!(guarantee_held(&run, 1, "progress"), Some(true));
+    assert_eq!(guarantee_held_with_seed(&run, 1, "progress"), Some(true));
 }
 
 #[test]
@@ -135,7 +135,11 @@ fn changing_the_commit_mode_loses_no_response() {
 
 #[test]
 fn a_scan_finds_write_skew() {
-    assert_scan_finds_violations(&LAB, &["isolation=snapshot", "think=50ms"], &["no household is overdrawn"]);
+    assert_scan_reports_each_invariant(
+        &LAB,
+        &["isolation=snapshot", "think=50ms"],
+        &["no household is overdrawn"],
+    );
 }
 
 #[test]

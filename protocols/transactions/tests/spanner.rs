@@ -4,7 +4,7 @@ use sim::chaos::ChaosLevel;
 use sim::command::parse_timed_command;
 use sim::{ActorId, Time};
 use std::collections::BTreeSet;
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use tests::run_helpers::{
     assert_guarantees_hold_under_chaos, build_run_setup, high_chaos_run, run_to_end, violated_guarantees,
 };
@@ -59,7 +59,7 @@ fn a_leader_that_changes_ballot_waits_out_its_own_timestamps() {
         "6.36s read c2 ann to n1",
         "6.36s read c3 ann to n1",
     ];
-    for seed in 0..quick_or_deep(3, 30) {
+    for seed in 0..pick_by_test_depth(3, 30) {
         assert!(broken_by(seed, &set, &done).is_empty(), "seed {seed}");
     }
 }
@@ -71,7 +71,7 @@ fn timestamps_decrease_if_the_old_lease_is_ignored() {
     let cut = ["500ms cut n1 | n2"];
     let mistake = [&set[..], &["old_lease_ignored=on"]].concat();
     assert!((0..5).any(|seed| broken_by(seed, &mistake, &cut).contains("times rise")));
-    assert!((0..quick_or_deep(1, 5)).all(|seed| broken_by(seed, &set, &cut).is_empty()));
+    assert!((0..pick_by_test_depth(1, 5)).all(|seed| broken_by(seed, &set, &cut).is_empty()));
 }
 
 /// One group with a log that grows by dozens of records per second.

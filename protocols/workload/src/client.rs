@@ -44,7 +44,7 @@ pub struct LogEndOffsets(BTreeMap<String, i64>);
 
 impl LogEndOffsets {
     /// Records the offset from a successful `send_to_log`. Other responses are ignored.
-    pub fn record_response(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) {
+    pub fn record_offset_from_send(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) {
         let RequestOutcome::Ok(output) = answer else { return };
         if request.function != "send" {
             return;
@@ -120,17 +120,17 @@ impl WorkloadClient {
     pub fn next_request<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         match self.workload {
             Workload::Echo => {
-                WorkloadRequest::echo(format!("Please echo {}", self.next_unique_value()).into())
+                WorkloadRequest::echo_request(format!("Please echo {}", self.next_unique_value()).into())
             }
             Workload::UniqueIds => WorkloadRequest::generate_id(),
             Workload::Broadcast | Workload::GSet if rng.random_range(0..2) == 0 => {
-                WorkloadRequest::add_element_or_delta(self.workload, self.next_unique_value().into())
+                WorkloadRequest::add_to_set_or_counter(self.workload, self.next_unique_value().into())
             }
             Workload::PnCounter if rng.random_range(0..2) == 0 => {
-                WorkloadRequest::add_element_or_delta(self.workload, rng.random_range(-5_i64..5).into())
+                WorkloadRequest::add_to_set_or_counter(self.workload, rng.random_range(-5_i64..5).into())
             }
             Workload::GCounter if rng.random_range(0..2) == 0 => {
-                WorkloadRequest::add_element_or_delta(self.workload, rng.random_range(0_i64..5).into())
+                WorkloadRequest::add_to_set_or_counter(self.workload, rng.random_range(0_i64..5).into())
             }
             Workload::Broadcast | Workload::GSet | Workload::PnCounter | Workload::GCounter => {
                 WorkloadRequest::read_all()
@@ -164,7 +164,8 @@ impl WorkloadClient {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
             return self.next_request(rng);
         }
-        let key = self.first_active_key() + rng.random_range(0..2 * u64::from(self.options.keys.max(1)));
+        let key =
+            self.first_key_in_active_window() + rng.random_range(0..2 * u64::from(self.options.keys.max(1)));
         WorkloadRequest::cas(key.into(), 0.into(), self.next_unique_value().into())
     }
 
@@ -299,7 +300,7 @@ impl WorkloadClient {
     }
 
     /// Returns the first key of the window that all clients are currently using.
-    fn first_active_key(&self) -> u64 {
+    fn first_key_in_active_window(&self) -> u64 {
         let WorkloadOptions { keys, writes, .. } = self.options;
         let keys = u64::from(keys.max(1));
         // The number of writes by one client before the window moves.
@@ -308,11 +309,11 @@ impl WorkloadClient {
     }
 
     fn random_key(&self, rng: &mut impl Rng) -> u64 {
-        self.first_active_key() + rng.random_range(0..u64::from(self.options.keys.max(1)))
+        self.first_key_in_active_window() + rng.random_range(0..u64::from(self.options.keys.max(1)))
     }
 
     fn next_register_request(&mut self, rng: &mut impl Rng) -> WorkloadRequest {
-        let (first, key) = (self.first_active_key(), self.random_key(rng));
+        let (first, key) = (self.first_key_in_active_window(), self.random_key(rng));
         // Forget the keys that have left the window.
         self.last_seen_value_by_key.retain(|known, _| known.parse::<u64>().is_ok_and(|known| known >= first));
         let seen = self.last_seen_value_by_key.get(&key.to_string()).copied();

@@ -5,7 +5,9 @@
 macro_rules! aliases {
     (client) => { derive::renamed! {
         impl WorkloadOptions { fn of(workload: Workload) -> Self => default_for; }
-        impl LogEndOffsets { fn hear(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) => record_response; }
+        impl LogEndOffsets {
+            fn hear(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) => record_offset_from_send;
+        }
         impl WorkloadClient {
             fn with(workload: Workload, client_index: u16, client_count: u16, options: WorkloadOptions) -> Self => with_options;
             fn without_zero(self) -> Self => without_zero_writes;
@@ -27,6 +29,7 @@ macro_rules! aliases {
             fn model(self) -> &'static str => model_name;
             fn has_last_reads(self) -> bool => has_final_reads;
             fn counts_last_reads_alone(self) -> bool => checks_only_final_reads;
+            fn guarantees(self) -> &'static [&'static str] => guarantee_ids_to_check;
         }
     } };
     (request) => { derive::renamed! {

@@ -21,7 +21,7 @@ pub enum LogAnomaly {
     /// A poll returns a message although the request that sent it definitely failed.
     AbortedRead,
     /// A poll returns an offset below the requested one.
-    BelowRequestedOffset,
+    PolledBelowRequestedOffset,
     /// A poll returns offsets that do not increase.
     OutOfOrder,
     /// A poll leaves out an acknowledged message and returns a later one.
@@ -236,7 +236,7 @@ impl KafkaLogChecker {
         if let Some(first) = offsets.first().filter(|first| **first < from) {
             let sentence =
                 format!("{client} polled log {log} from offset {from}, but {node} returned offset {first}");
-            violations.push((LogAnomaly::BelowRequestedOffset, sentence));
+            violations.push((LogAnomaly::PolledBelowRequestedOffset, sentence));
         }
         if let Some([earlier, later]) = offsets.windows(2).find(|pair| pair[0] >= pair[1]) {
             let sentence = format!(
@@ -329,7 +329,7 @@ mod tests {
             ("poll a 2", polled(json!([[2, 99]])), LogAnomaly::FabricatedMessage),
             ("list_committed_offsets a", json!({"offsets": {"a": 7}}), LogAnomaly::FabricatedCommit),
             ("poll a 2", polled(json!([[2, 12]])), LogAnomaly::AbortedRead),
-            ("poll a 1", polled(json!([[0, 10], [1, 11]])), LogAnomaly::BelowRequestedOffset),
+            ("poll a 1", polled(json!([[0, 10], [1, 11]])), LogAnomaly::PolledBelowRequestedOffset),
             ("poll a 0", polled(json!([[1, 11], [0, 10]])), LogAnomaly::OutOfOrder),
             ("poll a 0", polled(json!([[1, 11]])), LogAnomaly::SkippedMessage),
             ("poll a 1", polled(json!([])), LogAnomaly::LostMessage),

@@ -14,13 +14,13 @@ use serde_json::Value;
 use crate::{WorkloadOptions, WorkloadRequest};
 
 /// One operation in this many is an assignment.
-const OPS_PER_LOG_ASSIGNMENT: u32 = 64;
+const OPS_PER_CONSUMER_ASSIGN: u32 = 64;
 /// One assignment in this many includes every log that has unpolled messages.
-const CATCH_UP_ASSIGN_PERIOD: u32 = 3;
+const ASSIGNMENTS_PER_FULL_CATCH_UP: u32 = 3;
 
 /// A log that still receives messages.
 #[derive(Clone, Copy, Debug)]
-struct ActiveLog {
+struct LogStillReceivingSends {
     log_key: u64,
     sent_message_count: u32,
 }
@@ -29,7 +29,7 @@ struct ActiveLog {
 #[derive(Clone, Debug)]
 pub struct KafkaGenerator {
     /// The logs in use, from the most popular to the least.
-    active_logs: Vec<ActiveLog>,
+    active_logs: Vec<LogStillReceivingSends>,
     next_log_key: u64,
     max_messages_per_log: u32,
     /// The highest acknowledged offset of each log.
@@ -53,7 +53,7 @@ impl KafkaGenerator {
         Self {
             active_logs: (0..log_count)
                 .rev()
-                .map(|log_key| ActiveLog { log_key, sent_message_count: 0 })
+                .map(|log_key| LogStillReceivingSends { log_key, sent_message_count: 0 })
                 .collect(),
             next_log_key: log_count,
             max_messages_per_log: options.writes.max(1),
@@ -67,9 +67,9 @@ impl KafkaGenerator {
         // The number of trailing zeros is geometrically distributed.
         let rank = rng.next_u64().trailing_zeros() as usize % self.active_logs.len();
         let log = &mut self.active_logs[rank];
-        if rng.random_range(0..OPS_PER_LOG_ASSIGNMENT) == 0 {
+        if rng.random_range(0..OPS_PER_CONSUMER_ASSIGN) == 0 {
             let mut logs = BTreeSet::from([log.log_key.to_string()]);
-            if rng.random_range(0..CATCH_UP_ASSIGN_PERIOD) == 0 {
+            if rng.random_range(0..ASSIGNMENTS_PER_FULL_CATCH_UP) == 0 {
                 let is_unpolled =
                     |(log, end): &(&String, &i64)| self.max_polled_offset_by_log.get(*log) < Some(*end);
                 logs.extend(
@@ -82,7 +82,7 @@ impl KafkaGenerator {
             return WorkloadRequest::poll_logs(&consumer.next_offset_by_log);
         }
         if log.sent_message_count == self.max_messages_per_log {
-            *log = ActiveLog { log_key: self.next_log_key, sent_message_count: 0 };
+            *log = LogStillReceivingSends { log_key: self.next_log_key, sent_message_count: 0 };
             self.next_log_key += 1;
             // Elle also chooses again at this point, which makes polls slightly more common than sends.
             return self.next_request(consumer, rng);
@@ -93,7 +93,7 @@ impl KafkaGenerator {
 
     /// Records the results of a successful request. If it was a poll that returned messages, this returns the request that
     /// commits their offsets, which the client must send next as part of the same operation.
-    pub fn record_result(
+    pub fn record_and_maybe_commit_offsets(
         &mut self,
         consumer: &mut KafkaConsumer,
         request: &WorkloadRequest,
@@ -139,7 +139,7 @@ impl KafkaGenerator {
     }
 
     /// Returns a consumer for the final polls. It reads every log from offset 0 to the highest offset seen so far.
-    pub fn final_consumer(&self) -> KafkaConsumer {
+    pub fn consumer_for_final_polls(&self) -> KafkaConsumer {
         let mut target_offset_by_log = self.max_acked_offset_by_log.clone();
         for (log, end) in &self.max_polled_offset_by_log {
             raise_offset(&mut target_offset_by_log, log, *end);
@@ -150,7 +150,7 @@ impl KafkaGenerator {
 }
 
 impl KafkaConsumer {
-    /// Whether a consumer from [`KafkaGenerator::final_consumer`] has reached the end of every log.
+    /// Whether a consumer from [`KafkaGenerator::consumer_for_final_polls`] has reached the end of every log.
     pub fn has_caught_up(&self) -> bool {
         self.target_offset_by_log.is_empty()
     }

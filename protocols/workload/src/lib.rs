@@ -32,7 +32,7 @@
 //! | `txn-list-append`, `txn-rw-register` | `txn{txn}` → `{txn}` | strict serializability |
 //!
 //! Requests and results have the form that the models of `check` expect (`protocols/check/src/models/mod.rs`).
-//! [`Workload::model_name`] names the model, and [`Workload::guarantees`] lists what to check. In that form, each generated ID is
+//! [`Workload::model_name`] names the model, and [`Workload::guarantee_ids_to_check`] lists what to check. In that form, each generated ID is
 //! a separate object, keyed by itself. The protocol is Maelstrom's (`doc/protocol.md` and `doc/workloads.md` in
 //! github.com/jepsen-io/maelstrom).
 
@@ -148,7 +148,7 @@ impl Workload {
     }
 
     /// The guarantees to check in that model. For `kafka` the list is empty, and all of `check`'s log guarantees apply.
-    pub fn guarantees(self) -> &'static [&'static str] {
+    pub fn guarantee_ids_to_check(self) -> &'static [&'static str] {
         match self {
             Workload::Echo | Workload::Kafka | Workload::Election => &[],
             Workload::UniqueIds | Workload::LinKv | Workload::Lock => &["linearizable"],

@@ -65,15 +65,15 @@ impl WorkloadRequest {
             ));
         }
         Ok(match (workload, function, arguments) {
-            (W::Echo, "echo", [_, ..]) => Self::echo(arguments.join(" ").into()),
+            (W::Echo, "echo", [_, ..]) => Self::echo_request(arguments.join(" ").into()),
             (W::UniqueIds, "generate", []) => Self::generate_id(),
             (W::Broadcast, "broadcast" | "add", [message]) => {
-                Self::add_element_or_delta(workload, parse_value(message))
+                Self::add_to_set_or_counter(workload, parse_value(message))
             }
-            (W::GSet, "add", [element]) => Self::add_element_or_delta(workload, parse_value(element)),
+            (W::GSet, "add", [element]) => Self::add_to_set_or_counter(workload, parse_value(element)),
             (W::PnCounter | W::GCounter, "add", [delta]) => {
                 let delta = delta.parse::<i64>().ok().filter(|delta| workload == W::PnCounter || *delta >= 0);
-                Self::add_element_or_delta(workload, delta.ok_or_else(wrong)?.into())
+                Self::add_to_set_or_counter(workload, delta.ok_or_else(wrong)?.into())
             }
             (W::Broadcast | W::GSet | W::PnCounter | W::GCounter, "read", []) => Self::read_all(),
             (W::LinKv, "read", [key]) => Self::read_key(parse_value(key)),
@@ -135,7 +135,7 @@ impl WorkloadRequest {
         Self { function, key: String::new(), input, body }
     }
 
-    pub(crate) fn echo(words: Value) -> Self {
+    pub(crate) fn echo_request(words: Value) -> Self {
         Self::new("echo", vec![words.clone()], json!({"type": "echo", "echo": words}))
     }
 
@@ -156,7 +156,7 @@ impl WorkloadRequest {
     }
 
     /// Adds an element to a set, or a delta to a counter.
-    pub(crate) fn add_element_or_delta(workload: Workload, value: Value) -> Self {
+    pub(crate) fn add_to_set_or_counter(workload: Workload, value: Value) -> Self {
         let body = match workload {
             Workload::Broadcast => json!({"type": "broadcast", "message": value}),
             Workload::GSet => json!({"type": "add", "element": value}),

@@ -17,9 +17,9 @@ use serde_json::{Value, json};
 use crate::truncate;
 
 /// The number of recent versions that `seq-kv` may serve reads from.
-const MAX_STALE_READ_VERSIONS: u64 = 32;
+const SEQ_KV_READABLE_VERSION_COUNT: u64 = 32;
 /// A store's default capacity, in bytes.
-const DEFAULT_CAPACITY_BYTES: u64 = 64 << 20;
+const DEFAULT_STORE_CAPACITY_BYTES: u64 = 64 << 20;
 
 /// A service and its state.
 #[derive(Clone, Debug, Serialize)]
@@ -33,15 +33,15 @@ pub struct MaelstromService {
 
 /// A stored value, with the size of the request that wrote it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-struct StoredValue {
+struct ValueWithRequestSize {
     value: Value,
     size_bytes: u64,
 }
 
 #[derive(Clone, Debug, Serialize)]
 enum ServiceState {
-    Linearizable(BTreeMap<String, StoredValue>),
-    Sequential(MultiVersionStore),
+    Linearizable(BTreeMap<String, ValueWithRequestSize>),
+    SequentiallyConsistent(MultiVersionStore),
     LastWriteWins { replicas: [LwwReplica; 2] },
     TimestampOracle(u64),
 }
@@ -50,21 +50,21 @@ enum ServiceState {
 #[derive(Clone, Debug, Default, Serialize)]
 struct MultiVersionStore {
     latest_version: u64,
-    versions_by_key: BTreeMap<String, Vec<(u64, StoredValue)>>,
+    versions_by_key: BTreeMap<String, Vec<(u64, ValueWithRequestSize)>>,
     /// The latest version that each caller has seen.
     version_seen_by_caller: BTreeMap<String, u64>,
 }
 
 impl MultiVersionStore {
-    fn value_at_version(&self, key: &str, version: u64) -> Option<&StoredValue> {
+    fn value_at_version(&self, key: &str, version: u64) -> Option<&ValueWithRequestSize> {
         let values = self.versions_by_key.get(key)?;
         values.iter().rev().find(|(since, _)| *since <= version).map(|(_, value)| value)
     }
 
     /// Writes a new version. Returns the bytes freed by discarding values that no read can see any more.
-    fn put(&mut self, key: String, value: StoredValue) -> u64 {
+    fn put(&mut self, key: String, value: ValueWithRequestSize) -> u64 {
         self.latest_version += 1;
-        let oldest = self.latest_version.saturating_sub(MAX_STALE_READ_VERSIONS - 1);
+        let oldest = self.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
         let values = self.versions_by_key.entry(key).or_default();
         values.push((self.latest_version, value));
         let unseen = values.partition_point(|(since, _)| *since <= oldest).saturating_sub(1);
@@ -76,14 +76,14 @@ impl MultiVersionStore {
 #[derive(Clone, Debug, Default, Serialize)]
 struct LwwReplica {
     clock: u64,
-    values_by_key: BTreeMap<String, (u64, StoredValue)>,
+    values_by_key: BTreeMap<String, (u64, ValueWithRequestSize)>,
     /// The keys written since the other replica last merged from this one.
     unmerged_keys: BTreeSet<String>,
 }
 
 impl LwwReplica {
     /// Stores a value, and returns the change in size in bytes.
-    fn put(&mut self, key: String, timestamp: u64, value: StoredValue) -> i64 {
+    fn put(&mut self, key: String, timestamp: u64, value: ValueWithRequestSize) -> i64 {
         let more = value.size_bytes as i64;
         let before = self.values_by_key.insert(key, (timestamp, value));
         more - before.map_or(0, |(_, before)| before.size_bytes as i64)
@@ -116,12 +116,12 @@ impl MaelstromService {
             name,
             state,
             stored_bytes: 0,
-            capacity_bytes: DEFAULT_CAPACITY_BYTES,
+            capacity_bytes: DEFAULT_STORE_CAPACITY_BYTES,
         };
         let [linear, sequential, merged, clock] = Self::NAMES;
         [
             new(linear, ServiceState::Linearizable(BTreeMap::new())),
-            new(sequential, ServiceState::Sequential(MultiVersionStore::default())),
+            new(sequential, ServiceState::SequentiallyConsistent(MultiVersionStore::default())),
             new(merged, ServiceState::LastWriteWins { replicas: Default::default() }),
             new(clock, ServiceState::TimestampOracle(0)),
         ]
@@ -140,9 +140,9 @@ impl MaelstromService {
 
     /// The first `limit` keys, as JSON, with their latest values. For `lww-kv`, these are the values on its first replica.
     pub fn entries(&self, limit: usize) -> Vec<(&str, &Value)> {
-        let entries: Box<dyn Iterator<Item = (&String, &StoredValue)>> = match &self.state {
+        let entries: Box<dyn Iterator<Item = (&String, &ValueWithRequestSize)>> = match &self.state {
             ServiceState::Linearizable(keys) => Box::new(keys.iter()),
-            ServiceState::Sequential(states) => Box::new(
+            ServiceState::SequentiallyConsistent(states) => Box::new(
                 states.versions_by_key.iter().filter_map(|(key, values)| Some((key, &values.last()?.1))),
             ),
             ServiceState::LastWriteWins { replicas } => {
@@ -180,7 +180,7 @@ impl MaelstromService {
         }
         let key = body["key"].to_string();
         let name = self.name;
-        let held = |value: Value| StoredValue { value, size_bytes: size };
+        let held = |value: Value| ValueWithRequestSize { value, size_bytes: size };
         match &mut self.state {
             ServiceState::TimestampOracle(next) => {
                 if body["type"] != "ts" {
@@ -201,8 +201,8 @@ impl MaelstromService {
                 }
                 reply
             }
-            ServiceState::Sequential(states) => {
-                let oldest = states.latest_version.saturating_sub(MAX_STALE_READ_VERSIONS - 1);
+            ServiceState::SequentiallyConsistent(states) => {
+                let oldest = states.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
                 let last = states.version_seen_by_caller.get(caller).copied().unwrap_or(0).max(oldest);
                 let state = rng.random_range(last..=states.latest_version);
                 let current = states.value_at_version(&key, state);
@@ -249,7 +249,7 @@ impl MaelstromService {
 }
 
 /// Whether a request leaves the stored value unchanged.
-fn is_stored_value_unchanged(new: Option<&Value>, current: Option<&StoredValue>) -> bool {
+fn is_stored_value_unchanged(new: Option<&Value>, current: Option<&ValueWithRequestSize>) -> bool {
     new.is_none_or(|new| current.is_some_and(|current| current.value == *new))
 }
 
@@ -274,7 +274,7 @@ fn error_body(code: u32, text: impl Into<String>) -> Value {
 fn evaluate_key_value_request(
     service_name: &str,
     body: &Value,
-    current: Option<&StoredValue>,
+    current: Option<&ValueWithRequestSize>,
 ) -> NewValueAndResponse {
     let current = current.map(|held| &held.value);
     let has = |field: &str| body.get(field).is_some();
@@ -319,7 +319,7 @@ mod tests {
     fn a_full_store_rejects_updates() {
         for mut store in MaelstromService::all_services().into_iter().take(3) {
             // Start almost full.
-            store.stored_bytes = DEFAULT_CAPACITY_BYTES - 20_000;
+            store.stored_bytes = DEFAULT_STORE_CAPACITY_BYTES - 20_000;
             let name = store.name();
             let mut write = |key: u64, time: u64| {
                 let value = "x".repeat(100) + &time.to_string();

@@ -413,7 +413,7 @@ fn a_lagging_client_repeats_its_final_reads() {
             reply["msgs"] = json!({});
         }
         let answer = client.handle_response(request, &reply).unwrap();
-        ends.record_response(request, &answer);
+        ends.record_offset_from_send(request, &answer);
         client.has_unpolled_messages(&ends)
     };
     let send = WorkloadRequest::parse(Workload::Kafka, "send", &["0", "7"]).unwrap();

@@ -3,7 +3,7 @@
 use sim::Time;
 use sim::chaos::ChaosLevel;
 use sim::code::ProgramSource;
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 use yours::LAB;
 
@@ -116,14 +116,14 @@ fn a_restart_does_not_renew_the_budget() {
 #[test]
 fn an_idle_timer_every_millisecond_is_within_the_budget() {
     let played =
-        run(&every_millisecond("this.count = now();"), quick_or_deep(3, 120), &["workload=echo"], &[]);
+        run(&every_millisecond("this.count = now();"), pick_by_test_depth(3, 120), &["workload=echo"], &[]);
     assert!(played.trace.violations.is_empty(), "{}", played.trace.violations[0].sentence);
 }
 
 /// This Raft has no snapshots, writes its whole log for each entry, and replays the whole log after a restart.
 #[test]
 fn a_raft_runs_for_ten_minutes() {
-    let seconds = quick_or_deep(30, 600);
+    let seconds = pick_by_test_depth(30, 600);
     let faults: Vec<String> = (1..=3)
         .flat_map(|node| {
             let at = seconds - 20 + 4 * node;
@@ -143,7 +143,7 @@ fn a_raft_runs_for_ten_minutes() {
 fn an_event_costs_no_more_as_the_log_grows() {
     use sim::trace::TraceRecorder;
     for program in [include_str!("data/raft.rhai"), include_str!("bugs/paxos.rhai")] {
-        let period = quick_or_deep(6_000, 60_000);
+        let period = pick_by_test_depth(6_000, 60_000);
         let mut setup =
             build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(10 * period), &["workload=lin-kv"], &[]);
         setup.parameters.set_code(Some(ProgramSource::new(program)));

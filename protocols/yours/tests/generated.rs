@@ -8,7 +8,7 @@ use sim::random::KeyedRng;
 use std::any::TypeId;
 use std::ops::{Range, RangeInclusive};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use testkit::quick_or_deep;
+use testkit::pick_by_test_depth;
 use yours::program::{INITIAL_STEP_LIMIT, Program};
 
 /// A function's name and the types of its parameters.
@@ -149,7 +149,7 @@ fn built_ins_give_the_same_results_as_in_rhai() {
     let excluded = ["tag", "get$tag", "set_tag", "parse_json", "sleep", "get_fn_metadata_list"];
     for signature in signatures(&Engine::new()).iter().filter(|(name, _)| !excluded.contains(&name.as_str()))
     {
-        let bodies = (0..quick_or_deep(3, 200)).map(|_| call(signature, &ORDINARY, &mut draw));
+        let bodies = (0..pick_by_test_depth(3, 200)).map(|_| call(signature, &ORDINARY, &mut draw));
         // When a comparison fails, Rhai orders mixed types by an ID that differs between builds.
         let sorts = signature.0.starts_with("sort") || signature.0.starts_with("order");
         let bodies = bodies.filter(|(x, _)| !(sorts && x.contains("()")));
@@ -157,7 +157,7 @@ fn built_ins_give_the_same_results_as_in_rhai() {
         differences.extend(bodies.find_map(|body| difference(&body)));
     }
     for operator in OPERATORS {
-        let bodies = (0..quick_or_deep(15, 1_500)).map(|_| {
+        let bodies = (0..pick_by_test_depth(15, 1_500)).map(|_| {
             let (left, right) = (value(&ORDINARY, None, &mut draw), value(&ORDINARY, None, &mut draw));
             let assigns = "+ - * / % ** << >> & | ^".split(' ').any(|it| it == operator)
                 && draw.random_range(0..2) == 0;
@@ -214,7 +214,7 @@ fn no_generated_program_escapes_the_limits() {
     let all = signatures(&engine);
     let mut outcomes = Vec::new();
     for (seed, signature) in
-        (0..).zip((0..quick_or_deep(1, 30)).flat_map(|_| testkit::every_nth_unless_deep(&all, 5)))
+        (0..).zip((0..pick_by_test_depth(1, 30)).flat_map(|_| testkit::every_nth_unless_deep(&all, 5)))
     {
         let mut draw = seeded(seed);
         let second = if seed % 2 == 0 { signature } else { pick(&all, &mut draw) };

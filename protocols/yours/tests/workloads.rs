@@ -47,7 +47,7 @@ fn only_lin_kv_makes_a_proxy_linearizable() {
             r#"fn request(r) {{ this.client = r.src; send("{service}", r); }}
                fn message(m) {{ m.remove("src"); send(this.client, m); }}"#
         ))));
-        tests::run_helpers::guarantee_held(&run, 1, "linearizable")
+        tests::run_helpers::guarantee_held_with_seed(&run, 1, "linearizable")
     };
     assert_eq!(["lin-kv", "seq-kv", "lww-kv"].map(is_linearizable), [Some(true), Some(false), Some(false)]);
 }

@@ -15,10 +15,10 @@ const TEST_DEPTH_ENV_VAR: &str = "POTHOLES_DEPTH";
 /// # Panics
 /// If the variable is set to anything but `quick` or `deep`, so that a typo cannot pass for a deep run.
 pub fn is_deep_test_run() -> bool {
-    is_deep_env_value(std::env::var_os(TEST_DEPTH_ENV_VAR).as_deref())
+    env_value_selects_deep_tests(std::env::var_os(TEST_DEPTH_ENV_VAR).as_deref())
 }
 
-fn is_deep_env_value(value: Option<&OsStr>) -> bool {
+fn env_value_selects_deep_tests(value: Option<&OsStr>) -> bool {
     match value {
         None => false,
         Some(value) if value == "quick" => false,
@@ -28,13 +28,13 @@ fn is_deep_env_value(value: Option<&OsStr>) -> bool {
 }
 
 /// Picks the value for the current depth: `for seed in 0..quick_or_deep(2, 30)`.
-pub fn quick_or_deep<T>(quick: T, deep: T) -> T {
+pub fn pick_by_test_depth<T>(quick: T, deep: T) -> T {
     if is_deep_test_run() { deep } else { quick }
 }
 
 /// Yields all items at full depth, and every `stride`-th item at quick depth, starting with the first.
 pub fn every_nth_unless_deep<I: IntoIterator>(items: I, stride: usize) -> impl Iterator<Item = I::Item> {
-    items.into_iter().step_by(quick_or_deep(stride, 1))
+    items.into_iter().step_by(pick_by_test_depth(stride, 1))
 }
 
 /// Pauses a loop that polls a background thread, so that polling does not take the processor from the work it waits for.
@@ -48,14 +48,14 @@ mod tests {
 
     #[test]
     fn the_default_depth_is_quick() {
-        assert!(!is_deep_env_value(None));
-        assert!(!is_deep_env_value(Some("quick".as_ref())));
-        assert!(is_deep_env_value(Some("deep".as_ref())));
+        assert!(!env_value_selects_deep_tests(None));
+        assert!(!env_value_selects_deep_tests(Some("quick".as_ref())));
+        assert!(env_value_selects_deep_tests(Some("deep".as_ref())));
     }
 
     #[test]
     #[should_panic(expected = "set it to “quick” or “deep”")]
     fn an_unknown_depth_is_refused() {
-        is_deep_env_value(Some("full".as_ref()));
+        env_value_selects_deep_tests(Some("full".as_ref()));
     }
 }

@@ -98,7 +98,7 @@ impl ConnectionSlot {
     }
 
     /// Keeps the connection from being closed in favour of a new one.
-    pub(crate) fn mark_request_arrived(&self) {
+    pub(crate) fn protect_from_idle_eviction(&self) {
         if let Some(own) =
             self.pool.lock_open_connections().iter_mut().find(|open| Arc::ptr_eq(&open.stream, &self.stream))
         {

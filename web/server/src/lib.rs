@@ -65,10 +65,10 @@ pub struct SubmissionRequest<'a> {
 }
 
 /// The message for the student: `Ok` if the submission was accepted, and `Err` if it was rejected.
-pub type SubmissionResult = Result<String, String>;
+pub type SubmissionReplyMessage = Result<String, String>;
 
 /// A handler for submissions.
-pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionResult + Send + Sync;
+pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionReplyMessage + Send + Sync;
 
 /// The content and handlers of a server.
 pub struct Website {
@@ -246,7 +246,7 @@ fn serve_connection(slot: &ConnectionSlot, site: &Website, gzip_cache: &GzipCach
     let head_only = line.as_ref().is_ok_and(|line| line.starts_with("HEAD "));
     let response = line.and_then(|line| {
         let request = read_request(&line, &mut reader, site.taker.is_some())?;
-        slot.mark_request_arrived();
+        slot.protect_from_idle_eviction();
         build_response(&request, site, gzip_cache)
     });
     response.unwrap_or_else(|status| Response::rejection(status, site)).send(slot, head_only)

@@ -15,26 +15,26 @@ use crate::{deferred_text, function_order, sources};
 
 /// The type of build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BuildKind {
+pub enum BuildProfile {
     /// The build that is published: profile `web`, optimised and checked against the size limit.
     Release,
     /// A fast build for development: profile `dev`, with no size limit.
-    Quick,
+    DevProfile,
 }
 
 /// Builds the web app into the `dist` folder of the workspace. `url` is its base URL, as in [`dist::assemble_dist_files`].
 ///
 /// # Errors
 /// When a step fails, or the page is too large.
-pub fn build_web_app(workspace: &Workspace, kind: BuildKind, url: &str) -> Result<()> {
+pub fn build_web_app(workspace: &Workspace, kind: BuildProfile, url: &str) -> Result<()> {
     let began = Instant::now();
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
     println!("{}", toolchain.build_log_line());
     let compiled_wasm = compile_wasm(workspace, &toolchain, kind)?;
-    let (wasm, script) = run_wasm_bindgen(workspace, &compiled_wasm)?;
+    let (wasm, script) = generate_bound_wasm_and_js(workspace, &compiled_wasm)?;
     let wasm = match kind {
-        BuildKind::Release => optimise_wasm(workspace, wasm)?,
-        BuildKind::Quick => wasm,
+        BuildProfile::Release => optimise_wasm(workspace, wasm)?,
+        BuildProfile::DevProfile => wasm,
     };
     let wasm = optimise::strip_name_section(&wasm).map_err(Error::WasmBindgenFailed)?;
     let mut texts = vec![DistFile {
@@ -44,24 +44,26 @@ pub fn build_web_app(workspace: &Workspace, kind: BuildKind, url: &str) -> Resul
     texts.extend(sources::collect_lab_sources(&workspace.root)?);
     let files = dist::assemble_dist_files(wasm, script, texts, url);
     let small = |file: &DistFile| {
-        with_disk_cache(workspace, "br", dist::BROTLI_CACHE_KEY, &file.bytes, || {
+        with_disk_cache(workspace, "br", dist::BROTLI_SETTINGS_VERSION, &file.bytes, || {
             Ok(dist::compress_brotli(&file.bytes))
         })
     };
     let sizes = match kind {
-        BuildKind::Release => dist::write_dist(&workspace.dist_dir, &files, Some(&small))?,
-        BuildKind::Quick => dist::write_dist(&workspace.dist_dir, &files, None)?,
+        BuildProfile::Release => {
+            dist::replace_dist_folder_contents(&workspace.dist_dir, &files, Some(&small))?
+        }
+        BuildProfile::DevProfile => dist::replace_dist_folder_contents(&workspace.dist_dir, &files, None)?,
     };
     println!("{}", dist::format_size_table(&sizes));
     println!("built web/dist in {:.0} s", began.elapsed().as_secs_f64());
-    if kind == BuildKind::Release { dist::check_size_limit(&sizes) } else { Ok(()) }
+    if kind == BuildProfile::Release { dist::check_size_limit(&sizes) } else { Ok(()) }
 }
 
 /// Runs the compiler and returns the path of the WebAssembly module.
-fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, kind: BuildKind) -> Result<PathBuf> {
+fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, kind: BuildProfile) -> Result<PathBuf> {
     let (profile, folder) = match kind {
-        BuildKind::Release => ("web", "web"),
-        BuildKind::Quick => ("dev", "debug"),
+        BuildProfile::Release => ("web", "web"),
+        BuildProfile::DevProfile => ("dev", "debug"),
     };
     let mut cargo = toolchain.cargo_build_command();
     cargo
@@ -101,7 +103,7 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
 }
 
 /// Runs `wasm-bindgen`. Returns the module with its bindings resolved, and the JavaScript that loads it.
-fn run_wasm_bindgen(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
+fn generate_bound_wasm_and_js(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
     let folder = workspace.target_dir.join("bound");
     let mut bindgen = wasm_bindgen_cli_support::Bindgen::new();
     bindgen
@@ -121,7 +123,7 @@ fn run_wasm_bindgen(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<
         let path = folder.join(name);
         fs::read(&path).map_err(Error::for_file_operation("reading", &path))
     };
-    Ok((read(dist::WASM_FILE)?, read(dist::BINDINGS_FILE)?))
+    Ok((read(dist::WASM_FILE)?, read(dist::JS_BINDINGS_FILE_NAME)?))
 }
 
 fn bindgen_error(error: impl Display) -> Error {
@@ -136,11 +138,11 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
             return Ok(wasm);
         }
     };
-    println!("{}", optimiser.build_log_line());
+    println!("{}", optimiser.version_line_for_build_log());
     let result = with_disk_cache(
         workspace,
         "wasm",
-        &format!("{}, {}", optimiser.cache_key(), function_order::FUNCTION_ORDER_CACHE_KEY),
+        &format!("{}, {}", optimiser.cache_key(), function_order::FUNCTION_ORDERING_VERSION),
         &wasm,
         || {
             let wasm =

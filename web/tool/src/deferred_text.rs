@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 const BUNDLED_TEXT_SEPARATOR: char = '\u{c}';
 
 /// The files that the app names with `text_file!`, apart from the gallery.
-const APP_TEXT_FILES: [&str; 3] =
+const DEFERRED_TEXT_FILE_PATHS: [&str; 3] =
     ["RHAI.md", "src/state/mistakes.txt", "src/state/palette_search/lesson_topics.txt"];
 
 /// Builds the file of downloadable texts from the sources of the workspace in `root`.
@@ -37,17 +37,17 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
     {
         texts.push((format!("app/gallery/{}", name(path)), read_text(path)?));
     }
-    for path in APP_TEXT_FILES {
+    for path in DEFERRED_TEXT_FILE_PATHS {
         texts.push((format!("app/{path}"), read_text(&root.join("app").join(path))?));
     }
     texts.extend(
         glossary::all_terms().map(|term| (format!("term/{}", term.name()), term.definition().to_owned())),
     );
-    Ok(join_named_texts(&texts))
+    Ok(pack_named_texts_into_file(&texts))
 }
 
 /// Joins named texts into one file.
-pub fn join_named_texts(texts: &[(String, String)]) -> Vec<u8> {
+pub fn pack_named_texts_into_file(texts: &[(String, String)]) -> Vec<u8> {
     let texts = texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).chain([("end", "")]);
     texts.flat_map(|(name, text)| format!("{BUNDLED_TEXT_SEPARATOR}{name}\n{text}").into_bytes()).collect()
 }

@@ -16,7 +16,7 @@ pub const MAX_FIRST_LOAD_BYTES: usize = 3_000_000;
 /// The file name of the WebAssembly module.
 pub const WASM_FILE: &str = "potholes_bg.wasm";
 /// The file name of the module's JavaScript bindings.
-pub const BINDINGS_FILE: &str = "potholes.js";
+pub const JS_BINDINGS_FILE_NAME: &str = "potholes.js";
 /// The lessons, rule cards and other text, which the page downloads after its first screen.
 pub const LAZY_LOADED_TEXTS_FILE: &str = "reading.txt";
 /// The prefix of the files with each lab's source code, which the page downloads on demand.
@@ -49,7 +49,7 @@ pub struct DistFile {
 pub fn assemble_dist_files(wasm: Vec<u8>, script: Vec<u8>, texts: Vec<DistFile>, url: &str) -> Vec<DistFile> {
     let wasm_bytes = wasm.len().to_string();
     let file = |name: &str, bytes: Vec<u8>| DistFile { name: name.to_owned(), bytes };
-    let mut files = vec![file(WASM_FILE, wasm), file(BINDINGS_FILE, script)];
+    let mut files = vec![file(WASM_FILE, wasm), file(JS_BINDINGS_FILE_NAME, script)];
     files.extend(texts);
     files.extend(PAGE_TEMPLATES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
     files.push(file(PREVIEW_IMAGE_FILE, include_bytes!("../../page/card.png").to_vec()));
@@ -93,7 +93,7 @@ pub fn content_hash(files: &[DistFile]) -> u64 {
 }
 
 /// Part of the cache key for compressed files. Change it when [`brotli()`] changes.
-pub const BROTLI_CACHE_KEY: &str = "brotli 11, MSB6 for wasm";
+pub const BROTLI_SETTINGS_VERSION: &str = "brotli 11, MSB6 for wasm";
 
 /// Compresses with Brotli's best settings.
 pub fn compress_brotli(bytes: &[u8]) -> Vec<u8> {
@@ -137,7 +137,7 @@ pub type BrotliCompressor<'a> = &'a dyn Fn(&DistFile) -> Result<Vec<u8>>;
 ///
 /// # Errors
 /// Fails if a file cannot be written.
-pub fn write_dist(
+pub fn replace_dist_folder_contents(
     folder: &Path,
     files: &[DistFile],
     compress: Option<BrotliCompressor<'_>>,

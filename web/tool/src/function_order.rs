@@ -7,7 +7,7 @@
 use wasmparser::{BinaryReaderError, KnownCustom, Name, Parser, Payload, TypeRef};
 
 /// Part of the cache key for optimised modules. Change it when the order changes.
-pub const FUNCTION_ORDER_CACHE_KEY: &str = "order by similarity 1";
+pub const FUNCTION_ORDERING_VERSION: &str = "order by similarity 1";
 /// A sequence that occurs in more functions than this says little about them, and is slow to count.
 const MAX_FUNCTIONS_PER_BYTE_SEQUENCE: usize = 2_000;
 
@@ -72,15 +72,15 @@ fn defined_functions(module: &[u8]) -> Result<Vec<WasmFunction<'_>>, BinaryReade
 /// An inverted index of the eight-byte sequences in function bodies.
 struct ByteSequenceIndex {
     /// For each sequence that several bodies share, those bodies.
-    bodies_by_sequence: Vec<Vec<usize>>,
-    /// For each body, its shared sequences, as indices into `bodies_by_sequence`.
-    sequences_by_body: Vec<Vec<usize>>,
+    bodies_by_shared_sequence: Vec<Vec<usize>>,
+    /// For each body, its shared sequences, as indices into `bodies_by_shared_sequence`.
+    shared_sequences_by_function: Vec<Vec<usize>>,
     /// For each body, how many different sequences it has.
-    sequence_count_by_body: Vec<usize>,
+    distinct_sequences_per_function: Vec<usize>,
 }
 
 impl ByteSequenceIndex {
-    fn from_bodies(bodies: &[&[u8]]) -> ByteSequenceIndex {
+    fn from_function_bodies(bodies: &[&[u8]]) -> ByteSequenceIndex {
         let hash = |bytes: &[u8]| {
             let word = bytes.iter().fold(0, |word, byte| word << 8 | u64::from(*byte));
             (word.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as u32
@@ -91,25 +91,34 @@ impl ByteSequenceIndex {
         }
         pairs.sort_unstable();
         pairs.dedup();
-        let (mut sequences_by_body, mut sequence_count_by_body) =
+        let (mut shared_sequences_by_function, mut distinct_sequences_per_function) =
             (vec![Vec::new(); bodies.len()], vec![0; bodies.len()]);
-        let mut bodies_by_sequence = Vec::new();
+        let mut bodies_by_shared_sequence = Vec::new();
         for group in pairs.chunk_by(|a, b| a.0 == b.0) {
             let group: Vec<usize> = group.iter().map(|(_, at)| *at as usize).collect();
-            group.iter().for_each(|at| sequence_count_by_body[*at] += 1);
+            group.iter().for_each(|at| distinct_sequences_per_function[*at] += 1);
             if (2..=MAX_FUNCTIONS_PER_BYTE_SEQUENCE).contains(&group.len()) {
-                group.iter().for_each(|at| sequences_by_body[*at].push(bodies_by_sequence.len()));
-                bodies_by_sequence.push(group);
+                group
+                    .iter()
+                    .for_each(|at| shared_sequences_by_function[*at].push(bodies_by_shared_sequence.len()));
+                bodies_by_shared_sequence.push(group);
             }
         }
-        ByteSequenceIndex { bodies_by_sequence, sequences_by_body, sequence_count_by_body }
+        ByteSequenceIndex {
+            bodies_by_shared_sequence,
+            shared_sequences_by_function,
+            distinct_sequences_per_function,
+        }
     }
 }
 
 /// The indices of the bodies, each followed by the most similar of those that remain (by the Dice coefficient).
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
-    let ByteSequenceIndex { mut bodies_by_sequence, sequences_by_body, sequence_count_by_body } =
-        ByteSequenceIndex::from_bodies(bodies);
+    let ByteSequenceIndex {
+        mut bodies_by_shared_sequence,
+        shared_sequences_by_function,
+        distinct_sequences_per_function,
+    } = ByteSequenceIndex::from_function_bodies(bodies);
     let (mut placed, mut in_common) = (vec![false; bodies.len()], vec![0_usize; bodies.len()]);
     let mut order = Vec::new();
     let mut next = (!bodies.is_empty()).then_some(0);
@@ -117,9 +126,9 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         placed[current] = true;
         order.push(current);
         let mut candidates = Vec::new();
-        for &sequence in &sequences_by_body[current] {
-            bodies_by_sequence[sequence].retain(|other| *other != current);
-            for &other in &bodies_by_sequence[sequence] {
+        for &sequence in &shared_sequences_by_function[current] {
+            bodies_by_shared_sequence[sequence].retain(|other| *other != current);
+            for &other in &bodies_by_shared_sequence[sequence] {
                 if in_common[other] == 0 {
                     candidates.push(other);
                 }
@@ -127,7 +136,8 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
             }
         }
         let similarity = |other: usize| {
-            (in_common[other] << 20) / (sequence_count_by_body[other] + sequence_count_by_body[current])
+            (in_common[other] << 20)
+                / (distinct_sequences_per_function[other] + distinct_sequences_per_function[current])
         };
         let most_similar = candidates.iter().copied().max_by_key(|other| similarity(*other));
         candidates.iter().for_each(|other| in_common[*other] = 0);

@@ -28,7 +28,7 @@ use std::process::ExitCode;
 use clap::{Args, Parser, Subcommand};
 use server::Server;
 
-use crate::build::BuildKind;
+use crate::build::BuildProfile;
 use crate::error::{Error, Result};
 use crate::workspace::Workspace;
 
@@ -106,8 +106,8 @@ impl BuildArguments {
         self.url.as_deref().unwrap_or_default()
     }
 
-    fn kind(&self) -> BuildKind {
-        if self.quick { BuildKind::Quick } else { BuildKind::Release }
+    fn kind(&self) -> BuildProfile {
+        if self.quick { BuildProfile::DevProfile } else { BuildProfile::Release }
     }
 }
 

@@ -93,7 +93,7 @@ impl WasmOpt {
     }
 
     /// A line for the build log that names the optimiser.
-    pub fn build_log_line(&self) -> String {
+    pub fn version_line_for_build_log(&self) -> String {
         format!("optimiser: wasm-opt {}", self.version)
     }
 

@@ -15,13 +15,13 @@ use crate::history_recorder::ClientIdentity;
 use crate::network::ParticipantIndex;
 
 /// The maximum lag behind the request schedule that clients catch up on, in nanoseconds.
-const MAX_SCHEDULE_LAG_NS: u64 = 100_000_000;
+const MAX_REQUEST_CATCH_UP_NS: u64 = 100_000_000;
 /// The delay before a lagging client repeats its final read.
 const FINAL_READ_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// With fewer operations than this, the achieved rate varies too much by chance to warn about it.
-const MIN_OPERATIONS_TO_JUDGE_RATE: f64 = 100.0;
+const MIN_OPERATIONS_FOR_RATE_WARNING: f64 = 100.0;
 /// A run that achieves less than this fraction of the requested rate gets a warning.
-const MIN_ACHIEVED_RATE_RATIO: f64 = 0.75;
+const LOW_RATE_WARNING_FRACTION: f64 = 0.75;
 
 /// The state of one client.
 pub(super) struct ClientState {
@@ -79,7 +79,7 @@ impl EventLoop<'_> {
             self.request_overdue_since.get_or_insert(scheduled_at);
             return;
         };
-        self.stop_waiting_for_idle_client();
+        self.end_all_clients_busy_interval();
         let client = &mut self.clients[client_index];
         let request = match self.config.workload {
             Workload::Kafka => self.kafka_generator.next_request(&client.consumer, &mut self.rng),
@@ -89,7 +89,7 @@ impl EventLoop<'_> {
         self.send_request(client_index, request, false);
         // Requests come at random, on average at the rate asked for.
         let gap_seconds = (self.rng.random_range(0.0..2.0) / self.config.rate).min(1e6);
-        let since = scheduled_at.max(self.elapsed_ns().saturating_sub(MAX_SCHEDULE_LAG_NS));
+        let since = scheduled_at.max(self.elapsed_ns().saturating_sub(MAX_REQUEST_CATCH_UP_NS));
         self.scheduled_actions
             .push(Reverse((since + (gap_seconds * 1e9) as u64, ScheduledAction::SendRequest)));
     }
@@ -100,9 +100,9 @@ impl EventLoop<'_> {
         (!idle.is_empty()).then(|| idle[self.rng.random_range(0..idle.len() as u64) as usize])
     }
 
-    pub(super) fn stop_waiting_for_idle_client(&mut self) {
+    pub(super) fn end_all_clients_busy_interval(&mut self) {
         if let Some(since) = self.request_overdue_since.take() {
-            self.all_clients_busy_ns += self.elapsed_ns().saturating_sub(since);
+            self.time_without_idle_client_ns += self.elapsed_ns().saturating_sub(since);
         }
     }
 
@@ -111,13 +111,13 @@ impl EventLoop<'_> {
         let (rate, seconds) = (self.config.rate, self.config.time.as_secs_f64());
         let achieved = self.started_operation_count as f64 / seconds;
         if self.early_end_reason.is_some()
-            || rate * seconds < MIN_OPERATIONS_TO_JUDGE_RATE
-            || achieved >= rate * MIN_ACHIEVED_RATE_RATIO
+            || rate * seconds < MIN_OPERATIONS_FOR_RATE_WARNING
+            || achieved >= rate * LOW_RATE_WARNING_FRACTION
         {
             return;
         }
         let missed_seconds = seconds * (1.0 - achieved / rate);
-        let cause = if self.all_clients_busy_ns as f64 / 1e9 >= missed_seconds / 2.0 {
+        let cause = if self.time_without_idle_client_ns as f64 / 1e9 >= missed_seconds / 2.0 {
             "they were all waiting for responses. Either the nodes or this machine are too slow for that rate; a \
              higher --concurrency may help"
         } else {
@@ -174,7 +174,7 @@ impl EventLoop<'_> {
         self.send_message(name, node, body);
         self.schedule(
             self.config.client_timeout(),
-            ScheduledAction::TimeOutRequest(client_index, message_id),
+            ScheduledAction::RequestTimeout(client_index, message_id),
         );
         if self.history.edn_text.len() > self.config.limits.history {
             self.end_run_early("the history reached its size limit");
@@ -318,8 +318,11 @@ impl EventLoop<'_> {
         match answer {
             RequestOutcome::Unknown(..) => self.restart_client(client_index),
             RequestOutcome::Ok(output) if self.config.workload == Workload::Kafka => {
-                let commit =
-                    self.kafka_generator.record_result(&mut worker.consumer, &pending.request, output);
+                let commit = self.kafka_generator.record_and_maybe_commit_offsets(
+                    &mut worker.consumer,
+                    &pending.request,
+                    output,
+                );
                 if let Some(commit) = commit {
                     return self.send_request(client_index, commit, pending.is_final_read);
                 }

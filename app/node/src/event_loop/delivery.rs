@@ -20,9 +20,9 @@ impl EventLoop<'_> {
             .overhears
             .sent
             .then(|| self.format_message(self.network.sent_message_count(), from, to, &body));
-        self.message_log.record_body(&body);
+        self.message_log.record_outgoing_message_body(&body);
         let id = self.network.send(now, from, to, body, involves_client);
-        self.pending_trace_lines.extend(line.map(|line| (true, now, line)));
+        self.traced_messages_awaiting_flush.extend(line.map(|line| (true, now, line)));
         self.message_log.record_send(now, id, from, to, kind.as_deref(), involves_client);
         if self.network.in_flight_count() > self.config.limits.waiting {
             let busiest = (0..self.nodes.len() as ParticipantIndex)
@@ -39,7 +39,12 @@ impl EventLoop<'_> {
         json!({"id": id, "src": src, "dest": dest, "body": body}).to_string()
     }
 
-    pub(super) fn on_message_arrival_time(&mut self, now: u64, message: Message, delivery: DeliveryOutcome) {
+    pub(super) fn deliver_or_drop_due_message(
+        &mut self,
+        now: u64,
+        message: Message,
+        delivery: DeliveryOutcome,
+    ) {
         let (from, to) = (message.from, message.to);
         let with_client = self.is_client(from) || self.is_client(to);
         let mut end = match delivery {
@@ -63,7 +68,7 @@ impl EventLoop<'_> {
             String::new()
         };
         if is_traced {
-            self.pending_trace_lines.push((false, now, line.clone()));
+            self.traced_messages_awaiting_flush.push((false, now, line.clone()));
         }
         if let Some(program) = self.nodes.get_mut(to as usize).and_then(|node| node.program.as_mut()) {
             let line = format!("{line}\n").into_bytes();
@@ -71,7 +76,7 @@ impl EventLoop<'_> {
             let unread = if is_setup_message {
                 program.enqueue_stdin_line(line)
             } else {
-                program.enqueue_or_hold_line(line)
+                program.enqueue_line_once_program_ready(line)
             };
             if unread > self.config.limits.waiting {
                 let (limit, receiver) = (self.config.limits.waiting, &self.participant_names[to as usize]);

@@ -37,7 +37,8 @@ impl EventLoop<'_> {
         if !self.clients[client_index].has_started_final_polls {
             self.restart_client(client_index);
             let client = &mut self.clients[client_index];
-            (client.consumer, client.has_started_final_polls) = (self.kafka_generator.final_consumer(), true);
+            (client.consumer, client.has_started_final_polls) =
+                (self.kafka_generator.consumer_for_final_polls(), true);
         }
         self.clients[client_index].consumer.next_final_poll()
     }

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use rand::RngExt;
 
 use super::{EventLoop, RunPhase, ScheduledAction};
-use crate::config::Fault;
+use crate::config::FaultKind;
 use crate::daemons;
 use crate::faults::{self, InjectedFault};
 use crate::network::ParticipantIndex;
@@ -34,7 +34,7 @@ impl EventLoop<'_> {
         self.active_fault = Some(fault);
         let (now, nodes) = (self.elapsed_ns(), self.nodes.len() as u32);
         match fault {
-            Fault::Partition => {
+            FaultKind::Partition => {
                 let (cuts, name) = faults::pick_partition(nodes, &mut self.nemesis_rng);
                 let description = faults::describe_partition(&cuts, &self.config.nodes);
                 self.injected_faults.push(InjectedFault::new("partition", now, description));
@@ -54,7 +54,7 @@ impl EventLoop<'_> {
                 );
                 self.network.set_blocked_links(cuts);
             }
-            Fault::Kill => {
+            FaultKind::Kill => {
                 let targets = faults::pick_fault_targets(nodes, &mut self.nemesis_rng);
                 let description = format!("killed {}", self.join_participant_names(targets.iter().copied()));
                 self.injected_faults.push(InjectedFault::new("kill", now, description));
@@ -64,12 +64,12 @@ impl EventLoop<'_> {
                     &self.join_participant_names(targets.iter().copied()),
                 );
                 for who in targets {
-                    let mark = self.process_marker(who);
+                    let mark = self.marker_for_spawned_processes(who);
                     let node = &mut self.nodes[who as usize];
                     (node.program, node.awaited_setup_reply) = (None, None);
                     // Ignore any output still queued from this incarnation.
                     node.incarnation += 1;
-                    daemons::kill_marked_processes(&mark);
+                    daemons::kill_processes_by_marker_prefix(&mark);
                 }
             }
         }
@@ -83,11 +83,11 @@ impl EventLoop<'_> {
         }
         match self.active_fault.take() {
             None => {}
-            Some(Fault::Partition) => {
+            Some(FaultKind::Partition) => {
                 self.network.set_blocked_links(Default::default());
                 self.history.record_nemesis_action(now, "stop-partition", "");
             }
-            Some(Fault::Kill) => {
+            Some(FaultKind::Kill) => {
                 let is_down = |node: &ParticipantIndex| self.nodes[*node as usize].program.is_none();
                 let down: Vec<ParticipantIndex> =
                     (0..self.nodes.len() as ParticipantIndex).filter(is_down).collect();

@@ -8,13 +8,13 @@ use crate::network::ParticipantIndex;
 use crate::program::{RunningProgram, SpawnOptions};
 
 /// How many lines of standard error accompany a finding.
-const STDERR_TAIL_LINES: usize = 12;
+const STDERR_LINES_PER_FINDING: usize = 12;
 
 impl EventLoop<'_> {
     pub(super) fn start_node(&mut self, node_index: ParticipantIndex) -> std::io::Result<()> {
         let incarnation = self.nodes[node_index as usize].incarnation + 1;
         let RunConfig { program, arguments, limits, .. } = self.config;
-        let mark = self.process_marker(node_index);
+        let mark = self.marker_for_spawned_processes(node_index);
         let start = SpawnOptions {
             node: node_index,
             incarnation,
@@ -32,7 +32,7 @@ impl EventLoop<'_> {
     }
 
     /// Returns the marker that identifies the processes spawned by this node.
-    pub(super) fn process_marker(&self, node_index: ParticipantIndex) -> String {
+    pub(super) fn marker_for_spawned_processes(&self, node_index: ParticipantIndex) -> String {
         format!("{}{}.", self.process_marker_prefix, self.participant_names[node_index as usize])
     }
 
@@ -52,7 +52,7 @@ impl EventLoop<'_> {
     }
 
     /// Adds a note for each node whose standard error was too long to keep in full.
-    pub(super) fn warn_of_shortened_logs(&mut self) {
+    pub(super) fn warn_of_truncated_stderr(&mut self) {
         for node_index in 0..self.nodes.len() as ParticipantIndex {
             let omitted = self.nodes[node_index as usize].stderr.omitted_line_count;
             if omitted > 0 {
@@ -84,7 +84,7 @@ impl EventLoop<'_> {
 
     /// Returns a node's last lines on standard error.
     pub(super) fn stderr_tail(&self, node_index: ParticipantIndex) -> Option<String> {
-        let last = self.nodes[node_index as usize].stderr.last_lines(STDERR_TAIL_LINES);
+        let last = self.nodes[node_index as usize].stderr.last_lines(STDERR_LINES_PER_FINDING);
         (!last.is_empty()).then(|| last.join("\n"))
     }
 

@@ -15,7 +15,7 @@ const TOPOLOGY_MESSAGE_ID: u64 = 2;
 /// How long a node may appear to be stuck before the run ends, in nanoseconds.
 const STUCK_NODE_GRACE_NS: u64 = 1_500_000_000;
 /// How long a silent node gets to flush its output after its standard input is closed.
-const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
+const FLUSH_TIMEOUT_AFTER_STDIN_CLOSES: Duration = Duration::from_secs(1);
 
 /// A setup message that a node has not answered yet. Times are in nanoseconds since the start of the run.
 #[derive(Clone, Copy)]
@@ -88,7 +88,7 @@ impl EventLoop<'_> {
             let (Some(awaited), Some(program)) = (&mut node.awaited_setup_reply, &node.program) else {
                 continue;
             };
-            let is_stuck = node.unterminated_output.is_some() || program.is_silently_awaiting_input();
+            let is_stuck = node.unterminated_output.is_some() || program.is_awaiting_input_without_output();
             awaited.stuck_since = is_stuck.then(|| awaited.stuck_since.unwrap_or(now));
             let is_late =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
@@ -113,7 +113,7 @@ impl EventLoop<'_> {
             return self.record_finding("noise", Some(node_index), sentence, Some(output));
         }
         let stderr = self.stderr_tail(node_index);
-        let sentence = if self.close_stdin_for_reply(node_index, reply_type, on_progress) {
+        let sentence = if self.close_stdin_to_flush_reply(node_index, reply_type, on_progress) {
             format!(
                 "left {reply_type} in its output buffer until its standard input was closed. Flush standard \
                  output after every message"
@@ -128,7 +128,7 @@ impl EventLoop<'_> {
 
     /// Closes a node's standard input, which makes most programs exit and flush their output. Returns whether the output
     /// contains the reply. The run cannot continue afterwards.
-    fn close_stdin_for_reply(
+    fn close_stdin_to_flush_reply(
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,
@@ -137,7 +137,7 @@ impl EventLoop<'_> {
         let Some(program) = &mut self.nodes[node_index as usize].program else { return false };
         program.close_stdin();
         let (incarnation, closed_at) = (self.nodes[node_index as usize].incarnation, Instant::now());
-        while let Some(remaining) = FLUSH_TIMEOUT.checked_sub(closed_at.elapsed()) {
+        while let Some(remaining) = FLUSH_TIMEOUT_AFTER_STDIN_CLOSES.checked_sub(closed_at.elapsed()) {
             let Ok(event) = self.program_events.1.recv_timeout(remaining) else { break };
             match event.output {
                 ProgramOutput::StderrLine(line) => self.on_stderr_line(event.node, line, on_progress),

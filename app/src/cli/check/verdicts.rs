@@ -1,6 +1,6 @@
 //! Formats the checker's verdicts and proofs for `potholes check` and `potholes node`.
 
-use ::check::check::{CitedOperation, Counterexample, GuaranteeResult};
+use ::check::check::{Counterexample, CounterexampleOperation, GuaranteeResult};
 use ::run::guarantees;
 use sim::kit::{join_and, pluralize};
 
@@ -8,7 +8,7 @@ use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// A proof shows at most this many operations, and this many reasons.
-const MAX_COUNTEREXAMPLE_ITEMS: usize = 16;
+const MAX_OPERATIONS_OR_REASONS_SHOWN: usize = 16;
 /// The longest label of an operation, in characters.
 const MAX_OPERATION_LABEL_CHARS: usize = 72;
 
@@ -68,15 +68,15 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
 /// What happened, the operations involved, and the reasoning.
 fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let omitted = |count: usize, noun: &str| {
-        (count > MAX_COUNTEREXAMPLE_ITEMS).then(|| {
+        (count > MAX_OPERATIONS_OR_REASONS_SHOWN).then(|| {
             format!(
                 "… and {} (use --json to see them all)",
-                pluralize((count - MAX_COUNTEREXAMPLE_ITEMS) as u64, noun)
+                pluralize((count - MAX_OPERATIONS_OR_REASONS_SHOWN) as u64, noun)
             )
         })
     };
     let mut operations = Table::new();
-    for operation in evidence.operations.iter().take(MAX_COUNTEREXAMPLE_ITEMS) {
+    for operation in evidence.operations.iter().take(MAX_OPERATIONS_OR_REASONS_SHOWN) {
         let name = operation.name.as_deref().unwrap_or_default();
         operations.add_row([
             name,
@@ -89,7 +89,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let mut lines = vec![wording::to_sentence(&evidence.sentence)];
     lines.extend(operations.format_lines());
     lines.extend(omitted(evidence.operations.len(), "more operation"));
-    lines.extend(evidence.because.iter().take(MAX_COUNTEREXAMPLE_ITEMS).cloned());
+    lines.extend(evidence.because.iter().take(MAX_OPERATIONS_OR_REASONS_SHOWN).cloned());
     lines.extend(omitted(evidence.because.len(), "more reason"));
     lines
 }
@@ -105,7 +105,7 @@ fn elide_label_middle(label: &str) -> String {
 }
 
 /// The lines of the file that record an operation.
-fn format_line_range(operation: &CitedOperation) -> String {
+fn format_line_range(operation: &CounterexampleOperation) -> String {
     match (operation.line, operation.completed_line) {
         (Some(from), Some(to)) if from != to => format!("lines {from} to {to}"),
         (Some(from), Some(_)) => format!("line {from}"),
@@ -115,7 +115,7 @@ fn format_line_range(operation: &CitedOperation) -> String {
 }
 
 /// When an operation started and ended, if the history records both.
-fn format_time_range(operation: &CitedOperation) -> String {
+fn format_time_range(operation: &CounterexampleOperation) -> String {
     let seconds = |nanos: i64| nanos as f64 / 1e9;
     let both = operation.invoked.zip(operation.answered);
     both.map(|(from, to)| format!("{:.3} s to {:.3} s", seconds(from), seconds(to))).unwrap_or_default()

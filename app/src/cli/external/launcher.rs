@@ -34,7 +34,7 @@ const INHERITED_ENV_VARS: &[&str] = &[
     "DOTNET_ROOT",
 ];
 /// Alarms are rounded up to a multiple of this, so that a runtime's many short sleeps share one step.
-const ALARM_RESOLUTION_NS: u64 = 1_000_000;
+const ALARM_ROUND_UP_NS: u64 = 1_000_000;
 /// The limits on the standard error that is kept from one step.
 const MAX_LOG_LINES_PER_STEP: usize = 200;
 const MAX_LOG_LINE_CHARS: usize = 1_000;
@@ -76,7 +76,7 @@ impl Process for SupervisedProcess {
             Err(error) => return ProcessOutput::failed(to_single_line(&error.to_string())),
         };
         let log: Vec<&str> = step.stderr.lines().filter(|line| !line.trim().is_empty()).collect();
-        let alarm_ns = step.next_alarm_ns.and_then(|at| at.checked_next_multiple_of(ALARM_RESOLUTION_NS));
+        let alarm_ns = step.next_alarm_ns.and_then(|at| at.checked_next_multiple_of(ALARM_ROUND_UP_NS));
         let mut kept_log: Vec<String> =
             log.iter().take(MAX_LOG_LINES_PER_STEP).map(|line| to_single_line(line)).collect();
         if log.len() > kept_log.len() {

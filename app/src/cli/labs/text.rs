@@ -1,7 +1,7 @@
 //! The terminal output of `potholes lab`.
 
 use ::run::{api, guarantees};
-use lessons::condition::NamesInSampleRuns;
+use lessons::condition::NamesSeenInSampleRuns;
 use sim::kit::{capitalized, join_and};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
 use sim::names::{DisplayNames, Name, NameKind};
@@ -15,7 +15,7 @@ use crate::cli::wording;
 const WRAP_WIDTH_CHARS: usize = 94;
 
 /// Describes everything that a user can set, command or refer to in a lab.
-pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesInSampleRuns) -> String {
+pub(super) fn format_lab(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> String {
     let about = lab.about();
     let defaults = Parameters::defaults(lab.parameters()).with_names(lab.names());
     let claims = lab.claims(&defaults);
@@ -116,7 +116,7 @@ fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
         ]);
         add_paragraph(&mut table, setting.doc);
         if let Some(counterpart) =
-            names.get(NameKind::Setting, setting.id).and_then(Name::real_system_setting)
+            names.get(NameKind::Setting, setting.id).and_then(Name::equivalent_setting_in_real_system)
         {
             let joint = if counterpart.contains(": ") { " in" } else { ":" };
             add_paragraph(&mut table, &format!("Counterpart{joint} {counterpart}"));

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use ::node::FinishedRun;
 use ::run::export::perfetto::{
-    self, ChromeTraceWriter, format_as_micros, separate_coinciding_slices, to_json_string,
+    self, ChromeTraceWriter, format_as_micros, separate_slices_and_compute_durations, to_json_string,
 };
 use ::run::export::{ExportError, ExportFormat, TimeRange, shiviz};
 use check::read::NetworkMessage;
@@ -40,13 +40,13 @@ impl MessageEvent<'_> {
 }
 
 /// The time window of a run that is being exported.
-struct ExportWindow<'a> {
+struct ExportedTimeWindow<'a> {
     finished_run: &'a FinishedRun,
     start_ns: u64,
     end_ns: u64,
 }
 
-impl ExportWindow<'_> {
+impl ExportedTimeWindow<'_> {
     fn contains(&self, at_ns: u64) -> bool {
         (self.start_ns..=self.end_ns).contains(&at_ns)
     }
@@ -97,7 +97,7 @@ pub(super) fn render_export(
     window: Option<TimeRange>,
 ) -> Result<String, CliError> {
     let (start_ns, to) = window.map_or((0, None), |window| (window.from.0, window.to));
-    let export_window = ExportWindow { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
+    let export_window = ExportedTimeWindow { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
     let messages = finished_run.messages();
     let events = export_window.message_events_in_range(&messages);
     if events.is_empty() {
@@ -123,7 +123,7 @@ pub(super) fn render_export(
 }
 
 /// Formats a ShiViz log. Each event has two lines: its description, then its host and vector clock.
-fn format_shiviz_log(export_window: &ExportWindow<'_>, events: &[MessageEvent<'_>]) -> String {
+fn format_shiviz_log(export_window: &ExportedTimeWindow<'_>, events: &[MessageEvent<'_>]) -> String {
     let names = export_window.finished_run.participant_names();
     let mut clocks: Vec<BTreeMap<u64, u64>> = vec![BTreeMap::new(); names.len()];
     // The vector clock of each message in flight.
@@ -153,7 +153,10 @@ fn format_shiviz_log(export_window: &ExportWindow<'_>, events: &[MessageEvent<'_
 
 /// Formats a Perfetto trace. Each node and client is a process, with slices for its messages and its standard error. Client
 /// requests span their duration, and faults are global.
-fn format_perfetto_trace(export_window: &ExportWindow<'_>, mut events: Vec<MessageEvent<'_>>) -> String {
+fn format_perfetto_trace(
+    export_window: &ExportedTimeWindow<'_>,
+    mut events: Vec<MessageEvent<'_>>,
+) -> String {
     let (finished_run, names) = (export_window.finished_run, export_window.finished_run.participant_names());
     let mut records = ChromeTraceWriter::new(&format!(
         "{} on {}",
@@ -165,7 +168,7 @@ fn format_perfetto_trace(export_window: &ExportWindow<'_>, mut events: Vec<Messa
         records.name_process(process(host), name);
         records.name_thread(process(host), PERFETTO_MESSAGES_THREAD_ID, "messages");
     }
-    let lengths = separate_coinciding_slices(
+    let lengths = separate_slices_and_compute_durations(
         events.iter_mut().map(|event| (event.node_or_client_index, &mut event.at_ns)),
     );
     for (event, length) in events.iter().zip(lengths) {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ::node::{Fault, LatencyDistributionKind, RunConfig};
+use ::node::{FaultKind, LatencyDistributionKind, RunConfig};
 use ::run::Run;
 use ::run::api::RunRequest;
 use ::run::report::OperationCounts;
@@ -95,7 +95,7 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
         _ => (mean, mean),
     };
     let think = Duration::from_secs_f64((clients as f64 / args.rate.max(1e-3)).within(0.001, 10.0));
-    let has_kills = args.nemesis.contains(&Fault::Kill);
+    let has_kills = args.nemesis.contains(&FaultKind::Kill);
     let mut set = vec![
         format!("workload={}", args.workload.name()),
         format!("nodes={}", config.nodes.len()),
@@ -150,14 +150,14 @@ fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
     let starts = (0..::run::run::MAX_COMMANDS as u32)
         .map(|round| FIRST_FAULT_AT + args.nemesis_interval * (2 * round));
     for start in starts.take_while(|start| *start < args.time_limit && !args.nemesis.is_empty()) {
-        let mut rng = KeyedRng::new(seed, RandomPurpose::Chaos, 0, to_span(start).0, 0);
+        let mut rng = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, 0, to_span(start).0, 0);
         let mut shuffled = nodes.clone();
         shuffled.sort_by_cached_key(|_| rng.random_u64());
         let (minority, majority) =
             shuffled.split_at(1 + rng.random_below(u64::from(node_count / 2).max(1)) as usize);
         let (from, until) =
             (format_micros(start), format_micros((start + args.nemesis_interval).min(args.time_limit)));
-        if args.nemesis[rng.random_below(args.nemesis.len() as u64) as usize] == Fault::Kill {
+        if args.nemesis[rng.random_below(args.nemesis.len() as u64) as usize] == FaultKind::Kill {
             commands.extend(
                 minority
                     .iter()

@@ -22,7 +22,7 @@ struct GuaranteeOutcome<'a> {
     /// Whether the settings offer the guarantee, so that a violation affects the exit code.
     affects_exit_code: bool,
     /// Whether the guarantee also applies under the faults that occurred in this run.
-    tolerates_run_faults: bool,
+    applies_under_injected_faults: bool,
     /// When and how it was violated.
     violation_time_and_description: Option<(Time, &'a str)>,
     /// The pothole, fault or bug that is responsible for the violation.
@@ -36,18 +36,18 @@ impl<'a> GuaranteeOutcome<'a> {
             guarantee: id,
             holds: is_satisfied,
             counts: affects_exit_code,
-            promised: tolerates_run_faults,
+            promised: applies_under_injected_faults,
             ..
         } = *claim;
         let violation_time_and_description =
             claim.evidence.as_ref().map(|evidence| (Time(evidence.at_ns), evidence.sentence.as_str()));
         // Where the guarantee does not apply, `why_not` already names the cause.
-        let violation_cause = claim.blame.clone().filter(|_| tolerates_run_faults);
+        let violation_cause = claim.blame.clone().filter(|_| applies_under_injected_faults);
         Self {
             id,
             is_satisfied,
             affects_exit_code,
-            tolerates_run_faults,
+            applies_under_injected_faults,
             violation_time_and_description,
             violation_cause,
             checker_report: Some(claim),
@@ -64,7 +64,7 @@ impl<'a> GuaranteeOutcome<'a> {
             name: id,
             holds: is_satisfied,
             counts: affects_exit_code,
-            promised: tolerates_run_faults,
+            promised: applies_under_injected_faults,
             ..
         } = *invariant;
         let found = execution
@@ -75,23 +75,23 @@ impl<'a> GuaranteeOutcome<'a> {
         let violation_time_and_description = found.map(|found| found.at).zip(invariant.sentence.as_deref());
         let violation_cause = found
             .filter(|_| affects_exit_code)
-            .map(|found| execution.attribute_violation(id, found.event).sentence_for_lab(lab));
+            .map(|found| execution.attribute_violation(id, found.event).describe_for_lab(lab));
         Self {
             id,
             is_satisfied,
             affects_exit_code,
-            tolerates_run_faults,
+            applies_under_injected_faults,
             violation_time_and_description,
             violation_cause,
             checker_report: None,
         }
     }
 
-    /// See [`stale_read::anomaly_name_override`].
-    fn anomaly_name_override(&self, execution: &RunExecution) -> Option<&'static str> {
+    /// See [`stale_read::more_accurate_anomaly_name`].
+    fn more_accurate_anomaly_name(&self, execution: &RunExecution) -> Option<&'static str> {
         let proof: Vec<_> =
             self.checker_report?.evidence.as_ref()?.operations.iter().map(|step| step.operation).collect();
-        stale_read::anomaly_name_override(self.id, &execution.trace().story.operations, &proof)
+        stale_read::more_accurate_anomaly_name(self.id, &execution.trace().story.operations, &proof)
     }
 
     fn is_failure(&self) -> bool {
@@ -154,9 +154,9 @@ pub(super) fn format_report(
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
 
-    let (required, others): (Vec<_>, Vec<_>) = outcomes
-        .iter()
-        .partition(|outcome| outcome.tolerates_run_faults || outcome.is_failure() || outcome.is_undecided());
+    let (required, others): (Vec<_>, Vec<_>) = outcomes.iter().partition(|outcome| {
+        outcome.applies_under_injected_faults || outcome.is_failure() || outcome.is_undecided()
+    });
     guarantee_table(lab, &required).append_to(&mut lines, "Guarantees");
     guarantee_table(lab, &others).append_to(&mut lines, "Not guaranteed in this run");
     if show_coverage {
@@ -208,7 +208,7 @@ fn format_verdict(
     outcomes: &[GuaranteeOutcome<'_>],
 ) -> String {
     let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation_time_and_description {
-        Some((at, how)) => match outcome.anomaly_name_override(execution) {
+        Some((at, how)) => match outcome.more_accurate_anomaly_name(execution) {
             Some(anomaly) => format!(" at {at}: {anomaly}"),
             None => format!(" at {at}: {}", guarantees::violation_headline(lab, outcome.id, how)),
         },
@@ -251,7 +251,7 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
         outcome
             .checker_report
             .into_iter()
-            .flat_map(explain_checker_report)
+            .flat_map(evidence_and_verdict_reason_lines)
             .for_each(|line| table.add_detail_line(line));
         if let Some(cause) = outcome.violation_cause.as_ref().filter(|cause| !causes.contains(cause)) {
             table.add_detail_line(cause);
@@ -262,7 +262,7 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
 }
 
 /// A claim's proof, and why it is undecided or not guaranteed.
-fn explain_checker_report(claim: &GuaranteeVerdictReport) -> Vec<String> {
+fn evidence_and_verdict_reason_lines(claim: &GuaranteeVerdictReport) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(evidence) = &claim.evidence {
         let mut operations = Table::new();

@@ -19,7 +19,11 @@ pub(super) struct ExecutedLineHighlights {
 impl ExecutedLineHighlights {
     /// Follows the selection. If the event has changed, returns the first line that ran, for the editor to scroll to.
     /// `shows_running_program` says whether the editor shows the running program; line numbers mean nothing in any other text.
-    pub fn follow_selection(&mut self, state: &State, shows_running_program: bool) -> Option<u32> {
+    pub fn highlight_lines_of_selected_event(
+        &mut self,
+        state: &State,
+        shows_running_program: bool,
+    ) -> Option<u32> {
         let playback = &state.playback;
         if state.working.is_some() && shows_running_program {
             return None;

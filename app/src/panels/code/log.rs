@@ -30,7 +30,7 @@ pub(crate) struct LogPane {
     /// The number of entries up to the playback position, and the pane's height, when the pane last scrolled to that position.
     auto_scroll_cache_key: Option<(usize, f32)>,
     /// An entry was clicked, so the list should stay where it is while the playback position moves there.
-    was_entry_clicked: bool,
+    skip_autoscroll_after_click: bool,
 }
 
 struct LogEntry {
@@ -64,7 +64,7 @@ impl LogEntry {
 
 impl LogPane {
     /// Indexes some more of the trace. Returns whether the index is complete.
-    fn index_more_facts(&mut self, playback: &Playback) -> bool {
+    fn index_facts_and_check_done(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
         if self.trace_version != playback.trace_version() || self.scanned_fact_count > facts.len() {
             *self = LogPane { trace_version: playback.trace_version(), ..LogPane::default() };
@@ -81,10 +81,10 @@ impl LogPane {
     /// Shows the log, scrolled to the playback position. Later entries are pale. Returns the line of an entry that was clicked.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> Option<u32> {
         let playback = &state.playback;
-        if !self.index_more_facts(playback) {
+        if !self.index_facts_and_check_done(playback) {
             ui.ctx().request_repaint();
         }
-        let facts_so_far = playback.trace().facts.first_index_from_event(playback.shown_event_count());
+        let facts_so_far = playback.trace().facts.first_index_at_or_after(playback.shown_event_count());
         let past = self.fact_index_per_log_entry.partition_point(|fact_index| *fact_index < facts_so_far);
         // Later entries could give away the answer to an open prediction.
         let count = if state.is_prediction_pending() { past } else { self.fact_index_per_log_entry.len() };
@@ -99,8 +99,8 @@ impl LogPane {
         let row = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { ROW_HEIGHT };
         let height = ui.available_height();
         let has_moved = self.auto_scroll_cache_key.replace((past, height)) != Some((past, height))
-            && !self.was_entry_clicked;
-        self.was_entry_clicked &= state.working.is_some();
+            && !self.skip_autoscroll_after_click;
+        self.skip_autoscroll_after_click &= state.working.is_some();
         let mut clicked = None;
         ui.spacing_mut().item_spacing.y = 0.0;
         let area = ScrollArea::vertical().auto_shrink(false).animated(false).min_scrolled_height(0.0);
@@ -123,7 +123,7 @@ impl LogPane {
             }
         });
         let entry = clicked?;
-        self.was_entry_clicked = true;
+        self.skip_autoscroll_after_click = true;
         // Clearing the selection lets the editor highlight this event's lines, and keeps the inspector from replacing the log.
         actions.extend([UiAction::Select(Selection::None), UiAction::ShowEvent(entry.event)]);
         Some(entry.source_line)
@@ -189,15 +189,15 @@ mod tests {
         playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
         let logged = playback.trace().facts.iter().filter(|fact| fact.name == "says").count();
         let mut log = LogPane::default();
-        assert!(!log.index_more_facts(&playback));
+        assert!(!log.index_facts_and_check_done(&playback));
         assert_eq!(log.scanned_fact_count, MAX_FACTS_SCANNED_PER_FRAME);
-        assert!(log.index_more_facts(&playback) && log.index_more_facts(&playback));
+        assert!(log.index_facts_and_check_done(&playback) && log.index_facts_and_check_done(&playback));
         assert_eq!(log.fact_index_per_log_entry.len(), logged);
 
         playback.set_program(None);
         playback.jump_to(RunPosition::end_of(Time::millis(100)));
         assert!(
-            log.index_more_facts(&playback) && log.fact_index_per_log_entry.is_empty(),
+            log.index_facts_and_check_done(&playback) && log.fact_index_per_log_entry.is_empty(),
             "another program starts a new log"
         );
     }

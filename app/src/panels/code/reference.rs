@@ -14,7 +14,7 @@ use crate::widgets;
 
 const REFERENCE_MARKDOWN: DownloadableText = text_file!("RHAI.md");
 /// The languages that a table can compare with Rhai, in the order of its columns.
-const COMPARED_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
+const LANGUAGES_COMPARED_WITH_RHAI: [&str; 2] = ["Python", "JavaScript"];
 /// The minimum page width for showing both compared languages. A narrower page shows one at a time.
 const MIN_WIDTH_FOR_BOTH_LANGUAGES: f32 = 680.0;
 const MAX_PAGE_WIDTH: f32 = 900.0;
@@ -32,7 +32,7 @@ enum MarkdownBlock {
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
     blocks: Vec<MarkdownBlock>,
-    /// The index in [`COMPARED_LANGUAGES`] of the language that a narrow page shows.
+    /// The index in [`LANGUAGES_COMPARED_WITH_RHAI`] of the language that a narrow page shows.
     compared_language_index: usize,
 }
 
@@ -51,7 +51,7 @@ impl LanguageReferencePage {
                 is_closed |= widgets::icon_button(ui, Icon::Close, "Close the reference", "Esc").clicked();
             });
         });
-        if !loading::require_download(ui, "the reference") {
+        if !loading::show_notice_unless_downloaded(ui, "the reference") {
             return is_closed;
         }
         if self.blocks.is_empty() {
@@ -60,10 +60,10 @@ impl LanguageReferencePage {
         let is_narrow = ui.available_width() < MIN_WIDTH_FOR_BOTH_LANGUAGES;
         if is_narrow {
             self.compared_language_index =
-                widgets::segmented_control(ui, &COMPARED_LANGUAGES, self.compared_language_index)
+                widgets::segmented_control(ui, &LANGUAGES_COMPARED_WITH_RHAI, self.compared_language_index)
                     .unwrap_or(self.compared_language_index);
         }
-        let hidden_column = is_narrow.then(|| COMPARED_LANGUAGES[1 - self.compared_language_index]);
+        let hidden_column = is_narrow.then(|| LANGUAGES_COMPARED_WITH_RHAI[1 - self.compared_language_index]);
         let target = self.show_table_of_contents(ui);
         let height = ui.available_height();
         ScrollArea::vertical().id_salt("reference").auto_shrink(false).animated(false).show(ui, |ui| {

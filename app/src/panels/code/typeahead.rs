@@ -19,7 +19,7 @@ impl DeferredKeyBuffer {
     }
 
     /// Delivers the keys that were held back in the last frame, and holds back those that follow a click in this one.
-    pub fn defer_keys_after_click(&mut self, context: &Context) {
+    pub fn delay_keys_typed_after_click(&mut self, context: &Context) {
         let editor = self.editor_rect.take().unwrap_or(Rect::NOTHING);
         let is_click = |event: &Event| matches!(event, Event::PointerButton { pos, pressed: true, .. } if editor.contains(*pos));
         let is_typing = |event: &Event| {

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 /// The tiles of one group that are in the same row.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupRowSlice {
+pub struct GroupTilesInRow {
     pub group_index: usize,
     /// The indices of these tiles within the group.
     pub tile_indices: Range<usize>,
@@ -14,9 +14,9 @@ pub struct GroupRowSlice {
 
 /// Packs groups of the given sizes into rows of `column_count` tiles. A group that does not fit in the current row starts a new one,
 /// and wraps if it is wider than a row.
-pub fn pack_into_rows(group_sizes: &[usize], column_count: usize) -> Vec<Vec<GroupRowSlice>> {
+pub fn pack_into_rows(group_sizes: &[usize], column_count: usize) -> Vec<Vec<GroupTilesInRow>> {
     let column_count = column_count.max(1);
-    let mut rows: Vec<Vec<GroupRowSlice>> = Vec::new();
+    let mut rows: Vec<Vec<GroupTilesInRow>> = Vec::new();
     let mut free = 0;
     for (group_index, &size) in group_sizes.iter().enumerate().filter(|(_, size)| **size > 0) {
         if size > free {
@@ -32,7 +32,7 @@ pub fn pack_into_rows(group_sizes: &[usize], column_count: usize) -> Vec<Vec<Gro
             let first_column = column_count - free;
             free -= tile_indices.len();
             if let Some(row) = rows.last_mut() {
-                row.push(GroupRowSlice { group_index, tile_indices, first_column });
+                row.push(GroupTilesInRow { group_index, tile_indices, first_column });
             }
         }
     }
@@ -46,10 +46,10 @@ mod tests {
     #[test]
     fn small_groups_share_a_row_and_large_ones_wrap() {
         let told = |groups: &[usize], columns| {
-            let piece = |piece: &GroupRowSlice| {
+            let piece = |piece: &GroupTilesInRow| {
                 format!("{}:{:?}@{}", piece.group_index, piece.tile_indices, piece.first_column)
             };
-            let row = |row: &Vec<GroupRowSlice>| row.iter().map(piece).collect::<Vec<_>>().join(" ");
+            let row = |row: &Vec<GroupTilesInRow>| row.iter().map(piece).collect::<Vec<_>>().join(" ");
             pack_into_rows(groups, columns).iter().map(row).collect::<Vec<_>>().join(" / ")
         };
         assert_eq!(told(&[1, 1, 3, 1, 3], 6), "0:0..1@0 1:0..1@1 2:0..3@2 3:0..1@5 / 4:0..3@0");
@@ -65,7 +65,7 @@ mod tests {
             let mut seen = 0;
             for row in pack_into_rows(&groups, columns) {
                 let mut next = 0;
-                for GroupRowSlice { tile_indices, first_column, .. } in row {
+                for GroupTilesInRow { tile_indices, first_column, .. } in row {
                     assert!(first_column >= next && !tile_indices.is_empty());
                     next = first_column + tile_indices.len();
                     seen += tile_indices.len();

@@ -22,7 +22,7 @@ use crate::command::Command;
 use crate::downloads;
 use crate::icons::{self, Icon};
 use crate::state::State;
-use crate::state::gallery::{self, FailureSymptom, GalleryFailure};
+use crate::state::gallery::{self, FailureSymptom, GalleryEntry};
 use crate::state::home::{self, LessonCompletion};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button, layout_limited_lines, paint_focus_ring};
@@ -74,7 +74,7 @@ impl HomePage {
     ) {
         self.thumbnails.begin_frame();
         self.show_header(ui, state, is_phone, actions);
-        CentralPanel::default().frame(theme::canvas_frame(ui)).show(ui, |ui| {
+        CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             ScrollArea::vertical().id_salt("home").auto_shrink([false, false]).show(ui, |ui| {
                 let margin = if is_phone { spacing::WIDE_GAP } else { spacing::SECTION_GAP };
                 let width = (ui.available_width() - 2.0 * margin).within(120.0, MAX_PAGE_WIDTH).floor();
@@ -195,7 +195,7 @@ impl HomePage {
             show_other_page_links(ui, state, actions);
         } else {
             ui.add_space(spacing::WIDE_GAP);
-            if self.search_field.show_results(ui, actions) {
+            if self.search_field.show_results_and_check_activated(ui, actions) {
                 self.search_field.clear();
             }
         }
@@ -265,9 +265,9 @@ impl HomePage {
 
     /// Shows the lesson paths with the learner's progress. Returns the section's top y coordinate.
     fn show_lessons_section(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> f32 {
-        if !downloads::are_texts_available() {
+        if !downloads::are_downloaded_texts_ready() {
             let top = show_section_heading(ui, "Lessons", "");
-            loading::require_download(ui, "the lessons");
+            loading::show_notice_unless_downloaded(ui, "the lessons");
             return top;
         }
         let paths = home::learning_paths();
@@ -417,7 +417,8 @@ fn show_tile_groups(
                     palette.soft,
                 );
             }
-            let road = Stroke::new(spacing::RING_STROKE_WIDTH, palette.hovered_colour(palette.hairline));
+            let road =
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.hovered_colour(palette.hairline));
             for at in piece.tile_indices.clone() {
                 let tile = place(piece.first_column + at - piece.tile_indices.start);
                 let picture = grid.thumbnail_rect(tile);
@@ -444,14 +445,14 @@ fn show_famous_failures(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
     const MIN_CARD_WIDTH: f32 = 300.0;
     let top =
         show_section_heading(ui, "Famous failures", "Replay each failure, fix it, or break it another way");
-    loading::require_download(ui, "the failures");
+    loading::show_notice_unless_downloaded(ui, "the failures");
     let width = ui.available_width();
     let gap = spacing::WIDE_GAP;
     let columns = ((width + gap) / (MIN_CARD_WIDTH + gap)).floor().max(1.0);
     let across = ((width + gap) / columns - gap).floor();
     let lines = MAX_DESCRIPTION_LINES as f32 * TextSize::Secondary.line_height();
     let size = vec2(across, 24.0 + 2.0 * TextSize::Body.line_height() + lines + 12.0 + spacing::ROW_HEIGHT);
-    let failures: Vec<GalleryFailure> = gallery::all_failures().collect();
+    let failures: Vec<GalleryEntry> = gallery::all_gallery_failures().collect();
     for row in failures.chunks(columns as usize) {
         let (rect, _) = ui.allocate_exact_size(vec2(width, size.y + gap), Sense::hover());
         for (at, failure) in row.iter().enumerate() {
@@ -462,7 +463,7 @@ fn show_famous_failures(ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
     top
 }
 
-fn show_failure_card(ui: &mut Ui, rect: Rect, failure: &GalleryFailure, actions: &mut Vec<UiAction>) {
+fn show_failure_card(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, actions: &mut Vec<UiAction>) {
     let palette = theme::palette(ui);
     let response = ui.interact(rect, Id::unique(("failure", failure.title)), Sense::click());
     widgets::set_accessible_name(ui, &response, Role::Button, &format!("Play {}", failure.title));
@@ -519,7 +520,7 @@ fn show_failure_card(ui: &mut Ui, rect: Rect, failure: &GalleryFailure, actions:
     response.on_hover_cursor(CursorIcon::PointingHand).on_hover_text(failure.source);
 }
 
-fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryFailure, actions: &mut Vec<UiAction>) {
+fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, actions: &mut Vec<UiAction>) {
     let mut ui = ui.new_child(UiBuilder::new().id_salt(("link", failure.title)).max_rect(rect));
     let name = format!("Copy link to {}", failure.title);
     if widgets::icon_button(&mut ui, Icon::Link, &name, "").clicked() {

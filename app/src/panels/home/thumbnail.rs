@@ -29,7 +29,7 @@ const THUMBNAIL_SNAPSHOT_TIME: Time = Time::millis(1_520);
 /// The maximum number of thumbnails built per frame, so that the page appears immediately.
 const MAX_THUMBNAILS_PER_FRAME: usize = 3;
 /// A thumbnail is laid out at this width and then scaled down, so that it has the canvas's proportions.
-const UNSCALED_LAYOUT_WIDTH: f32 = 380.0;
+const THUMBNAIL_WIDTH_BEFORE_SCALING: f32 = 380.0;
 /// The space for a crown above the topmost node, before scaling.
 const CROWN_HEIGHT: f32 = 22.0;
 /// The maximum number of links drawn.
@@ -49,7 +49,7 @@ struct ThumbnailDrawing {
     size: Vec2,
     is_dark_theme: bool,
     shapes: Vec<Shape>,
-    icons: Vec<(Icon, Pos2, f32, Color32)>,
+    icons_with_centre_size_colour: Vec<(Icon, Pos2, f32, Color32)>,
 }
 
 /// The cache of thumbnails.
@@ -101,7 +101,7 @@ impl ThumbnailCache {
             shape.translate(corner);
             shape
         }));
-        for (icon, at, size, colour) in &drawing.icons {
+        for (icon, at, size, colour) in &drawing.icons_with_centre_size_colour {
             icons::paint_icon(ui.painter(), *icon, *at + corner, *size, *colour);
         }
     }
@@ -111,18 +111,21 @@ impl ThumbnailScene {
     fn from_subject(subject: ThumbnailSubject<'_>) -> Self {
         match subject {
             ThumbnailSubject::Lab(lab) => {
-                Self::at_time(Playback::new(Run::new(lab)), THUMBNAIL_SNAPSHOT_TIME)
+                Self::from_playback_at_time(Playback::new(Run::new(lab)), THUMBNAIL_SNAPSHOT_TIME)
             }
             ThumbnailSubject::Lesson(name) => match ActiveLesson::open_built_in_at_step(name, 0, true) {
                 Ok((_, playback)) => Self::from_playback(&playback),
                 // If a lesson cannot start, the error is reported when the user opens it.
-                Err(_) => Self::at_time(Playback::new(lesson::fallback_run()), THUMBNAIL_SNAPSHOT_TIME),
+                Err(_) => Self::from_playback_at_time(
+                    Playback::new(lesson::fallback_run()),
+                    THUMBNAIL_SNAPSHOT_TIME,
+                ),
             },
             ThumbnailSubject::OpenRun(state) => Self::from_playback(&state.playback),
         }
     }
 
-    fn at_time(mut playback: Playback, moment: Time) -> Self {
+    fn from_playback_at_time(mut playback: Playback, moment: Time) -> Self {
         playback.jump_to(RunPosition::end_of(moment));
         Self::from_playback(&playback)
     }
@@ -148,7 +151,7 @@ impl ThumbnailScene {
     fn draw(&self, size: Vec2, palette: &Palette) -> ThumbnailDrawing {
         let mut drawing =
             ThumbnailDrawing { size, is_dark_theme: palette.dark, ..ThumbnailDrawing::default() };
-        let scale = size.x / UNSCALED_LAYOUT_WIDTH;
+        let scale = size.x / THUMBNAIL_WIDTH_BEFORE_SCALING;
         let room = size / scale;
         let mut actors: Vec<ActorId> = self.view.actors.iter().map(|actor| actor.id).collect();
         actors.sort_unstable();
@@ -233,7 +236,12 @@ impl ThumbnailScene {
         if leads {
             let crown = if actor.stale { Icon::StaleLeaderCrown } else { Icon::LeaderCrown };
             let size = (radius * 1.1).max(7.0);
-            drawing.icons.push((crown, at - vec2(0.0, radius + size * 0.42), size, palette.leader));
+            drawing.icons_with_centre_size_colour.push((
+                crown,
+                at - vec2(0.0, radius + size * 0.42),
+                size,
+                palette.leader,
+            ));
         }
     }
 }

@@ -67,7 +67,7 @@ fn glossary_rows(lab_id: &str, lab_terms: &[(&'static str, &'static str)]) -> Ve
 
 impl GlossaryPage {
     pub fn show(&mut self, ui: &mut Ui, lab: &dyn Lab) {
-        if !loading::require_download(ui, "the glossary") {
+        if !loading::show_notice_unless_downloaded(ui, "the glossary") {
             return;
         }
         let about = lab.about();

@@ -38,7 +38,7 @@ pub fn find_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<Sou
 /// before a call.
 pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (literal, call) = (format!("\"{id}\""), format!("rule(\"{id}\""));
-    let mut calls = search_protocol_lines(files, &call, &|line| line.text.contains(&call));
+    let mut calls = find_matching_protocol_source_lines(files, &call, &|line| line.text.contains(&call));
     if let Some(&first) = calls.first() {
         // The lab's own files come first. If they apply the rule, a shared file's rule with this ID belongs to another lab.
         let folder = |position: SourcePosition| {
@@ -47,7 +47,7 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
         calls.retain(|call| folder(*call) == folder(first));
         return calls;
     }
-    let mut mentions = search_protocol_lines(files, &literal, &|line| {
+    let mut mentions = find_matching_protocol_source_lines(files, &literal, &|line| {
         line.tokens.contains(&(literal.as_str(), TokenKind::StringLiteral))
     });
     mentions.retain(|position| {
@@ -61,7 +61,7 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
 /// Finds the lines that read a pothole's flag. Lines in the protocol come before those that derive other settings from it.
 pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (declaration, field) = (format!("pub {id}: bool"), format!(".{id}"));
-    let uses = search_protocol_lines(files, id, &|line| {
+    let uses = find_matching_protocol_source_lines(files, id, &|line| {
         let only_names_it = line.text.contains(&declaration) || line.text.contains("Potholes {");
         !only_names_it && line.tokens.contains(&(id, TokenKind::Identifier))
     });
@@ -83,7 +83,7 @@ pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition>
 }
 
 /// Finds the lines of protocol code that satisfy `matches`, leaving out tests. Only files that contain `needle` are read.
-fn search_protocol_lines(
+fn find_matching_protocol_source_lines(
     files: &[SourceFile],
     needle: &str,
     matches: &dyn Fn(&TokenizedLine) -> bool,

@@ -40,7 +40,7 @@ struct ViewCodeRequest {
 #[derive(Clone)]
 enum CodeSearchTarget {
     /// A rule's ID, and its firings in the selected event.
-    Rule(String, Vec<RuleFiring>),
+    RuleWithFirings(String, Vec<RuleFiring>),
     /// A pothole's ID.
     Pothole(&'static str),
 }
@@ -52,7 +52,7 @@ impl CodeSearchTarget {
             CodeSearchTarget::Pothole(id) => {
                 (locate::find_pothole_lines(files, id), "checks whether this bug is switched on")
             }
-            CodeSearchTarget::Rule(id, firings) => {
+            CodeSearchTarget::RuleWithFirings(id, firings) => {
                 let mut ran = Vec::new();
                 for position in firings.iter().filter_map(|firing| locate::find_firing_line(files, firing)) {
                     if !ran.contains(&position) {
@@ -72,7 +72,7 @@ impl CodeSearchTarget {
 /// Shows a link to the code of a rule. If the rule is among `firings`, the link leads to the line that ran.
 pub fn show_rule_code_link(ui: &mut Ui, playback: &Playback, rule: &Rule, firings: &[RuleFiring]) {
     show_code_link(ui, playback, &rule.title, &|| {
-        CodeSearchTarget::Rule(
+        CodeSearchTarget::RuleWithFirings(
             rule.id.clone(),
             firings.iter().filter(|firing| firing.rule_id == rule.id).cloned().collect(),
         )
@@ -128,7 +128,7 @@ impl SourceViewer {
             ui.set_height(height);
             let bottom = ui.max_rect().top() + height;
             closes |= show_title_bar(ui, &request.dialog_title);
-            if let Some(files) = files_or_show_loading(ui, request.lab_id) {
+            if let Some(files) = source_files_or_show_notice(ui, request.lab_id) {
                 self.browser
                     .get_or_insert_with(|| SourceBrowser::new(files, &request.search_target))
                     .show(ui, bottom);
@@ -156,7 +156,7 @@ fn show_title_bar(ui: &mut Ui, title: &str) -> bool {
 }
 
 /// Returns the lab's source files. If they are still loading or failed to download, shows a notice and returns `None`.
-fn files_or_show_loading(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
+fn source_files_or_show_notice(ui: &mut Ui, lab: &'static str) -> Option<&'static [SourceFile]> {
     match sources::source_files(lab) {
         LoadState::Ready(files) => return Some(files),
         LoadState::Loading => drop(ui.label(theme::secondary_text(ui, "Loading the source code…"))),

@@ -191,7 +191,7 @@ fn pictures() {
         state.playback.jump_to(RunPosition::end_of(Time::millis(9_000)));
         let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, scale: 1.0, frames: 30 };
         let painted = take_screenshot(shot, |ui| {
-            theme::canvas_frame(ui).show(ui, |ui| state.ui(ui));
+            theme::canvas_background_frame(ui).show(ui, |ui| state.ui(ui));
         });
         let palette = Palette::for_theme(theme == Theme::Dark);
         assert!(painted.pixels.contains(&palette.act) && painted.pixels.contains(&palette.text), "{name}");

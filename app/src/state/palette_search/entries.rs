@@ -53,7 +53,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
                 .with_description(key.entry().tooltip),
         );
     }
-    entries.extend(gallery::all_failures().map(|failure| {
+    entries.extend(gallery::all_gallery_failures().map(|failure| {
         let entry = SearchEntry::new(
             SearchEntryKind::GalleryFailure,
             failure.title,
@@ -72,7 +72,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     entries.extend(catalog::labs().iter().map(|lab| lab_entry(*lab)));
     add_actor_entries(state, &mut entries);
     let open_lab = state.lab();
-    if downloads::are_texts_available() {
+    if downloads::are_downloaded_texts_ready() {
         entries.extend(glossary::all_terms().map(|term| glossary_entry(term, open_lab)));
     }
     // Among equally good results, those of the open lab come first.
@@ -175,7 +175,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
     }
     for setting in lab.parameters().iter().filter(|setting| !setting.pothole) {
         // Settings that all labs share, such as the message latency, are listed once.
-        if !is_open && DisplayNames::COMMON_ONLY.get(NameKind::Setting, setting.id).is_some() {
+        if !is_open && DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.get(NameKind::Setting, setting.id).is_some() {
             continue;
         }
         let title = capitalized(&names.title(NameKind::Setting, setting.id));
@@ -184,11 +184,13 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             title,
             open(vec![UiAction::ShowTab(SidePanelTab::Settings)]),
         );
-        let description =
-            match names.get(NameKind::Setting, setting.id).and_then(|name| name.real_system_setting()) {
-                Some(counterpart) => format!("{} ({counterpart})", setting.doc),
-                None => setting.doc.to_owned(),
-            };
+        let description = match names
+            .get(NameKind::Setting, setting.id)
+            .and_then(|name| name.equivalent_setting_in_real_system())
+        {
+            Some(counterpart) => format!("{} ({counterpart})", setting.doc),
+            None => setting.doc.to_owned(),
+        };
         entries.push(
             SearchEntry { of, also: names.alias_or_id(NameKind::Setting, setting.id), ..entry }
                 .with_description(description),
@@ -220,13 +222,13 @@ fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
                 _ => ("Partition", command_synonyms(Key::PartitionNodes)),
             };
             entries.push(SearchEntry { also, ..fault(format!("{verb} {name}"), command) });
-            add_other_fault_entries(state, actor.id, entries);
+            add_clock_disk_misc_faults(state, actor.id, entries);
         }
     }
 }
 
 /// A node's clock faults, disk faults and other faults, each described by its effect.
-fn add_other_fault_entries(state: &State, actor: ActorId, entries: &mut Vec<SearchEntry>) {
+fn add_clock_disk_misc_faults(state: &State, actor: ActorId, entries: &mut Vec<SearchEntry>) {
     let names = state.lab().names();
     let choices = [
         faults::clock_fault_menu(actor),

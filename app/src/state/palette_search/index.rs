@@ -16,7 +16,7 @@ const MAX_SEARCH_RESULTS: usize = 40;
 /// Results that score less than this fraction of the best one are left out.
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
 /// The factor by which each further result of one kind counts less, so that a lesson, a lab and a failure all come near the top.
-const REPEATED_KIND_SCORE_FACTOR: f32 = 0.75;
+const SAME_KIND_SCORE_DECAY: f32 = 0.75;
 /// The score that is added when the query equals an entry's label.
 const EXACT_LABEL_BONUS: f32 = 0.2;
 /// The score of a command whose initials are the query: "cl" for "Copy link".
@@ -30,7 +30,7 @@ pub struct SearchIndex {
     open_lab: AssertUnwindSafe<&'static dyn Lab>,
     matcher: OnceLock<QueryMatcher>,
     /// Whether the lessons, failures and definitions had been downloaded when the index was built.
-    was_built_after_download: bool,
+    includes_downloaded_text: bool,
 }
 
 impl SearchIndex {
@@ -40,13 +40,13 @@ impl SearchIndex {
             entries,
             open_lab: AssertUnwindSafe(state.lab()),
             matcher: OnceLock::new(),
-            was_built_after_download: downloads::are_texts_available(),
+            includes_downloaded_text: downloads::are_downloaded_texts_ready(),
         }
     }
 
     /// Whether more entries have been downloaded since the index was made.
     pub fn is_stale(&self) -> bool {
-        !self.was_built_after_download && downloads::are_texts_available()
+        !self.includes_downloaded_text && downloads::are_downloaded_texts_ready()
     }
 
     /// The results for a query, best first. If the query is a link or a valid command, that is the first result.
@@ -86,7 +86,7 @@ impl SearchIndex {
             ) {
                 let factor = factors.entry(entry.category_label()).or_insert(1.0_f32);
                 *score *= *factor;
-                *factor = (*factor * REPEATED_KIND_SCORE_FACTOR).max(0.4);
+                *factor = (*factor * SAME_KIND_SCORE_DECAY).max(0.4);
             }
         }
         sort_by_score(&mut results);

@@ -29,18 +29,18 @@ mod quality {
 
 struct WeightedPhrase {
     /// The phrase's words, as indices into the vocabulary.
-    vocabulary_indices: Vec<usize>,
+    word_indices_in_vocabulary: Vec<usize>,
     weight: f32,
 }
 
-struct VocabularyWord {
+struct WordWithStem {
     text: String,
     stem: String,
 }
 
 #[derive(Default)]
 pub(super) struct QueryMatcher {
-    vocabulary: Vec<VocabularyWord>,
+    vocabulary: Vec<WordWithStem>,
     vocabulary_index_by_word: HashMap<String, usize>,
     phrases_per_document: Vec<Vec<WeightedPhrase>>,
 }
@@ -51,7 +51,9 @@ impl QueryMatcher {
         let phrase = |(text, weight)| {
             let words = words::split_lowercase_words(text).filter(|word| !words::is_stop_word(word));
             WeightedPhrase {
-                vocabulary_indices: words.map(|word| self.intern_word(words::normalize_word(word))).collect(),
+                word_indices_in_vocabulary: words
+                    .map(|word| self.intern_word(words::normalize_word(word)))
+                    .collect(),
                 weight,
             }
         };
@@ -61,7 +63,7 @@ impl QueryMatcher {
 
     fn intern_word(&mut self, word: String) -> usize {
         *self.vocabulary_index_by_word.entry(word).or_insert_with_key(|text| {
-            self.vocabulary.push(VocabularyWord { text: text.clone(), stem: words::stem(text).to_owned() });
+            self.vocabulary.push(WordWithStem { text: text.clone(), stem: words::stem(text).to_owned() });
             self.vocabulary.len() - 1
         })
     }
@@ -75,7 +77,7 @@ impl QueryMatcher {
     pub fn score_documents(&self, query: &str) -> Vec<f32> {
         let typed: Vec<String> = words::split_lowercase_words(query).take(MAX_QUERY_WORDS).collect();
         let mut scores = self.score_query_words(&typed);
-        if let Some(respaced) = self.fix_word_spacing(&typed) {
+        if let Some(respaced) = self.join_or_split_query_words(&typed) {
             scores
                 .iter_mut()
                 .zip(self.score_query_words(&respaced))
@@ -85,7 +87,7 @@ impl QueryMatcher {
     }
 
     /// The query with one space removed ("fail over") or added ("splitbrain"), if that gives known words.
-    fn fix_word_spacing(&self, query_words: &[String]) -> Option<Vec<String>> {
+    fn join_or_split_query_words(&self, query_words: &[String]) -> Option<Vec<String>> {
         let replaced = |start: usize, count: usize, words: &[&str]| {
             let mut query_words = query_words.to_vec();
             query_words.splice(start..start + count, words.iter().map(|word| (*word).to_owned()));
@@ -124,7 +126,7 @@ impl QueryMatcher {
         let word_match_scores = self.word_match_scores(typed_word, is_last);
         let has_word = |phrase: &WeightedPhrase| {
             phrase
-                .vocabulary_indices
+                .word_indices_in_vocabulary
                 .iter()
                 .any(|word| word_match_scores[*word] > quality::PREFIX_MATCH_SCORE)
         };
@@ -145,7 +147,7 @@ impl QueryMatcher {
             true => quality::PREFIX_MATCH_SCORE,
             false => quality::PARTIAL_WORD_MATCH_SCORE,
         };
-        let quality = |word: &VocabularyWord| match &word.text {
+        let quality = |word: &WordWithStem| match &word.text {
             other if *other == text => quality::EXACT_MATCH_SCORE,
             other if is_number && other.strip_prefix(['n', 'c']) == Some(typed_word) => {
                 quality::ACTOR_NUMBER_MATCH_SCORE
@@ -169,7 +171,7 @@ impl QueryMatcher {
     /// words may have more typing errors.
     fn misspelling_match_scores(&self, text: &str) -> Vec<f32> {
         let errors = usize::from(text.len() > 4) + usize::from(text.len() > 8);
-        let is_near = |word: &VocabularyWord| {
+        let is_near = |word: &WordWithStem| {
             word.text.len().abs_diff(text.len()) <= errors
                 && word.text.chars().next() == text.chars().next()
                 && strsim::osa_distance(&word.text, text) <= errors
@@ -195,12 +197,12 @@ fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
     let mut query_has_a_name = false;
     let mut title_share = 0.0;
     for (index, phrase) in
-        phrases.iter().enumerate().filter(|(_, phrase)| !phrase.vocabulary_indices.is_empty())
+        phrases.iter().enumerate().filter(|(_, phrase)| !phrase.word_indices_in_vocabulary.is_empty())
     {
         let (mut matched_words, mut share) = (0, 0.0);
         for (word, best) in query.iter().zip(&mut best_matches) {
             let quality = phrase
-                .vocabulary_indices
+                .word_indices_in_vocabulary
                 .iter()
                 .map(|index| word.word_match_scores[*index])
                 .fold(0.0, f32::max);
@@ -211,10 +213,10 @@ fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
         if index == 0 {
             title_share = share;
         }
-        let completeness = (matched_words as f32 / phrase.vocabulary_indices.len() as f32).min(1.0);
+        let completeness = (matched_words as f32 / phrase.word_indices_in_vocabulary.len() as f32).min(1.0);
         closest = closest.max(phrase.weight * share * completeness);
-        query_has_a_name |=
-            matched_words >= phrase.vocabulary_indices.len() && phrase.weight >= MIN_NAME_PHRASE_WEIGHT;
+        query_has_a_name |= matched_words >= phrase.word_indices_in_vocabulary.len()
+            && phrase.weight >= MIN_NAME_PHRASE_WEIGHT;
     }
     let matches = || query.iter().zip(best_matches).filter(|(_, best)| *best > 0.0);
     let matched_share: f32 = matches().map(|(word, _)| word.importance).sum();

@@ -57,7 +57,7 @@ pub(super) fn weighted_phrases<'a>(
         SearchEntryKind::Lab => phrases.add_lab_phrases(entry),
         SearchEntryKind::Lesson => phrases.add_lesson_phrases(entry),
         SearchEntryKind::GlossaryTerm if entry.is_guarantee() => phrases.add_guarantee_phrases(entry, lab),
-        SearchEntryKind::GlossaryTerm => phrases.add_term_phrases(entry),
+        SearchEntryKind::GlossaryTerm => phrases.add_glossary_term_phrases(entry),
         SearchEntryKind::Setting | SearchEntryKind::Pothole => phrases.add_setting_phrases(entry, lab),
         SearchEntryKind::Link
         | SearchEntryKind::TypedCommand
@@ -90,11 +90,11 @@ impl<'a> WeightedPhrases<'a> {
     }
 
     /// Adds the names of the lab that the entry belongs to, and of the real systems that the lab is closest to.
-    fn add_lab_context(&mut self, lab_id: &str) {
+    fn add_lab_and_system_names(&mut self, lab_id: &str) {
         let Some(about) = catalog::lab(lab_id).map(|lab| lab.about()) else { return };
         self.add_phrases([about.id, about.title], LAB_CONTEXT_WEIGHT);
         let systems =
-            glossary::REAL_SYSTEM_TERMS.iter().filter(|system| system.lab_ids().next() == Some(lab_id));
+            glossary::REAL_WORLD_SYSTEM_NAMES.iter().filter(|system| system.lab_ids().next() == Some(lab_id));
         self.add_phrases(systems.map(Term::name), LAB_CONTEXT_WEIGHT * SYNONYM_WEIGHT_FACTOR);
     }
 
@@ -103,10 +103,10 @@ impl<'a> WeightedPhrases<'a> {
         self.add_with_synonyms(entry.also.split(", ").take(MAX_FULL_WEIGHT_ALIASES), NAME_PHRASE_WEIGHT);
         self.add_with_synonyms(entry.also.split(", ").skip(MAX_FULL_WEIGHT_ALIASES), GLOSSARY_TERM_WEIGHT);
         self.add_phrases(entry.label.split([':', ',']), NAME_PHRASE_WEIGHT);
-        if let Some(failure) = gallery::all_failures().find(|failure| failure.title == entry.label) {
+        if let Some(failure) = gallery::all_gallery_failures().find(|failure| failure.title == entry.label) {
             self.add_with_synonyms(failure.topics.split(", "), GLOSSARY_TERM_WEIGHT);
             self.0.push((failure.source, DESCRIPTION_WEIGHT));
-            self.add_lab_context(failure.lab_id());
+            self.add_lab_and_system_names(failure.lab_id());
         }
     }
 
@@ -144,17 +144,17 @@ impl<'a> WeightedPhrases<'a> {
         ]);
         let taught = glossary::all_terms().filter(|term| term.lesson_id() == Some(id));
         self.add_phrases(taught.flat_map(name_and_synonyms), TOPIC_PHRASE_WEIGHT);
-        self.add_lab_context(&lesson.lab);
+        self.add_lab_and_system_names(&lesson.lab);
     }
 
-    fn add_term_phrases(&mut self, entry: &'a SearchEntry) {
+    fn add_glossary_term_phrases(&mut self, entry: &'a SearchEntry) {
         let Some(term) = GLOSSARY_TERMS_BY_NORMALIZED_NAME.get(&words::normalized_name_key(&entry.label))
         else {
             return;
         };
         self.add_phrases(term.synonyms(), NAME_PHRASE_WEIGHT * SYNONYM_WEIGHT_FACTOR);
         self.add_phrases(term.informal_names(), LAB_CONTEXT_WEIGHT);
-        self.add_lab_context(term.lab_ids().next().unwrap_or_default());
+        self.add_lab_and_system_names(term.lab_ids().next().unwrap_or_default());
     }
 
     fn add_guarantee_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
@@ -162,13 +162,14 @@ impl<'a> WeightedPhrases<'a> {
         let violation = lab.names().get(NameKind::Guarantee, id).and_then(|name| name.violation_name());
         self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
         self.add_phrases(violation, TOPIC_PHRASE_WEIGHT);
-        self.add_lab_context(lab.about().id);
+        self.add_lab_and_system_names(lab.about().id);
     }
 
     fn add_setting_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
         let id = lab.names().id_for_alias(NameKind::Setting, entry.also);
         self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
-        let counterpart = lab.names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting());
+        let counterpart =
+            lab.names().get(NameKind::Setting, id).and_then(|name| name.equivalent_setting_in_real_system());
         self.add_phrases(
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
             NAME_PHRASE_WEIGHT,
@@ -178,6 +179,6 @@ impl<'a> WeightedPhrases<'a> {
                 && name.id().split_once('=').is_some_and(|(setting, _)| setting == id)
         });
         self.add_phrases(values.map(|name| name.title()), LAB_CONTEXT_WEIGHT);
-        self.add_lab_context(lab.about().id);
+        self.add_lab_and_system_names(lab.about().id);
     }
 }

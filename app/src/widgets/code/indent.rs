@@ -32,7 +32,7 @@ impl<'a> AutoIndentBuffer<'a> {
     }
 
     /// The selection that should replace egui's `cursor`, if the last key shifted a block of lines.
-    pub fn selection_to_restore(&self, cursor: &CCursorRange) -> Option<CCursorRange> {
+    pub fn selection_after_reindent(&self, cursor: &CCursorRange) -> Option<CCursorRange> {
         self.reindented_selection
             .filter(|shifted| cursor.is_empty() && cursor.primary.index == shifted.primary.index)
     }
@@ -163,7 +163,7 @@ impl TextBuffer for AutoIndentBuffer<'_> {
     }
 
     fn delete_selected(&mut self, selection: &CCursorRange) -> CCursor {
-        let selection = self.selection_to_restore(selection).unwrap_or(*selection);
+        let selection = self.selection_after_reindent(selection).unwrap_or(*selection);
         self.deleted_selection = selection.slice_str(self.text).to_owned();
         self.delete_selected_ccursor_range(selection.sorted_cursors())
     }
@@ -196,7 +196,7 @@ impl TextBuffer for AutoIndentBuffer<'_> {
 
     /// Within a line's indentation, Backspace goes back to the previous tab stop.
     fn delete_previous_char(&mut self, cursor: CCursor) -> CCursor {
-        if let Some(selection) = self.selection_to_restore(&CCursorRange::one(cursor)) {
+        if let Some(selection) = self.selection_after_reindent(&CCursorRange::one(cursor)) {
             return self.delete_selected(&selection);
         }
         let offset = self.byte_offset_of(cursor);
@@ -236,7 +236,7 @@ mod tests {
             }
             selection = CCursorRange::one(cursor);
         }
-        let [start, end] = buffer.selection_to_restore(&selection).unwrap_or(selection).sorted_cursors();
+        let [start, end] = buffer.selection_after_reindent(&selection).unwrap_or(selection).sorted_cursors();
         text.insert_text("»", end.index);
         text.insert_text("«", start.index);
         text

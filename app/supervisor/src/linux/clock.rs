@@ -3,7 +3,7 @@
 use nix::libc;
 
 use super::random::{Random, RngPurpose};
-use super::vdso::ClockLease;
+use super::vdso::PregrantedClockReadings;
 use crate::ClockReadings;
 
 pub(super) const MICROSECOND: u64 = 1_000;
@@ -13,7 +13,7 @@ pub(super) const SECOND: u64 = 1_000_000_000;
 const INITIAL_UPTIME_NS: u64 = 100_000 * SECOND;
 
 /// The number of readings in a lease to the vDSO.
-const CLOCK_READS_PER_LEASE: u64 = 32;
+const CLOCK_READS_PER_VDSO_LEASE: u64 = 32;
 
 /// The kinds of clock that a program can read.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -66,18 +66,23 @@ impl VirtualClock {
     /// Reads a clock, which takes a fraction of a microsecond. Two readings therefore always differ, and nodes that
     /// start at the same moment and seed a generator from the time get different sequences.
     pub fn read(&mut self, kind: ClockKind) -> u64 {
-        self.advance_by_ticks(1);
+        self.advance_returning_tick_length(1);
         self.peek_reading(kind)
     }
 
     /// Sets aside the next readings for the vDSO. The clock moves past them at once, whether or not the program uses them.
-    pub fn lease_readings(&mut self) -> ClockLease {
+    pub fn reserve_readings_for_vdso(&mut self) -> PregrantedClockReadings {
         let (monotonic, wall) = (self.peek_reading(ClockKind::Monotonic), self.peek_reading(ClockKind::Wall));
-        [CLOCK_READS_PER_LEASE, self.advance_by_ticks(CLOCK_READS_PER_LEASE), monotonic, wall]
+        [
+            CLOCK_READS_PER_VDSO_LEASE,
+            self.advance_returning_tick_length(CLOCK_READS_PER_VDSO_LEASE),
+            monotonic,
+            wall,
+        ]
     }
 
     /// Advances the clock by `count` ticks of one random length, and returns that length.
-    fn advance_by_ticks(&mut self, count: u64) -> u64 {
+    fn advance_returning_tick_length(&mut self, count: u64) -> u64 {
         let tick = 50 + self.tick_rng.below(250);
         self.now = self.now.saturating_add(count * tick);
         self.cpu_time += count * tick;
@@ -94,7 +99,7 @@ impl VirtualClock {
     }
 
     /// The deadline at which a clock will show `reading`, unless the wall clock jumps first.
-    pub fn time_of_reading(&self, kind: ClockKind, reading: u64) -> u64 {
+    pub fn deadline_for_clock_reading(&self, kind: ClockKind, reading: u64) -> u64 {
         if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset(kind)) }
     }
 
@@ -123,6 +128,6 @@ mod tests {
         clock.sync_to(ClockReadings { monotonic_ns: 5 * SECOND, wall_ns: 800 * SECOND });
         assert!(clock.read(ClockKind::Monotonic) > before);
         assert_eq!(clock.read(ClockKind::Wall) / SECOND, 800);
-        assert_eq!(clock.time_of_reading(ClockKind::Wall, 802 * SECOND), 7 * SECOND);
+        assert_eq!(clock.deadline_for_clock_reading(ClockKind::Wall, 802 * SECOND), 7 * SECOND);
     }
 }

@@ -19,9 +19,10 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
     if registers.cs != USER_CS_64_BIT {
         return Err(Error::UnsupportedSyscall { syscall: "execve", feature: "a 32-bit executable" }.into());
     }
-    let (mut table, auxiliary_start) = read_initial_stack(tracee, registers.rsp)?;
+    let (mut table, auxiliary_start) = read_stack_and_auxv_index(tracee, registers.rsp)?;
     // The lease and the flags take the place of the end of the table, which moves down to make room.
-    let lease_address = registers.rsp + 8 * table.len() as u64 - size_of::<vdso::ClockLease>() as u64;
+    let lease_address =
+        registers.rsp + 8 * table.len() as u64 - size_of::<vdso::PregrantedClockReadings>() as u64;
     for entry in table[auxiliary_start..].chunks_exact_mut(2) {
         match entry[0] {
             libc::AT_RANDOM => tracee.write(entry[1], &entropy.bytes(16))?,
@@ -36,7 +37,8 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
     }
 
     let mut table_end = lease_address;
-    for (index, flag) in runtimes::extra_flags_for(&tracee.executable_name()).iter().enumerate() {
+    for (index, flag) in runtimes::runtime_flags_for_executable(&tracee.executable_name()).iter().enumerate()
+    {
         table_end -= flag.len() as u64 + 1;
         tracee.write(table_end, format!("{flag}\0").as_bytes())?;
         table.insert(2 + index, table_end);
@@ -49,7 +51,7 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
 }
 
 /// Reads the words at the top of the initial stack. Also returns the index at which the auxiliary vector starts.
-fn read_initial_stack(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
+fn read_stack_and_auxv_index(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
     let mut table = Vec::new();
     let read_next = |table: &mut Vec<u64>| -> Result<u64> {
         let word = tracee.read_word(address + 8 * table.len() as u64)?;

@@ -11,7 +11,7 @@ const MIN_VIRTUAL_PID: i32 = 5_000_000;
 
 pub(super) struct VirtualPidMap {
     /// The ID of every process outside the program, such as the first process's parent.
-    outsider_pid: i32,
+    pid_of_external_processes: i32,
     last_assigned: i32,
     virtual_by_real: BTreeMap<Pid, i32>,
     real_by_virtual: BTreeMap<i32, Pid>,
@@ -20,11 +20,11 @@ pub(super) struct VirtualPidMap {
 impl VirtualPidMap {
     /// The first ID depends on the seed, because programs build unique IDs from their process ID.
     pub fn new(seed: u64) -> Self {
-        let outsider_pid =
+        let pid_of_external_processes =
             MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;
         Self {
-            outsider_pid,
-            last_assigned: outsider_pid,
+            pid_of_external_processes,
+            last_assigned: pid_of_external_processes,
             virtual_by_real: BTreeMap::new(),
             real_by_virtual: BTreeMap::new(),
         }
@@ -40,7 +40,7 @@ impl VirtualPidMap {
     }
 
     pub fn to_virtual(&self, real: Pid) -> i32 {
-        self.virtual_by_real.get(&real).copied().unwrap_or(self.outsider_pid)
+        self.virtual_by_real.get(&real).copied().unwrap_or(self.pid_of_external_processes)
     }
 
     /// Translates a system call's argument, in which 0 and -1 are wildcards and other negative numbers are process groups.

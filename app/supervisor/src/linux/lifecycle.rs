@@ -27,14 +27,14 @@ impl Tracer {
 
     /// Waits for one event of any thread, while the watchdog watches `watched`, and records threads that appear or end.
     fn wait_for_any_event(&mut self, watched: Tracee) -> Result<(Pid, TraceeEvent)> {
-        self.watchdog_progress.begin_wait(watched.0);
+        self.watchdog_progress.record_waiting_for_thread(watched.0);
         let result = next_event();
-        self.watchdog_progress.end_wait();
+        self.watchdog_progress.clear_awaited_thread();
         let (tid, event) = result
             .map_err(|errno| Error::TracingFailed { reason: format!("waitpid failed with {errno}") })?;
         match event {
             TraceeEvent::Ended(exit) => self.remove_thread(Tracee(tid), exit)?,
-            TraceeEvent::Interrupted if tid != watched.0 => self.unreported_new_threads.push(tid),
+            TraceeEvent::Interrupted if tid != watched.0 => self.threads_stopped_before_clone_event.push(tid),
             _ => {}
         }
         self.watchdog_progress.kill_reason().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
@@ -62,7 +62,7 @@ impl Tracer {
     }
 
     fn remove_thread(&mut self, tracee: Tracee, exit: ProcessExit) -> Result<()> {
-        self.unreported_new_threads.retain(|&tid| tid != tracee.0);
+        self.threads_stopped_before_clone_event.retain(|&tid| tid != tracee.0);
         let Some(index) = self.threads.iter().position(|thread| thread.tracee == tracee) else {
             return Ok(());
         };
@@ -93,7 +93,7 @@ impl Tracer {
         self.threads.iter().filter(|thread| thread.process == process).count()
     }
 
-    /// Accounts for a process that has exited or exec'd: it has closed descriptors, and its `vfork` parent can continue.
+    /// Accounts for a process that has exited or exec'd: it has closed descriptors, and its `is_vfork` parent can continue.
     fn on_exit_or_exec(&mut self, process: Pid) {
         self.descriptors.forget_process(process);
         self.retry_blocked_io();
@@ -115,11 +115,11 @@ impl Tracer {
         self.on_exit_or_exec(process);
         let lease_address = exec::patch_exec_image(Tracee(process), &mut self.entropy_rng)?;
         *self.thread_mut(Tracee(process))? = Thread::new(Tracee(process), process, lease_address);
-        self.last_clock_lease = None;
+        self.clock_lease_holder_and_expiry = None;
         Ok(SchedulerAction::Reschedule)
     }
 
-    /// Handles `clone`, `fork` and `vfork`, and replaces the child's ID wherever the kernel has stored it.
+    /// Handles `clone`, `fork` and `is_vfork`, and replaces the child's ID wherever the kernel has stored it.
     pub fn clone_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if self.threads.len() >= self.limits.max_threads {
             return Err(Error::TooManyThreads { limit: self.limits.max_threads }.into());
@@ -132,18 +132,18 @@ impl Tracer {
             );
         }
         call.tracee.resume_until_syscall_exit()?;
-        let TraceeEvent::Cloned { vfork } = self.wait_for_stop(call.tracee)? else {
+        let TraceeEvent::SpawnedThreadOrProcess { is_vfork } = self.wait_for_stop(call.tracee)? else {
             return Ok(SyscallOutcome::PassToKernel);
         };
         let child = Tracee(call.tracee.cloned_child_pid()?);
         let process = if has_flag(libc::CLONE_THREAD) { call.process } else { child.0 };
-        let mut thread = Thread::new(child, process, self.thread_mut(call.tracee)?.clock_lease_address);
+        let mut thread = Thread::new(child, process, self.thread_mut(call.tracee)?.vdso_clock_lease_address);
         if has_flag(libc::CLONE_CHILD_CLEARTID) {
             thread.exit_futex_address = child_slot;
         }
         self.threads.push(thread);
-        if self.unreported_new_threads.contains(&child.0) {
-            self.unreported_new_threads.retain(|&tid| tid != child.0);
+        if self.threads_stopped_before_clone_event.contains(&child.0) {
+            self.threads_stopped_before_clone_event.retain(|&tid| tid != child.0);
         } else {
             self.wait_for_stop(child)?;
         }
@@ -158,7 +158,7 @@ impl Tracer {
         }
         let parent = self.thread_mut(call.tracee)?;
         parent.pending_clone_result = Some(id);
-        if vfork {
+        if is_vfork {
             parent.state = ThreadState::WaitingForVforkChild(child.0);
         }
         Ok(SyscallOutcome::ThreadSuspended)

@@ -32,7 +32,7 @@ use nix::unistd::Pid;
 
 use crate::{ClockReadings, Error, LaunchConfig, ProcessLimits, StepOutput};
 use tracer::Tracer;
-use watchdog::{TracerProgress, Watchdog};
+use watchdog::{TracerStateSharedWithWatchdog, Watchdog};
 
 /// Loads this executable under the supervisor, which tries every facility that it needs, and kills it before it runs.
 pub(crate) fn check_platform_support() -> Result<(), Error> {
@@ -46,10 +46,10 @@ pub(crate) struct Process {
     // Fields are dropped in order: closing this channel tells the tracer thread to kill the program and finish.
     requests: Sender<StepRequest>,
     replies: Receiver<Result<StepOutput, Error>>,
-    progress: Arc<TracerProgress>,
+    progress: Arc<TracerStateSharedWithWatchdog>,
     limits: ProcessLimits,
     /// The result of every further step, once the program has exited or failed.
-    final_result: Option<Result<StepOutput, Error>>,
+    result_after_exit_or_failure: Option<Result<StepOutput, Error>>,
     _tracer_thread: JoinOnDrop,
 }
 
@@ -57,7 +57,7 @@ impl Process {
     pub(crate) fn spawn(launch: &LaunchConfig) -> Result<Self, Error> {
         let (requests, request_receiver) = mpsc::channel();
         let (reply_sender, replies) = mpsc::channel();
-        let progress = Arc::new(TracerProgress::default());
+        let progress = Arc::new(TracerStateSharedWithWatchdog::default());
         let cpu = sched_getcpu().ok();
         let thread = std::thread::Builder::new().name("tracer".to_owned()).spawn({
             let (launch, progress) = (launch.clone(), Arc::clone(&progress));
@@ -79,33 +79,33 @@ impl Process {
             replies,
             progress,
             limits: launch.limits,
-            final_result: None,
+            result_after_exit_or_failure: None,
             _tracer_thread: JoinOnDrop(Some(thread)),
         };
-        process.await_reply()?;
+        process.wait_for_step_output()?;
         Ok(process)
     }
 
     pub(crate) fn step(&mut self, clocks: ClockReadings, input: Option<&str>) -> Result<StepOutput, Error> {
-        if let Some(ending) = &self.final_result {
+        if let Some(ending) = &self.result_after_exit_or_failure {
             return ending.clone();
         }
         // If the tracer thread is gone, waiting for its reply reports that.
         let _ = self.requests.send((clocks, input.map(str::to_owned)));
-        let reply = self.await_reply();
-        self.final_result = match &reply {
+        let reply = self.wait_for_step_output();
+        self.result_after_exit_or_failure = match &reply {
             Ok(step) => step.exit.map(|exit| Ok(StepOutput { exit: Some(exit), ..StepOutput::default() })),
             Err(error) => Some(Err(error.clone())),
         };
         reply
     }
 
-    fn await_reply(&self) -> Result<StepOutput, Error> {
+    fn wait_for_step_output(&self) -> Result<StepOutput, Error> {
         let mut watchdog = Watchdog::new(&self.progress, self.limits);
         loop {
             match self.replies.recv_timeout(watchdog::INSPECTION_INTERVAL) {
                 Ok(reply) => return reply,
-                Err(RecvTimeoutError::Timeout) => watchdog.inspect_thread(),
+                Err(RecvTimeoutError::Timeout) => watchdog.kill_process_if_runaway(),
                 Err(RecvTimeoutError::Disconnected) => {
                     return Err(Error::TracingFailed { reason: "the tracer thread ended".to_owned() });
                 }
@@ -117,7 +117,7 @@ impl Process {
 /// Starts the program, acknowledges that with an empty step, and runs one step per request. Returning kills the program.
 fn serve_step_requests(
     launch: &LaunchConfig,
-    progress: Arc<TracerProgress>,
+    progress: Arc<TracerStateSharedWithWatchdog>,
     requests: &Receiver<StepRequest>,
     replies: &Sender<Result<StepOutput, Error>>,
 ) -> Result<(), Error> {

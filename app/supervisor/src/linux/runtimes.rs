@@ -16,8 +16,10 @@ const DEFAULT_ENV_VARS: &[(&str, &str)] = &[
 ];
 
 /// Variables that differ from one terminal or command to the next. They would move the program's stack and heap.
-const SESSION_ENV_VARS: &[&str] = &["_", "OLDPWD", "SHLVL", "WINDOWID", "COLUMNS", "LINES", "STY", "GPG_TTY"];
-const SESSION_ENV_PREFIXES: &[&str] = &["SSH_", "TMUX", "TERM", "XDG_SESSION_", "DBUS_", "VSCODE_", "GNOME_"];
+const TERMINAL_DEPENDENT_ENV_VARS: &[&str] =
+    &["_", "OLDPWD", "SHLVL", "WINDOWID", "COLUMNS", "LINES", "STY", "GPG_TTY"];
+const LOGIN_SESSION_ENV_PREFIXES: &[&str] =
+    &["SSH_", "TMUX", "TERM", "XDG_SESSION_", "DBUS_", "VSCODE_", "GNOME_"];
 
 /// The program's environment: any inherited variables, then the supervisor's defaults, then `extra`.
 pub(super) fn build_environment(
@@ -31,7 +33,8 @@ pub(super) fn build_environment(
 }
 
 fn is_session_variable(name: &str) -> bool {
-    SESSION_ENV_VARS.contains(&name) || SESSION_ENV_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+    TERMINAL_DEPENDENT_ENV_VARS.contains(&name)
+        || LOGIN_SESSION_ENV_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
 pub(super) fn is_nodejs(executable: &str) -> bool {
@@ -39,7 +42,7 @@ pub(super) fn is_nodejs(executable: &str) -> bool {
 }
 
 /// The flags to insert before the arguments of an executable with this file name. Later flags override them.
-pub(super) fn extra_flags_for(executable: &str) -> &'static [&'static str] {
+pub(super) fn runtime_flags_for_executable(executable: &str) -> &'static [&'static str] {
     match executable {
         _ if is_nodejs(executable) => &["--single-threaded"],
         // Performance counters need a sampling thread and a file in /tmp. The optimising compiler does not pay off in a short

@@ -7,21 +7,21 @@ use super::tracer::Tracer;
 use crate::Error;
 
 /// A wait this short passes within the step, instead of costing the caller an alarm.
-const MAX_IN_STEP_WAIT_NS: u64 = 100 * MICROSECOND;
+const MAX_WAIT_WITHOUT_ALARM_NS: u64 = 100 * MICROSECOND;
 /// How far short waits may advance the clock in one step.
-const MAX_STEP_ADVANCE_NS: u64 = 2 * MILLISECOND;
+const MAX_STEP_CLOCK_ADVANCE_NS: u64 = 2 * MILLISECOND;
 /// A deadline beyond this time (146 years) stands for "never".
 const INFINITE_DEADLINE_NS: u64 = 1 << 62;
 
 /// A thread is throttled each time that it has polled this often without waiting or doing I/O.
-const POLLS_PER_THROTTLE: u64 = 200;
+const IDLE_POLLS_BEFORE_THROTTLING: u64 = 200;
 /// After this many polls the thread is taken to be busy-waiting. Its polls are then wasted, so it is throttled more often.
 const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
 const BUSY_POLLS_PER_THROTTLE: u64 = 10;
 const MAX_THROTTLE_NS: u64 = 20 * MILLISECOND;
 /// Busy-waiting is an error once the thread has polled this often and input has gone unanswered for this long.
 const MAX_BUSY_WAIT_POLLS: u64 = 4_000;
-const MAX_UNANSWERED_NS: u64 = 5 * SECOND;
+const MAX_INPUT_UNANSWERED_NS: u64 = 5 * SECOND;
 
 /// What the scheduler does after it has handled a stop of the running thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,14 +37,14 @@ pub(super) enum SchedulerAction {
 impl Tracer {
     /// Runs threads until all are blocked or the program has exited. Returns the earliest deadline.
     pub fn run_until_blocked(&mut self) -> Result<Option<u64>> {
-        let horizon = self.clock.deadline_after(MAX_STEP_ADVANCE_NS);
+        let horizon = self.clock.deadline_after(MAX_STEP_CLOCK_ADVANCE_NS);
         let mut yielded = None;
         while self.root_exit.is_none() {
             if self.streams.flush_input_backlog() {
                 self.wake_input_waiters();
             }
-            self.expire_deadlines()?;
-            if let Some(tracee) = self.pick_thread(yielded.take()) {
+            self.fire_timers_and_thread_timeouts()?;
+            if let Some(tracee) = self.pick_next_runnable_thread(yielded.take()) {
                 match self.run_thread(tracee) {
                     Ok(next) => yielded = (next == SchedulerAction::Yield).then_some(tracee),
                     Err(TraceeError::ThreadEnded) => self.reap_thread(tracee)?,
@@ -53,7 +53,9 @@ impl Tracer {
                 continue;
             }
             match self.earliest_deadline() {
-                Some(deadline) if deadline <= horizon.min(self.clock.deadline_after(MAX_IN_STEP_WAIT_NS)) => {
+                Some(deadline)
+                    if deadline <= horizon.min(self.clock.deadline_after(MAX_WAIT_WITHOUT_ALARM_NS)) =>
+                {
                     self.clock.advance_to(deadline)
                 }
                 deadline => return Ok(deadline),
@@ -62,7 +64,7 @@ impl Tracer {
         Ok(None)
     }
 
-    fn pick_thread(&mut self, yielded: Option<Tracee>) -> Option<Tracee> {
+    fn pick_next_runnable_thread(&mut self, yielded: Option<Tracee>) -> Option<Tracee> {
         let mut candidates = Vec::new();
         for thread in &self.threads {
             if matches!(thread.state, ThreadState::Runnable) && Some(thread.tracee) != yielded {
@@ -79,15 +81,15 @@ impl Tracer {
     fn run_thread(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         self.finish_clone(tracee)?;
         let thread = self.thread_mut(tracee)?;
-        let (process, lease_address) = (thread.process, thread.clock_lease_address);
-        if let Some(registers) = thread.pending_registers.take() {
+        let (process, lease_address) = (thread.process, thread.vdso_clock_lease_address);
+        if let Some(registers) = thread.registers_to_set_on_resume.take() {
             tracee.set_registers(registers)?;
         }
         let mut signal = 0;
         loop {
-            if self.last_clock_lease != Some((process, self.clock.now())) {
-                tracee.write_words(lease_address, &self.clock.lease_readings())?;
-                self.last_clock_lease = Some((process, self.clock.now()));
+            if self.clock_lease_holder_and_expiry != Some((process, self.clock.now())) {
+                tracee.write_words(lease_address, &self.clock.reserve_readings_for_vdso())?;
+                self.clock_lease_holder_and_expiry = Some((process, self.clock.now()));
             }
             tracee.resume(std::mem::take(&mut signal))?;
             let event = self.wait_for_stop(tracee)?;
@@ -98,10 +100,10 @@ impl Tracer {
             let next = match event {
                 TraceeEvent::SyscallEntry => self.handle_syscall(tracee)?,
                 TraceeEvent::Signal(number) if self.emulate_time_stamp_counter(tracee, number)? => {
-                    self.count_poll(tracee)?
+                    self.record_poll_and_back_off(tracee)?
                 }
                 TraceeEvent::Signal(number) => {
-                    signal = self.prepare_delivery(tracee, number)?;
+                    signal = self.prepare_signal_for_delivery(tracee, number)?;
                     SchedulerAction::Continue
                 }
                 TraceeEvent::Exec => self.handle_exec(tracee)?,
@@ -119,27 +121,28 @@ impl Tracer {
     }
 
     /// Notes that a thread has polled. One that keeps polling is put to sleep for longer and longer, so that time passes.
-    pub fn count_poll(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
+    pub fn record_poll_and_back_off(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let now = self.clock.now();
         let is_unresponsive =
-            self.input_unanswered_since.is_some_and(|since| now - since > MAX_UNANSWERED_NS);
+            self.first_unanswered_input_at.is_some_and(|since| now - since > MAX_INPUT_UNANSWERED_NS);
         let thread = self.thread_mut(tracee)?;
-        thread.consecutive_polls += 1;
-        let period = if thread.consecutive_polls < BUSY_WAIT_POLL_THRESHOLD {
-            POLLS_PER_THROTTLE
+        thread.polls_since_wait_or_io += 1;
+        let period = if thread.polls_since_wait_or_io < BUSY_WAIT_POLL_THRESHOLD {
+            IDLE_POLLS_BEFORE_THROTTLING
         } else {
             BUSY_POLLS_PER_THROTTLE
         };
-        if thread.consecutive_polls % period != 0 {
+        if thread.polls_since_wait_or_io % period != 0 {
             return Ok(SchedulerAction::Continue);
         }
-        if thread.consecutive_polls > MAX_BUSY_WAIT_POLLS && is_unresponsive {
+        if thread.polls_since_wait_or_io > MAX_BUSY_WAIT_POLLS && is_unresponsive {
             return Err(Error::BusyWaiting.into());
         }
-        let doublings = thread.consecutive_polls.min(BUSY_WAIT_POLL_THRESHOLD) / POLLS_PER_THROTTLE;
-        thread.state = ThreadState::Throttled;
+        let doublings =
+            thread.polls_since_wait_or_io.min(BUSY_WAIT_POLL_THRESHOLD) / IDLE_POLLS_BEFORE_THROTTLING;
+        thread.state = ThreadState::ThrottledForBusyWaiting;
         thread.wake_deadline =
-            Some(now.saturating_add((MAX_IN_STEP_WAIT_NS << doublings).min(MAX_THROTTLE_NS)));
+            Some(now.saturating_add((MAX_WAIT_WITHOUT_ALARM_NS << doublings).min(MAX_THROTTLE_NS)));
         Ok(SchedulerAction::Reschedule)
     }
 
@@ -151,14 +154,14 @@ impl Tracer {
             .filter(|&deadline| deadline < INFINITE_DEADLINE_NS)
     }
 
-    fn expire_deadlines(&mut self) -> Result<()> {
+    fn fire_timers_and_thread_timeouts(&mut self) -> Result<()> {
         let now = self.clock.now();
         self.fire_timers(now)?;
         for thread in &mut self.threads {
             match (thread.wake_deadline, thread.state) {
                 (Some(deadline), _) if deadline > now => {}
-                (Some(_), ThreadState::BlockedOnIo { timeout_result: Some(result), .. }) => {
-                    thread.wake_with_result(result)
+                (Some(_), ThreadState::BlockedOnIo { syscall_result_on_timeout: Some(result), .. }) => {
+                    thread.wake_with_syscall_result(result)
                 }
                 (Some(_), _) => thread.wake(),
                 (None, _) => {}
@@ -169,7 +172,8 @@ impl Tracer {
 
     fn wake_input_waiters(&mut self) {
         for thread in &mut self.threads {
-            if matches!(thread.state, ThreadState::BlockedOnIo { .. } | ThreadState::Throttled) {
+            if matches!(thread.state, ThreadState::BlockedOnIo { .. } | ThreadState::ThrottledForBusyWaiting)
+            {
                 thread.wake();
             }
         }

@@ -19,7 +19,7 @@ const fn signal_bit(signal: i32) -> u64 {
 }
 
 /// Signals that do nothing unless they have a handler. Job control is not simulated, so the stop signals are among them.
-const DEFAULT_HARMLESS_SIGNALS: u64 = signal_bit(libc::SIGCHLD)
+const SIGNALS_IGNORED_BY_DEFAULT_MASK: u64 = signal_bit(libc::SIGCHLD)
     | signal_bit(libc::SIGURG)
     | signal_bit(libc::SIGWINCH)
     | signal_bit(libc::SIGCONT)
@@ -29,14 +29,14 @@ const DEFAULT_HARMLESS_SIGNALS: u64 = signal_bit(libc::SIGCHLD)
     | signal_bit(libc::SIGTTOU);
 
 /// The signals that would neither run a handler in this thread nor kill it.
-fn ineffective_signals(ignored: u64, caught: u64) -> u64 {
-    ignored | (DEFAULT_HARMLESS_SIGNALS & !caught)
+fn mask_of_harmless_signals(ignored: u64, caught: u64) -> u64 {
+    ignored | (SIGNALS_IGNORED_BY_DEFAULT_MASK & !caught)
 }
 
 impl Tracer {
     /// Handles `kill`, `tkill` and `tgkill`, whose first `id_count` arguments are IDs. Only the program itself can be a target.
-    pub fn send_signal(&mut self, call: &Syscall, id_count: usize) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_ids(call, id_count)?;
+    pub fn handle_kill_syscall(&mut self, call: &Syscall, id_count: usize) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_pids(call, id_count)?;
         let target = args[id_count - 1] as i32;
         let group = if target == 0 { getpgid(Some(call.process))? } else { Pid::from_raw(-target) };
         let receivers = self.threads.iter().filter(|thread| match target {
@@ -52,7 +52,7 @@ impl Tracer {
         if is_fatal {
             self.dying_processes.extend(&receivers);
         }
-        let result = self.execute_with_args(call, args)?;
+        let result = self.execute_syscall_with_replaced_args(call, args)?;
         if is_fatal {
             self.dying_processes.retain(|dying| !receivers.contains(dying));
             if result == 0 {
@@ -79,28 +79,29 @@ impl Tracer {
             ) {
                 continue;
             }
-            let [own, shared, blocked, ignored, caught] =
-                thread.tracee.read_signal_sets(["SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"]);
+            let [own, shared, blocked, ignored, caught] = thread
+                .tracee
+                .read_signal_masks_from_proc(["SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"]);
             // As in the kernel, a signal for the whole process interrupts its first thread if that thread accepts it.
             let is_leader = thread.tracee.0 == thread.process;
             let shared = if is_leader || shared == 0 {
                 shared
             } else {
-                shared & Tracee(thread.process).read_signal_sets(["SigBlk:"])[0]
+                shared & Tracee(thread.process).read_signal_masks_from_proc(["SigBlk:"])[0]
             };
-            if (own | shared) & !blocked & !ineffective_signals(ignored, caught) == 0 {
+            if (own | shared) & !blocked & !mask_of_harmless_signals(ignored, caught) == 0 {
                 continue;
             }
             match thread.state {
                 ThreadState::Sleeping { remainder_address } => {
-                    let _ = thread.tracee.write_time(
+                    let _ = thread.tracee.write_timespec_or_timeval(
                         remainder_address,
                         1,
                         thread.wake_deadline.unwrap_or(now).saturating_sub(now),
                     );
-                    thread.wake_with_result(error_result(Errno::EINTR));
+                    thread.wake_with_syscall_result(error_result(Errno::EINTR));
                 }
-                ThreadState::WaitingOnFutex(_) => thread.wake_with_result(error_result(Errno::EINTR)),
+                ThreadState::WaitingOnFutex(_) => thread.wake_with_syscall_result(error_result(Errno::EINTR)),
                 _ => thread.wake(),
             }
         }
@@ -123,13 +124,13 @@ impl Tracer {
     }
 
     /// Returns the signal to deliver to a thread that is about to receive `signal`, or 0 to discard it.
-    pub fn prepare_delivery(&mut self, tracee: Tracee, signal: i32) -> Result<i32> {
+    pub fn prepare_signal_for_delivery(&mut self, tracee: Tracee, signal: i32) -> Result<i32> {
         // Runtimes such as the JVM take faults routinely, and a fault has no sender to hide.
         if signal == libc::SIGSEGV {
             return Ok(signal);
         }
-        let [ignored, caught] = tracee.read_signal_sets(["SigIgn:", "SigCgt:"]);
-        if ineffective_signals(ignored, caught) & signal_bit(signal) != 0 {
+        let [ignored, caught] = tracee.read_signal_masks_from_proc(["SigIgn:", "SigCgt:"]);
+        if mask_of_harmless_signals(ignored, caught) & signal_bit(signal) != 0 {
             return Ok(0);
         }
         // The handler makes an interrupted call fail with EINTR, so the next call has a deadline of its own.

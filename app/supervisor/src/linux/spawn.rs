@@ -25,7 +25,7 @@ use crate::{Error, LaunchConfig};
 const CHILD_STACK_BYTES: usize = 64 * 1024;
 
 /// Everything that the child needs, prepared in advance because it must not allocate.
-struct ExecPlan<'a> {
+struct PreparedExecArguments<'a> {
     path: &'a CString,
     args: Vec<*const c_char>,
     env: Vec<*const c_char>,
@@ -40,7 +40,7 @@ struct ExecPlan<'a> {
 enum SpawnStage {
     Setup,
     /// Enabling the named kernel facility.
-    EnableFacility(&'static str),
+    EnableKernelFacility(&'static str),
     Exec,
 }
 
@@ -62,7 +62,7 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
         environment.iter().map(|(name, value)| c_string(&[name.as_os_str(), value].join(OsStr::new("="))));
     let env = env.collect::<Result<Vec<_>, _>>()?;
     let mut filter = filter::build_bpf_program();
-    let plan = ExecPlan {
+    let plan = PreparedExecArguments {
         path: &c_string(path.as_os_str())?,
         args: null_terminated(&args),
         env: null_terminated(&env),
@@ -88,11 +88,13 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
     };
     let child = Tracee(Pid::from_raw(Errno::result(child).map_err(|errno| cannot_start(errno.desc()))?));
     let attached = attach(child, streams);
-    let forbidden =
-        |facility, errno: Errno| Error::FacilityForbidden { facility, reason: errno.desc().to_owned() };
+    let forbidden = |facility, errno: Errno| Error::RequiredSystemFacilityDenied {
+        facility,
+        reason: errno.desc().to_owned(),
+    };
     match (attached, plan.failure.get()) {
         (Ok(()), _) => Ok(child),
-        (_, Some(&(SpawnStage::EnableFacility(facility), errno))) => Err(forbidden(facility, errno)),
+        (_, Some(&(SpawnStage::EnableKernelFacility(facility), errno))) => Err(forbidden(facility, errno)),
         (_, Some(&(SpawnStage::Exec, errno))) => Err(cannot_start(explain_exec_error(&path, errno))),
         (_, Some(&(SpawnStage::Setup, errno))) => Err(cannot_start(errno.desc())),
         (Err(Errno::ECHILD), None) => Err(cannot_start("it was killed while it was loading")),
@@ -134,7 +136,7 @@ fn attach(child: Tracee, streams: &mut StdioStreams) -> nix::Result<()> {
         | Options::PTRACE_O_TRACEFORK
         | Options::PTRACE_O_TRACEVFORK
         | Options::PTRACE_O_TRACEEXEC;
-    let attached = ptrace::seize(child.0, options).and_then(|()| streams.send_start_signal());
+    let attached = ptrace::seize(child.0, options).and_then(|()| streams.send_start_byte_to_child());
     if attached.is_err() {
         let _ = kill(child.0, Signal::SIGKILL);
     }
@@ -148,8 +150,8 @@ fn attach(child: Tracee, streams: &mut StdioStreams) -> nix::Result<()> {
 }
 
 extern "C" fn run_child(plan: *mut c_void) -> c_int {
-    // SAFETY: `spawn` passes a `ExecPlan` that stays alive, and that it does not modify, while this function runs.
-    let plan = unsafe { &*plan.cast::<ExecPlan>() };
+    // SAFETY: `spawn` passes a `PreparedExecArguments` that stays alive, and that it does not modify, while this function runs.
+    let plan = unsafe { &*plan.cast::<PreparedExecArguments>() };
     if let Err(failure) = prepare_and_exec(plan) {
         let _ = plan.failure.set(failure);
     }
@@ -157,7 +159,7 @@ extern "C" fn run_child(plan: *mut c_void) -> c_int {
 }
 
 /// Runs in the child. It shares thread-local storage with the tracer thread, so it may not call the C library.
-fn prepare_and_exec(plan: &ExecPlan) -> Result<(), (SpawnStage, Errno)> {
+fn prepare_and_exec(plan: &PreparedExecArguments) -> Result<(), (SpawnStage, Errno)> {
     let call = |stage, number, args: [usize; 4]| {
         // SAFETY: each pointer in the calls below refers to a live value of the type that the call expects, and only `read`
         // writes through one, to a local byte.
@@ -194,17 +196,17 @@ fn prepare_and_exec(plan: &ExecPlan) -> Result<(), (SpawnStage, Errno)> {
     call(SpawnStage::Setup, libc::SYS_setrlimit, [libc::RLIMIT_CORE as usize, zeros, 0, 0])?;
     let fixed_addresses = libc::ADDR_NO_RANDOMIZE as usize;
     call(
-        SpawnStage::EnableFacility("fixed memory addresses"),
+        SpawnStage::EnableKernelFacility("fixed memory addresses"),
         libc::SYS_personality,
         [fixed_addresses, 0, 0, 0],
     )?;
     prctl(
-        SpawnStage::EnableFacility("control of the time stamp counter"),
+        SpawnStage::EnableKernelFacility("control of the time stamp counter"),
         libc::PR_SET_TSC,
         libc::PR_TSC_SIGSEGV as usize,
         0,
     )?;
-    let seccomp = SpawnStage::EnableFacility("seccomp");
+    let seccomp = SpawnStage::EnableKernelFacility("seccomp");
     prctl(seccomp, libc::PR_SET_NO_NEW_PRIVS, 1, 0)?;
     prctl(
         seccomp,

@@ -15,7 +15,7 @@ use crate::{Error, ProcessLimits};
 
 const MAX_INPUT_BACKLOG_BYTES: usize = 64 << 20;
 /// How long a line of output may stay unfinished, in virtual time.
-const NEWLINE_TIMEOUT_NS: u64 = SECOND;
+const UNFINISHED_LINE_TIMEOUT_NS: u64 = SECOND;
 const MAX_EXCERPT_CHARS: usize = 80;
 
 pub(super) struct Pipe {
@@ -51,7 +51,7 @@ pub(super) struct StdioStreams {
     input_backlog: VecDeque<u8>,
     stdout_bytes: Vec<u8>,
     stderr_bytes: Vec<u8>,
-    lines_in_step: usize,
+    line_count_this_step: usize,
     /// When a step first ended with the current unfinished line.
     partial_line_since: Option<u64>,
     limits: ProcessLimits,
@@ -66,7 +66,7 @@ impl StdioStreams {
             input_backlog: VecDeque::new(),
             stdout_bytes: Vec::new(),
             stderr_bytes: Vec::new(),
-            lines_in_step: 0,
+            line_count_this_step: 0,
             partial_line_since: None,
             limits,
         })
@@ -77,7 +77,7 @@ impl StdioStreams {
     }
 
     /// Sends the byte that the new child waits for before it loads the program.
-    pub fn send_start_signal(&mut self) -> nix::Result<()> {
+    pub fn send_start_byte_to_child(&mut self) -> nix::Result<()> {
         nix::unistd::write(&self.stdin.writer, &[0]).map(drop)
     }
 
@@ -105,12 +105,12 @@ impl StdioStreams {
             OutputStream::Stdout => self.stdout_bytes.extend_from_slice(bytes),
             OutputStream::Stderr => self.stderr_bytes.extend_from_slice(bytes),
         }
-        self.lines_in_step += bytes.iter().filter(|&&byte| byte == b'\n').count();
+        self.line_count_this_step += bytes.iter().filter(|&&byte| byte == b'\n').count();
         let (stdout, stderr) = (self.stdout_bytes.len(), self.stderr_bytes.len());
         let stream = if stdout >= stderr { "standard output" } else { "standard error" };
         if stdout + stderr > self.limits.max_bytes_per_step {
             Err(Error::OutputFlood { stream, limit: self.limits.max_bytes_per_step, unit: "bytes" })
-        } else if self.lines_in_step > self.limits.max_lines_per_step {
+        } else if self.line_count_this_step > self.limits.max_lines_per_step {
             Err(Error::OutputFlood { stream, limit: self.limits.max_lines_per_step, unit: "lines" })
         } else {
             Ok(())
@@ -142,23 +142,27 @@ impl StdioStreams {
         if complete > 0 {
             self.partial_line_since = None;
         }
-        self.lines_in_step = 0;
+        self.line_count_this_step = 0;
         (lines, String::from_utf8_lossy(&std::mem::take(&mut self.stderr_bytes)).into_owned())
     }
 
     /// Returns the program's next alarm, brought forward if an unfinished line has to be checked again. Fails if the line is
     /// overdue, or if the program has no alarm at which it could finish the line.
-    pub fn check_unfinished_line(&mut self, now: u64, alarm: Option<u64>) -> Result<Option<u64>, Error> {
+    pub fn alarm_or_unfinished_line_deadline(
+        &mut self,
+        now: u64,
+        alarm: Option<u64>,
+    ) -> Result<Option<u64>, Error> {
         if self.stdout_bytes.trim_ascii().is_empty() {
             return Ok(alarm);
         }
-        let due = self.partial_line_since.get_or_insert(now).saturating_add(NEWLINE_TIMEOUT_NS);
+        let due = self.partial_line_since.get_or_insert(now).saturating_add(UNFINISHED_LINE_TIMEOUT_NS);
         match alarm {
             Some(alarm) if now < due => Ok(Some(alarm.min(due))),
             _ => {
                 let excerpt =
                     String::from_utf8_lossy(&self.stdout_bytes).chars().take(MAX_EXCERPT_CHARS).collect();
-                Err(Error::MissingNewline { excerpt })
+                Err(Error::OutputMissingNewline { excerpt })
             }
         }
     }

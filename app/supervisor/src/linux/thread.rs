@@ -9,12 +9,12 @@ pub(super) struct Thread {
     /// The real ID of its process.
     pub process: Pid,
     /// Where its process's vDSO expects the clock lease.
-    pub clock_lease_address: u64,
+    pub vdso_clock_lease_address: u64,
     pub state: ThreadState,
     /// When the current wait times out.
     pub wake_deadline: Option<u64>,
     /// The registers to install before it next runs. For a waiting thread, they hold the result of a timeout.
-    pub pending_registers: Option<Registers>,
+    pub registers_to_set_on_resume: Option<Registers>,
     /// The deadline of an I/O call that the kernel is about to restart.
     pub io_restart_deadline: Option<u64>,
     /// The virtual ID that an unfinished `clone`, `fork` or `vfork` has to return.
@@ -24,23 +24,23 @@ pub(super) struct Thread {
     /// Whether it has called `exit`, which ends only this thread.
     pub is_exiting: bool,
     /// How often it has polled or read a clock since it last waited or did I/O.
-    pub consecutive_polls: u64,
+    pub polls_since_wait_or_io: u64,
 }
 
 impl Thread {
-    pub fn new(tracee: Tracee, process: Pid, clock_lease_address: u64) -> Self {
+    pub fn new(tracee: Tracee, process: Pid, vdso_clock_lease_address: u64) -> Self {
         Self {
             tracee,
             process,
-            clock_lease_address,
+            vdso_clock_lease_address,
             state: ThreadState::Runnable,
             wake_deadline: None,
-            pending_registers: None,
+            registers_to_set_on_resume: None,
             io_restart_deadline: None,
             pending_clone_result: None,
             exit_futex_address: 0,
             is_exiting: false,
-            consecutive_polls: 0,
+            polls_since_wait_or_io: 0,
         }
     }
 
@@ -50,8 +50,8 @@ impl Thread {
     }
 
     /// Wakes the thread, and makes its system call return `result`.
-    pub fn wake_with_result(&mut self, result: i64) {
-        if let Some(registers) = &mut self.pending_registers {
+    pub fn wake_with_syscall_result(&mut self, result: i64) {
+        if let Some(registers) = &mut self.registers_to_set_on_resume {
             registers.rax = result as u64;
         }
         self.io_restart_deadline = None;
@@ -67,13 +67,13 @@ pub(super) enum ThreadState {
     Sleeping {
         remainder_address: u64,
     },
-    /// Its system call would block. Waking it makes the kernel restart the call, unless `timeout_result` replaces that.
+    /// Its system call would block. Waking it makes the kernel restart the call, unless `syscall_result_on_timeout` replaces that.
     BlockedOnIo {
         wake_condition: WakeCondition,
-        timeout_result: Option<i64>,
+        syscall_result_on_timeout: Option<i64>,
     },
     /// Held back for a moment because it is busy-waiting.
-    Throttled,
+    ThrottledForBusyWaiting,
     /// Waiting for this child of `vfork` to exec or exit.
     WaitingForVforkChild(Pid),
     /// A process's first thread that has called `exit`, and waits for the other threads to do so.

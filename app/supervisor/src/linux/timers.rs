@@ -29,7 +29,7 @@ impl Timer {
         Self { owner, on_expiry, deadline: None, interval: 0 }
     }
 
-    pub fn uses_pipe(&self, inode: u64) -> bool {
+    pub fn notifies_timerfd_pipe(&self, inode: u64) -> bool {
         matches!(&self.on_expiry, ExpiryAction::NotifyTimerfd { pipe, .. } if pipe.inode == inode)
     }
 

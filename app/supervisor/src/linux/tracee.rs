@@ -56,8 +56,8 @@ pub(super) enum TraceeEvent {
     SyscallEntry,
     SyscallExit,
     /// It has created a thread or a process.
-    Cloned {
-        vfork: bool,
+    SpawnedThreadOrProcess {
+        is_vfork: bool,
     },
     Exec,
     /// It is new, or the tracer interrupted it.
@@ -82,8 +82,10 @@ pub(super) fn next_event() -> nix::Result<(Pid, TraceeEvent)> {
         _ if libc::WIFEXITED(status) => TraceeEvent::Ended(ProcessExit::Code(libc::WEXITSTATUS(status))),
         _ if libc::WIFSIGNALED(status) => TraceeEvent::Ended(ProcessExit::Signal(libc::WTERMSIG(status))),
         libc::PTRACE_EVENT_SECCOMP => TraceeEvent::SyscallEntry,
-        libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK => TraceeEvent::Cloned { vfork: false },
-        libc::PTRACE_EVENT_VFORK => TraceeEvent::Cloned { vfork: true },
+        libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK => {
+            TraceeEvent::SpawnedThreadOrProcess { is_vfork: false }
+        }
+        libc::PTRACE_EVENT_VFORK => TraceeEvent::SpawnedThreadOrProcess { is_vfork: true },
         libc::PTRACE_EVENT_EXEC => TraceeEvent::Exec,
         0 if libc::WSTOPSIG(status) == libc::SIGTRAP | 0x80 => TraceeEvent::SyscallExit,
         0 => TraceeEvent::Signal(libc::WSTOPSIG(status)),
@@ -123,7 +125,7 @@ impl Tracee {
         map_ptrace_error(ptrace::setregs(self.0, registers))
     }
 
-    /// The real ID of the thread or process that a [`TraceeEvent::Cloned`] reports.
+    /// The real ID of the thread or process that a [`TraceeEvent::SpawnedThreadOrProcess`] reports.
     pub fn cloned_child_pid(self) -> Result<Pid> {
         map_ptrace_error(ptrace::getevent(self.0)).map(|tid| Pid::from_raw(tid as i32))
     }
@@ -144,12 +146,18 @@ impl Tracee {
     pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<()> {
         let len = buffer.len();
         let remote = RemoteIoVec { base: address as usize, len };
-        check_full_transfer(process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &[remote]), len)
+        require_all_bytes_transferred(
+            process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &[remote]),
+            len,
+        )
     }
 
     pub fn write(self, address: u64, bytes: &[u8]) -> Result<()> {
         let remote = RemoteIoVec { base: address as usize, len: bytes.len() };
-        check_full_transfer(process_vm_writev(self.0, &[IoSlice::new(bytes)], &[remote]), bytes.len())
+        require_all_bytes_transferred(
+            process_vm_writev(self.0, &[IoSlice::new(bytes)], &[remote]),
+            bytes.len(),
+        )
     }
 
     pub fn write_words(self, address: u64, words: &[u64]) -> Result<()> {
@@ -200,7 +208,7 @@ impl Tracee {
     }
 
     /// Reads a `timespec` (if `unit` is 1) or a `timeval` (if it is 1,000) as nanoseconds, saturating at `u64::MAX`.
-    pub fn read_time(self, address: u64, unit: u64) -> Result<u64> {
+    pub fn read_timespec_or_timeval_ns(self, address: u64, unit: u64) -> Result<u64> {
         let (seconds, fraction) = self.read_word_pair(address)?;
         if (seconds as i64) < 0 || (fraction as i64) < 0 {
             return Err(Errno::EINVAL.into());
@@ -209,7 +217,7 @@ impl Tracee {
     }
 
     /// Writes a `timespec` or a `timeval`, unless the address is null.
-    pub fn write_time(self, address: u64, unit: u64, nanoseconds: u64) -> Result<()> {
+    pub fn write_timespec_or_timeval(self, address: u64, unit: u64, nanoseconds: u64) -> Result<()> {
         if address == 0 {
             return Ok(());
         }
@@ -218,7 +226,7 @@ impl Tracee {
     }
 
     /// Reads signal bit sets, such as `SigBlk:`, from the thread's status in `/proc`.
-    pub fn read_signal_sets<const N: usize>(self, names: [&str; N]) -> [u64; N] {
+    pub fn read_signal_masks_from_proc<const N: usize>(self, names: [&str; N]) -> [u64; N] {
         let status = std::fs::read(format!("/proc/{}/status", self.0)).unwrap_or_default();
         let status = String::from_utf8_lossy(&status);
         names.map(|name| {
@@ -244,12 +252,12 @@ fn map_ptrace_error<T>(result: nix::Result<T>) -> Result<T> {
     })
 }
 
-fn check_full_transfer(result: nix::Result<usize>, expected: usize) -> Result<()> {
+fn require_all_bytes_transferred(result: nix::Result<usize>, expected: usize) -> Result<()> {
     match result {
         Ok(count) if count == expected => Ok(()),
         Ok(_) | Err(Errno::EFAULT | Errno::EINVAL) => Err(Errno::EFAULT.into()),
         Err(Errno::ESRCH) => Err(TraceeError::ThreadEnded),
-        Err(errno) => Err(Error::FacilityForbidden {
+        Err(errno) => Err(Error::RequiredSystemFacilityDenied {
             facility: "access to a child's memory",
             reason: errno.desc().to_owned(),
         }

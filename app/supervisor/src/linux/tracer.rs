@@ -13,7 +13,7 @@ use super::streams::StdioStreams;
 use super::thread::Thread;
 use super::timers::Timer;
 use super::tracee::{Result, Tracee, TraceeError, TraceeEvent, next_event};
-use super::watchdog::TracerProgress;
+use super::watchdog::TracerStateSharedWithWatchdog;
 use super::{exec, spawn};
 use crate::{ClockReadings, Error, LaunchConfig, ProcessExit, ProcessLimits, StepOutput};
 
@@ -22,7 +22,7 @@ pub(super) struct Tracer {
     /// The live threads of all processes, in order of creation.
     pub threads: Vec<Thread>,
     /// New threads whose first stop arrived before their parent reported them.
-    pub unreported_new_threads: Vec<Pid>,
+    pub threads_stopped_before_clone_event: Vec<Pid>,
     /// Processes that have lost a thread to a fatal signal or `exit_group`, and have not been reaped yet.
     pub dying_processes: Vec<Pid>,
     /// Whether a signal may have been sent since the waiting threads were last checked for one.
@@ -32,7 +32,7 @@ pub(super) struct Tracer {
     pub root_exit: Option<ProcessExit>,
     pub clock: VirtualClock,
     /// The process that holds the latest clock lease, and the time at which that lease ends.
-    pub last_clock_lease: Option<(Pid, u64)>,
+    pub clock_lease_holder_and_expiry: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
     pub pid_map: VirtualPidMap,
     pub streams: StdioStreams,
@@ -43,14 +43,14 @@ pub(super) struct Tracer {
     pub limits: ProcessLimits,
     pub ptrace_stops_in_step: u64,
     /// When the program got the first input since its last line of output.
-    pub input_unanswered_since: Option<u64>,
-    pub watchdog_progress: Arc<TracerProgress>,
+    pub first_unanswered_input_at: Option<u64>,
+    pub watchdog_progress: Arc<TracerStateSharedWithWatchdog>,
 }
 
 impl Tracer {
     pub fn start(
         launch: &LaunchConfig,
-        watchdog_progress: Arc<TracerProgress>,
+        watchdog_progress: Arc<TracerStateSharedWithWatchdog>,
     ) -> std::result::Result<Self, Error> {
         let mut streams = StdioStreams::new(launch.limits).map_err(|error| Error::CannotStart {
             program: launch.program.clone(),
@@ -59,13 +59,13 @@ impl Tracer {
         let root = spawn::spawn(launch, &mut streams)?;
         let mut tracer = Self {
             threads: vec![Thread::new(root, root.0, 0)],
-            unreported_new_threads: Vec::new(),
+            threads_stopped_before_clone_event: Vec::new(),
             dying_processes: Vec::new(),
             signals_may_be_pending: false,
             root_pid: root.0,
             root_exit: None,
             clock: VirtualClock::new(launch.seed),
-            last_clock_lease: None,
+            clock_lease_holder_and_expiry: None,
             timers: Vec::new(),
             pid_map: VirtualPidMap::new(launch.seed),
             streams,
@@ -75,11 +75,11 @@ impl Tracer {
             futex_wait_counter: 0,
             limits: launch.limits,
             ptrace_stops_in_step: 0,
-            input_unanswered_since: None,
+            first_unanswered_input_at: None,
             watchdog_progress,
         };
         tracer.pid_map.assign(root.0);
-        tracer.threads[0].clock_lease_address = exec::patch_exec_image(root, &mut tracer.entropy_rng)?;
+        tracer.threads[0].vdso_clock_lease_address = exec::patch_exec_image(root, &mut tracer.entropy_rng)?;
         Ok(tracer)
     }
 
@@ -89,18 +89,18 @@ impl Tracer {
         input: Option<&str>,
     ) -> std::result::Result<StepOutput, Error> {
         self.clock.sync_to(clocks);
-        self.last_clock_lease = None;
+        self.clock_lease_holder_and_expiry = None;
         self.ptrace_stops_in_step = 0;
         if let Some(line) = input {
             self.streams.queue_input(line)?;
-            self.input_unanswered_since.get_or_insert(self.clock.now());
+            self.first_unanswered_input_at.get_or_insert(self.clock.now());
         }
         let alarm = self.run_until_blocked()?;
         let (stdout_lines, stderr) = self.streams.take_output(self.root_exit.is_some());
         if !stdout_lines.is_empty() {
-            self.input_unanswered_since = None;
+            self.first_unanswered_input_at = None;
         }
-        let next_alarm_ns = self.streams.check_unfinished_line(self.clock.now(), alarm)?;
+        let next_alarm_ns = self.streams.alarm_or_unfinished_line_deadline(self.clock.now(), alarm)?;
         Ok(StepOutput { stdout_lines, stderr, next_alarm_ns, exit: self.root_exit })
     }
 
@@ -116,7 +116,7 @@ impl Drop for Tracer {
             .threads
             .iter()
             .map(|thread| thread.process)
-            .chain(self.unreported_new_threads.iter().copied())
+            .chain(self.threads_stopped_before_clone_event.iter().copied())
         {
             let _ = kill(pid, Signal::SIGKILL);
         }

@@ -1,17 +1,17 @@
 //! A replacement for the kernel's vDSO, which lets a program read the virtual clocks without stopping.
 //!
 //! Most of a runtime's system calls would otherwise be clock readings. The tracer leases a few readings at a time to the
-//! running process, by writing a [`ClockLease`] into its memory. When they are used up, the vDSO makes the real system call, so a
+//! running process, by writing a [`PregrantedClockReadings`] into its memory. When they are used up, the vDSO makes the real system call, so a
 //! thread that polls the clock still comes back to the tracer.
 
 use nix::libc::{self, c_long};
 
 /// The number of readings left, the nanoseconds between readings, and the last monotonic and wall clock readings.
-pub(super) type ClockLease = [u64; 4];
+pub(super) type PregrantedClockReadings = [u64; 4];
 
 /// The part of `clock_gettime(edi, rsi)` that takes a reading from the lease at `r8`. It jumps to its end if it cannot.
 #[rustfmt::skip]
-const READ_LEASE_MACHINE_CODE: &[u8] = &[
+const LEASED_CLOCK_READ_MACHINE_CODE: &[u8] = &[
     0x83, 0xff, 0x07,               // cmp edi, 0x7
     0x77, 0x44,                     // ja end
     0xb8, 0xf3, 0x00, 0x00, 0x00,   // mov eax, 0b1111_0011 (the wall and monotonic clocks)
@@ -37,7 +37,7 @@ const READ_LEASE_MACHINE_CODE: &[u8] = &[
 ];
 
 /// The exported functions. Some runtimes expect all of them whenever there is a vDSO.
-const EXPORTED_FUNCTIONS: [(&str, c_long); 4] = [
+const VDSO_SYMBOLS_AND_SYSCALLS: [(&str, c_long); 4] = [
     ("__vdso_clock_gettime", libc::SYS_clock_gettime),
     ("__vdso_gettimeofday", libc::SYS_gettimeofday),
     ("__vdso_time", libc::SYS_time),
@@ -45,7 +45,7 @@ const EXPORTED_FUNCTIONS: [(&str, c_long); 4] = [
 ];
 /// The library's name and the functions' version, each with its ELF hash.
 const SONAME_AND_HASH: (&str, u64) = ("linux-vdso.so.1", 0x0dee_bfa1);
-const VERSION_AND_HASH: (&str, u64) = ("LINUX_2.6", 0x03ae_75f6);
+const SYMBOL_VERSION_NAME_AND_HASH: (&str, u64) = ("LINUX_2.6", 0x03ae_75f6);
 
 // The layout of the image, which starts with the ELF header and two program headers.
 const DYNAMIC_SECTION_OFFSET: u64 = 0xb0;
@@ -55,7 +55,7 @@ const SYMBOL_VERSIONS_OFFSET: u64 = 0x1e8;
 const VERDEF_OFFSET: u64 = 0x1f8;
 const STRING_TABLE_OFFSET: u64 = 0x230;
 const CODE_OFFSET: u64 = 0x290;
-const IMAGE_BYTES: u64 = 0x310;
+const VDSO_IMAGE_SIZE_BYTES: u64 = 0x310;
 const SYMBOL_BYTES: u64 = 24;
 
 // Tags in the dynamic section.
@@ -74,10 +74,10 @@ const GLOBAL_FUNC_SYMBOL_INFO: u64 = 0x12;
 
 /// Builds a minimal ELF shared library that reads its lease at `lease_address`.
 pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
-    let mut strings = format!("\0{}\0{}\0", SONAME_AND_HASH.0, VERSION_AND_HASH.0).into_bytes();
+    let mut strings = format!("\0{}\0{}\0", SONAME_AND_HASH.0, SYMBOL_VERSION_NAME_AND_HASH.0).into_bytes();
     let mut symbols = vec![0; SYMBOL_BYTES as usize];
     let mut code = Vec::new();
-    for (name, number) in EXPORTED_FUNCTIONS {
+    for (name, number) in VDSO_SYMBOLS_AND_SYSCALLS {
         // The name, kind, visibility, section, address and size.
         let (name_offset, address) = (strings.len() as u64, CODE_OFFSET + code.len() as u64);
         symbols.extend(pack_little_endian(&[
@@ -91,7 +91,7 @@ pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
         strings.extend(name.bytes().chain([0]));
         if number == libc::SYS_clock_gettime {
             code.extend([0x49, 0xb8].into_iter().chain(lease_address.to_le_bytes())); // mov r8, lease_address
-            code.extend(READ_LEASE_MACHINE_CODE);
+            code.extend(LEASED_CLOCK_READ_MACHINE_CODE);
         }
         code.extend([0xb8].into_iter().chain((number as u32).to_le_bytes())); // mov eax, number
         code.extend([0x0f, 0x05, 0xc3]); // syscall; ret
@@ -113,9 +113,9 @@ pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
     let hash_table = [1, 5, 1, 0, 2, 3, 4, 0].map(u32::to_le_bytes).concat();
 
     let mut image = elf_header();
-    image.extend(program_header(libc::PT_LOAD, libc::PF_R | libc::PF_X, 0, IMAGE_BYTES));
+    image.extend(program_header(libc::PT_LOAD, libc::PF_R | libc::PF_X, 0, VDSO_IMAGE_SIZE_BYTES));
     image.extend(program_header(libc::PT_DYNAMIC, libc::PF_R, DYNAMIC_SECTION_OFFSET, dynamic.len() as u64));
-    image.resize(IMAGE_BYTES as usize, 0);
+    image.resize(VDSO_IMAGE_SIZE_BYTES as usize, 0);
     for (offset, part) in [
         (DYNAMIC_SECTION_OFFSET, dynamic),
         (SYMBOL_TABLE_OFFSET, symbols),
@@ -148,7 +148,7 @@ fn encode_verdef_section() -> Vec<u8> {
     };
     [
         definition(1, 1, SONAME_AND_HASH.1, 28, 1),
-        definition(0, 2, VERSION_AND_HASH.1, 0, SONAME_AND_HASH.0.len() as u64 + 2),
+        definition(0, 2, SYMBOL_VERSION_NAME_AND_HASH.1, 0, SONAME_AND_HASH.0.len() as u64 + 2),
     ]
     .concat()
 }

@@ -15,28 +15,28 @@ use crate::{Error, ProcessLimits};
 /// The time between inspections.
 pub(super) const INSPECTION_INTERVAL: Duration = Duration::from_millis(100);
 /// How many inspections in a row may find the thread asleep in the kernel.
-const MAX_SLEEP_CHECKS: u32 = 300;
+const MAX_CONSECUTIVE_ASLEEP_CHECKS: u32 = 300;
 /// The unit of the CPU times in `/proc`.
 const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
 
 /// What the tracer thread shares with the watchdog.
 #[derive(Debug, Default)]
-pub(super) struct TracerProgress {
+pub(super) struct TracerStateSharedWithWatchdog {
     /// How often the tracer has waited for a thread.
-    wait_count: AtomicU64,
+    thread_wait_count: AtomicU64,
     /// The thread that the tracer is waiting for, or 0.
     awaited_tid: AtomicI32,
     /// Why the watchdog killed that thread.
     kill_reason: OnceLock<Error>,
 }
 
-impl TracerProgress {
-    pub fn begin_wait(&self, tid: Pid) {
-        self.wait_count.fetch_add(1, Ordering::SeqCst);
+impl TracerStateSharedWithWatchdog {
+    pub fn record_waiting_for_thread(&self, tid: Pid) {
+        self.thread_wait_count.fetch_add(1, Ordering::SeqCst);
         self.awaited_tid.store(tid.as_raw(), Ordering::SeqCst);
     }
 
-    pub fn end_wait(&self) {
+    pub fn clear_awaited_thread(&self) {
         self.awaited_tid.store(0, Ordering::SeqCst);
     }
 
@@ -46,24 +46,24 @@ impl TracerProgress {
 }
 
 pub(super) struct Watchdog<'a> {
-    progress: &'a TracerProgress,
+    progress: &'a TracerStateSharedWithWatchdog,
     limits: ProcessLimits,
     /// The number of the wait under observation, and the thread's CPU time when it was first seen.
-    cpu_time_baseline: Option<(u64, Duration)>,
+    watched_wait_and_initial_cpu: Option<(u64, Duration)>,
     consecutive_sleep_checks: u32,
 }
 
 impl<'a> Watchdog<'a> {
-    pub fn new(progress: &'a TracerProgress, limits: ProcessLimits) -> Self {
-        Self { progress, limits, cpu_time_baseline: None, consecutive_sleep_checks: 0 }
+    pub fn new(progress: &'a TracerStateSharedWithWatchdog, limits: ProcessLimits) -> Self {
+        Self { progress, limits, watched_wait_and_initial_cpu: None, consecutive_sleep_checks: 0 }
     }
 
     /// Kills the running thread's process if it uses too much memory, or if the thread is spinning or stuck.
-    pub fn inspect_thread(&mut self) {
-        let wait = self.progress.wait_count.load(Ordering::SeqCst);
+    pub fn kill_process_if_runaway(&mut self) {
+        let wait = self.progress.thread_wait_count.load(Ordering::SeqCst);
         let tid = self.progress.awaited_tid.load(Ordering::SeqCst);
         let Some(usage) = ThreadUsage::read(tid) else { return };
-        if wait == self.progress.wait_count.load(Ordering::SeqCst)
+        if wait == self.progress.thread_wait_count.load(Ordering::SeqCst)
             && let Some(error) = self.check_limits(wait, usage)
         {
             let _ = self.progress.kill_reason.set(error);
@@ -75,8 +75,9 @@ impl<'a> Watchdog<'a> {
         if usage.memory_bytes > self.limits.max_memory_bytes {
             return Some(Error::TooMuchMemory { limit: self.limits.max_memory_bytes });
         }
-        let Some((_, start)) = self.cpu_time_baseline.filter(|&(observed, _)| observed == wait) else {
-            self.cpu_time_baseline = Some((wait, usage.cpu_time));
+        let Some((_, start)) = self.watched_wait_and_initial_cpu.filter(|&(observed, _)| observed == wait)
+        else {
+            self.watched_wait_and_initial_cpu = Some((wait, usage.cpu_time));
             self.consecutive_sleep_checks = 0;
             return None;
         };
@@ -84,7 +85,8 @@ impl<'a> Watchdog<'a> {
         if usage.cpu_time.saturating_sub(start) >= self.limits.max_spin_time {
             Some(Error::ThreadSpinning { limit: self.limits.max_spin_time })
         } else {
-            (self.consecutive_sleep_checks > MAX_SLEEP_CHECKS).then_some(Error::BlockedExternally)
+            (self.consecutive_sleep_checks > MAX_CONSECUTIVE_ASLEEP_CHECKS)
+                .then_some(Error::BlockedOutsideVirtualTime)
         }
     }
 }
@@ -118,7 +120,7 @@ mod tests {
 
     #[test]
     fn only_cpu_time_within_one_wait_counts_as_spinning() {
-        let progress = TracerProgress::default();
+        let progress = TracerStateSharedWithWatchdog::default();
         let limit = Duration::from_secs(2);
         let mut watchdog =
             Watchdog::new(&progress, ProcessLimits { max_spin_time: limit, ..ProcessLimits::default() });
@@ -135,12 +137,12 @@ mod tests {
 
     #[test]
     fn a_thread_that_stays_asleep_is_stalled() {
-        let progress = TracerProgress::default();
+        let progress = TracerStateSharedWithWatchdog::default();
         let mut watchdog = Watchdog::new(&progress, ProcessLimits::default());
         let asleep = ThreadUsage { is_running: false, cpu_time: Duration::ZERO, memory_bytes: 0 };
-        for _ in 0..=MAX_SLEEP_CHECKS {
+        for _ in 0..=MAX_CONSECUTIVE_ASLEEP_CHECKS {
             assert_eq!(watchdog.check_limits(1, asleep), None);
         }
-        assert_eq!(watchdog.check_limits(1, asleep), Some(Error::BlockedExternally));
+        assert_eq!(watchdog.check_limits(1, asleep), Some(Error::BlockedOutsideVirtualTime));
     }
 }

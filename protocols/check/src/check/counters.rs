@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::{History, Operation, Outcome};
-use crate::models::{CounterCall, CounterModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{CounterCall, CounterModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::Guarantee;
 use crate::read::{ImportedHistory, OperationSourceInfo};
 
-use super::{CitedOperation, Counterexample, GuaranteeResult, GuaranteeWitness};
+use super::{Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult};
 
 /// How many ranges may be merged in all while computing possible sums. Subset sum is NP-complete.
 const MAX_SUM_RANGE_MERGES: usize = 4_000_000;
@@ -37,8 +37,8 @@ pub(super) fn check_counters_converge(
     for (op_index, operation) in (0..).zip(history.operations()) {
         let counter = counters.entry(operation.key.as_ref()).or_default();
         match (
-            model_call_as_invoked(&CounterModel, operation),
-            model_call_with_outcome(&CounterModel, operation),
+            model_call_ignoring_outcome(&CounterModel, operation),
+            model_call_unless_failed(&CounterModel, operation),
         ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 counter.additions_with_amounts.push((operation, delta))
@@ -92,7 +92,7 @@ pub(super) fn check_counters_converge(
         }
         None => GuaranteeResult::satisfied_with_witness(
             Guarantee::Convergent,
-            GuaranteeWitness::from_description(match count {
+            EvidenceGuaranteeHolds::from_description(match count {
                 1 => "The final read returned the sum of the additions.".to_owned(),
                 _ => format!("Each of the {count} final reads returned the sum of the additions."),
             }),
@@ -175,7 +175,7 @@ fn wrong_sum_counterexample(
     };
     let listed: Vec<String> = sums.iter().take(MAX_SUM_RANGES_IN_MESSAGE).map(range).collect();
     let more = if sums.len() > MAX_SUM_RANGES_IN_MESSAGE { ", among other possibilities" } else { "" };
-    let read = CitedOperation::from_history_index(imported, op_index);
+    let read = CounterexampleOperation::from_history_index(imported, op_index);
     Counterexample {
         sentence: format!(
             "{}'s final read returned {read_value}, but the additions sum to {}{more}.",

@@ -4,15 +4,15 @@ use crate::kafka::{KafkaAnomaly, KafkaReport, check_kafka_history};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory};
 
-use super::{CitedOperation, Counterexample, GuaranteeResult, GuaranteeWitness, Job};
+use super::{Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult, Job};
 
 /// The job that checks a Kafka history.
-pub(super) struct KafkaJob {
+pub(super) struct KafkaHistoryCheckJob {
     pub(super) requested_guarantees: Vec<Guarantee>,
     pub(super) report: Option<KafkaReport>,
 }
 
-impl Job for KafkaJob {
+impl Job for KafkaHistoryCheckJob {
     fn advance(&mut self, imported: &ImportedHistory, _steps: u64) -> bool {
         if let HistoryContents::Objects(history) = &imported.subject {
             self.report = Some(check_kafka_history(history, &imported.origins, &|lane| {
@@ -55,12 +55,12 @@ impl Job for KafkaJob {
                     };
                     GuaranteeResult::undecided_because(*guarantee, reason)
                 }
-                None if !found.has_known_offset => {
+                None if !found.history_records_any_offset => {
                     GuaranteeResult::undecided_because(*guarantee, "the history does not record any offsets")
                 }
                 None => GuaranteeResult::satisfied_with_witness(
                     *guarantee,
-                    GuaranteeWitness::from_description("No response violates this guarantee."),
+                    EvidenceGuaranteeHolds::from_description("No response violates this guarantee."),
                 ),
             }
         };
@@ -76,7 +76,7 @@ fn anomaly_counterexample(imported: &ImportedHistory, case: &KafkaAnomaly) -> Co
     let operations = case
         .op_indexes
         .iter()
-        .map(|op_index| CitedOperation::from_history_index(imported, *op_index))
+        .map(|op_index| CounterexampleOperation::from_history_index(imported, *op_index))
         .collect();
     Counterexample { sentence: case.description.clone(), operations, because }
 }

@@ -15,7 +15,7 @@
 //! ```
 //!
 //! Results propagate along implications. If a model holds, so does every weaker one, and if it is violated, so is
-//! every stronger one. A [`ModelStatusEntry`] gives a model's status, the reason, its definition and its availability during a
+//! every stronger one. A [`ConsistencyModelWithStatus`] gives a model's status, the reason, its definition and its availability during a
 //! network partition. [`super::HistoryCheck::consistency_model_statuses`] builds the map for a checked file.
 //!
 //! If each operation accesses one object, it is a transaction of its own. Strict serializability is then equivalent
@@ -27,7 +27,7 @@ use std::sync::{Arc, OnceLock};
 use litemap::LiteMap;
 
 use super::Counterexample;
-use crate::isolation::FormatConventions;
+use crate::isolation::HistoryFormatAssumptions;
 pub use crate::isolation::lattice::ModelStatus;
 use crate::isolation::lattice::{
     Model, ModelHierarchyDiagram, ModelHistoryKind, ModelSet, ModelStatuses, PartitionAvailability,
@@ -35,7 +35,7 @@ use crate::isolation::lattice::{
 
 /// The result of checking one model directly.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DirectModelResult {
+pub struct DirectlyCheckedModelResult {
     /// The model.
     pub model: Model,
     /// Whether the model holds, is violated or is undecided.
@@ -48,7 +48,7 @@ pub struct DirectModelResult {
 
 /// One model on the map, with its status.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ModelStatusEntry {
+pub struct ConsistencyModelWithStatus {
     /// The model.
     pub model: Model,
     /// Its display name, such as `Strict serializability`.
@@ -71,7 +71,7 @@ pub struct ModelStatusEntry {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ModelStatusMap {
     /// All models in the layout order of [`ModelHierarchyDiagram`]: by layer, then from left to right.
-    pub nodes: Vec<ModelStatusEntry>,
+    pub nodes: Vec<ConsistencyModelWithStatus>,
 }
 
 /// All models in display order, strongest first.
@@ -85,18 +85,21 @@ fn models_in_display_order() -> &'static [Model] {
 impl ModelStatusMap {
     /// Builds the map from the direct results. `scope` says whether the history consists of operations or
     /// transactions.
-    pub fn new(direct_results: impl IntoIterator<Item = DirectModelResult>, scope: ModelHistoryKind) -> Self {
+    pub fn new(
+        direct_results: impl IntoIterator<Item = DirectlyCheckedModelResult>,
+        scope: ModelHistoryKind,
+    ) -> Self {
         let direct_results = ModelStatusInference::from_direct_results(direct_results, scope);
         let node = |model: &Model| {
             let model = *model;
-            let (status, reason, evidence) = direct_results.status_of(model);
-            ModelStatusEntry {
+            let (status, reason, evidence) = direct_results.status_reason_and_counterexample(model);
+            ConsistencyModelWithStatus {
                 model,
                 title: model.title(),
                 standing: status,
                 reason,
                 evidence,
-                judged: direct_results.direct_results.contains_key(&model),
+                judged: direct_results.results_of_directly_checked_models.contains_key(&model),
                 availability: model.availability_under_partition(),
                 words: model.words(),
             }
@@ -111,31 +114,36 @@ impl ModelStatusMap {
         scope: ModelHistoryKind,
     ) -> Self {
         let known = guarantees.into_iter().filter_map(|(name, holds)| {
-            let model = model_for_guarantee_name(name, scope, &FormatConventions::jepsen())?;
+            let model = model_for_guarantee_name(name, scope, &HistoryFormatAssumptions::jepsen())?;
             let (status, reason) = match holds {
                 Some(true) => (ModelStatus::Holds, "This guarantee has held so far in this run."),
                 Some(false) => (ModelStatus::Violated, "This run violated the guarantee."),
                 None => (ModelStatus::Undecided, "This guarantee has not been decided yet."),
             };
-            Some(DirectModelResult { model, standing: status, reason: reason.to_owned(), evidence: None })
+            Some(DirectlyCheckedModelResult {
+                model,
+                standing: status,
+                reason: reason.to_owned(),
+                evidence: None,
+            })
         });
         Self::new(known, scope)
     }
 
     /// The node for a model.
-    pub fn entry(&self, model: Model) -> &ModelStatusEntry {
+    pub fn entry(&self, model: Model) -> &ConsistencyModelWithStatus {
         let found = self.nodes.iter().find(|node| node.model == model);
         found.expect("the map has every model")
     }
 
     /// The strongest models that hold. They imply all the others that hold.
     pub fn strongest_satisfied(&self) -> Vec<Model> {
-        self.models_with_status(ModelStatus::Holds).strongest().iter().collect()
+        self.models_with_status(ModelStatus::Holds).strongest_models().iter().collect()
     }
 
     /// The weakest violated models. Every other violated model implies one of them.
     pub fn weakest_violated(&self) -> Vec<Model> {
-        self.models_with_status(ModelStatus::Violated).weakest().iter().collect()
+        self.models_with_status(ModelStatus::Violated).weakest_models().iter().collect()
     }
 
     fn models_with_status(&self, status: ModelStatus) -> ModelSet {
@@ -147,10 +155,10 @@ impl ModelStatusMap {
 pub(super) fn model_for_guarantee_name(
     name: &str,
     scope: ModelHistoryKind,
-    conventions: &FormatConventions,
+    conventions: &HistoryFormatAssumptions,
 ) -> Option<Model> {
     match scope {
-        ModelHistoryKind::Operations => Model::from_name(name),
+        ModelHistoryKind::SingleObjectOperations => Model::from_name(name),
         ModelHistoryKind::Transactions => Model::from_guarantee_name(name, conventions),
     }
 }
@@ -160,7 +168,7 @@ const EQUIVALENT_MODEL_PAIRS: [(Model, Model); 2] =
     [(Model::Linearizable, Model::StrictSerializable), (Model::Sequential, Model::StrongSessionSerializable)];
 
 /// The model's equivalent in the other scope, if any.
-fn equivalent_model(model: Model) -> Option<Model> {
+fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
     EQUIVALENT_MODEL_PAIRS.iter().find_map(|(one, other)| match model {
         _ if model == *one => Some(*other),
         _ if model == *other => Some(*one),
@@ -172,27 +180,28 @@ fn equivalent_model(model: Model) -> Option<Model> {
 struct ModelStatusInference {
     history_kind: ModelHistoryKind,
     /// The results of the models that were checked directly.
-    direct_results: LiteMap<Model, DirectModelResult>,
+    results_of_directly_checked_models: LiteMap<Model, DirectlyCheckedModelResult>,
     statuses: ModelStatuses,
 }
 
 impl ModelStatusInference {
     fn from_direct_results(
-        known: impl IntoIterator<Item = DirectModelResult>,
+        known: impl IntoIterator<Item = DirectlyCheckedModelResult>,
         history_kind: ModelHistoryKind,
     ) -> Self {
-        let mut direct_results: LiteMap<Model, DirectModelResult> = LiteMap::default();
+        let mut results_of_directly_checked_models: LiteMap<Model, DirectlyCheckedModelResult> =
+            LiteMap::default();
         for known in known {
-            let is_better = |old: &DirectModelResult| {
+            let is_better = |old: &DirectlyCheckedModelResult| {
                 old.standing == ModelStatus::Undecided && known.standing != ModelStatus::Undecided
             };
-            if direct_results.get(&known.model).is_none_or(is_better) {
-                direct_results.insert(known.model, known);
+            if results_of_directly_checked_models.get(&known.model).is_none_or(is_better) {
+                results_of_directly_checked_models.insert(known.model, known);
             }
         }
         let mut statuses = ModelStatuses::default();
-        for known in direct_results.values() {
-            let pair = [Some(known.model), equivalent_model(known.model)];
+        for known in results_of_directly_checked_models.values() {
+            let pair = [Some(known.model), equivalent_model_in_other_scope(known.model)];
             for model in pair.into_iter().flatten() {
                 match known.standing {
                     ModelStatus::Holds => statuses.held = statuses.held.union(model.all_implied_models()),
@@ -204,22 +213,31 @@ impl ModelStatusInference {
                 }
             }
         }
-        Self { history_kind, direct_results, statuses }
+        Self { history_kind, results_of_directly_checked_models, statuses }
     }
 
     /// A model's status, the reason and the counterexample.
-    fn status_of(&self, model: Model) -> (ModelStatus, String, Option<Arc<Counterexample>>) {
+    fn status_reason_and_counterexample(
+        &self,
+        model: Model,
+    ) -> (ModelStatus, String, Option<Arc<Counterexample>>) {
         let status = self.statuses.get(model);
-        if let Some(known) = self.direct_results.get(&model).filter(|known| known.standing == status) {
+        if let Some(known) =
+            self.results_of_directly_checked_models.get(&model).filter(|known| known.standing == status)
+        {
             return (status, known.reason.clone(), known.evidence.clone());
         }
         let settled = match status {
-            ModelStatus::Holds => self.nearest_deciding_result(model, ModelStatus::Holds, |other| {
-                other.is_at_least_as_strong_as(model)
-            }),
-            ModelStatus::Violated => self.nearest_deciding_result(model, ModelStatus::Violated, |other| {
-                model.is_at_least_as_strong_as(other)
-            }),
+            ModelStatus::Holds => {
+                self.nearest_model_result_implying_status(model, ModelStatus::Holds, |other| {
+                    other.is_at_least_as_strong_as(model)
+                })
+            }
+            ModelStatus::Violated => {
+                self.nearest_model_result_implying_status(model, ModelStatus::Violated, |other| {
+                    model.is_at_least_as_strong_as(other)
+                })
+            }
             ModelStatus::Undecided => None,
         };
         if let Some((reason, known)) = settled {
@@ -229,16 +247,17 @@ impl ModelStatusInference {
     }
 
     /// Finds the closest directly checked model that decides `model`. Returns a sentence about it, and its result.
-    fn nearest_deciding_result(
+    fn nearest_model_result_implying_status(
         &self,
         model: Model,
         status: ModelStatus,
         decides_model: impl Fn(Model) -> bool,
-    ) -> Option<(String, &DirectModelResult)> {
-        let candidates = || self.direct_results.values().filter(|known| known.standing == status);
+    ) -> Option<(String, &DirectlyCheckedModelResult)> {
+        let candidates =
+            || self.results_of_directly_checked_models.values().filter(|known| known.standing == status);
         let distance =
             |other: Model| other.all_implied_models().count().abs_diff(model.all_implied_models().count());
-        let plain = |known: &&DirectModelResult| decides_model(known.model);
+        let plain = |known: &&DirectlyCheckedModelResult| decides_model(known.model);
         if let Some(known) = candidates().filter(plain).min_by_key(|known| distance(known.model)) {
             let name = known.model.name_in_prose();
             let reason = match status {
@@ -247,12 +266,15 @@ impl ModelStatusInference {
             };
             return Some((reason, known));
         }
-        let pair = |known: &&DirectModelResult| equivalent_model(known.model).is_some_and(&decides_model);
+        let pair = |known: &&DirectlyCheckedModelResult| {
+            equivalent_model_in_other_scope(known.model).is_some_and(&decides_model)
+        };
         let known = candidates().filter(pair).min_by_key(|known| distance(known.model))?;
-        let (name, other) = (known.model.name_in_prose(), equivalent_model(known.model)?.name_in_prose());
+        let (name, other) =
+            (known.model.name_in_prose(), equivalent_model_in_other_scope(known.model)?.name_in_prose());
         let verb = if status == ModelStatus::Holds { "holds" } else { "is violated" };
         let reason = match self.history_kind {
-            ModelHistoryKind::Operations => {
+            ModelHistoryKind::SingleObjectOperations => {
                 format!(
                     "Each operation counts as its own transaction here, so {other} is equivalent to {name}, which \
                      {verb}."
@@ -269,15 +291,15 @@ impl ModelStatusInference {
     }
 
     fn undecided_reason(&self, model: Model) -> String {
-        if let Some(known) = self.direct_results.get(&model) {
+        if let Some(known) = self.results_of_directly_checked_models.get(&model) {
             return known.reason.clone();
         }
         let reason = match (self.history_kind, model.history_kind()) {
-            (ModelHistoryKind::Operations, ModelHistoryKind::Transactions) => {
+            (ModelHistoryKind::SingleObjectOperations, ModelHistoryKind::Transactions) => {
                 "This model applies to multi-step transactions, but each operation in this history touches a \
                  single object."
             }
-            (ModelHistoryKind::Transactions, ModelHistoryKind::Operations) => {
+            (ModelHistoryKind::Transactions, ModelHistoryKind::SingleObjectOperations) => {
                 "This model applies to single operations, but this history consists of transactions."
             }
             _ => "This model was not checked, and the other results do not decide it.",
@@ -292,13 +314,13 @@ crate::deprecated::aliases!(check::model_map);
 mod tests {
     use super::*;
 
-    fn known(model: Model, standing: ModelStatus) -> DirectModelResult {
-        DirectModelResult { model, standing, reason: "found".to_owned(), evidence: None }
+    fn known(model: Model, standing: ModelStatus) -> DirectlyCheckedModelResult {
+        DirectlyCheckedModelResult { model, standing, reason: "found".to_owned(), evidence: None }
     }
 
     #[test]
     fn no_results_leave_every_model_undecided() {
-        let map = ModelStatusMap::new([], ModelHistoryKind::Operations);
+        let map = ModelStatusMap::new([], ModelHistoryKind::SingleObjectOperations);
         assert_eq!(map.nodes.len(), Model::ALL.len());
         assert!(
             map.nodes.iter().all(|node| node.standing == ModelStatus::Undecided && !node.reason.is_empty())
@@ -309,8 +331,10 @@ mod tests {
 
     #[test]
     fn a_model_that_holds_implies_the_weaker_ones() {
-        let map =
-            ModelStatusMap::new([known(Model::Sequential, ModelStatus::Holds)], ModelHistoryKind::Operations);
+        let map = ModelStatusMap::new(
+            [known(Model::Sequential, ModelStatus::Holds)],
+            ModelHistoryKind::SingleObjectOperations,
+        );
         for node in &map.nodes {
             let follows = Model::Sequential.is_at_least_as_strong_as(node.model)
                 || Model::StrongSessionSerializable.is_at_least_as_strong_as(node.model);
@@ -331,7 +355,7 @@ mod tests {
             known(Model::MonotonicReads, ModelStatus::Violated),
             known(Model::Causal, ModelStatus::Undecided),
         ];
-        let map = ModelStatusMap::new(broken, ModelHistoryKind::Operations);
+        let map = ModelStatusMap::new(broken, ModelHistoryKind::SingleObjectOperations);
         let standing = |model| map.entry(model).standing;
         assert_eq!(standing(Model::Causal), ModelStatus::Violated);
         assert_eq!(map.entry(Model::Causal).reason, "This model implies monotonic reads, which is violated.");

@@ -2,7 +2,7 @@
 //! counterexamples.
 
 use crate::consistency::{
-    ConsistencyCheck, ConsistencyOptions, ConsistencyResult, EventTimes, supported_guarantees,
+    ConsistencyCheck, ConsistencyOptions, ConsistencyResult, EventTimestampsByPosition, supported_guarantees,
 };
 use crate::explanation::ViolationExplanation;
 use crate::history::{History, Operation, Outcome};
@@ -14,11 +14,11 @@ use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
 use super::drains::expand_drains_into_dequeues;
-use super::kafka::KafkaJob;
+use super::kafka::KafkaHistoryCheckJob;
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::single_pass::{self, SinglePassCheckJob};
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness, HistoryCheckError,
+    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, EvidenceGuaranteeHolds, GuaranteeResult, HistoryCheckError,
     HistoryCheckOptions, Job, counterexample_from_explanation, guarantee_implies,
 };
 
@@ -30,17 +30,20 @@ pub(super) fn plan_object_jobs(
     request: &HistoryCheckOptions,
 ) -> Result<Vec<Box<dyn Job>>, HistoryCheckError> {
     if imported.model == DataModelName::Kafka {
-        return Ok(vec![Box::new(KafkaJob { requested_guarantees: guarantees.to_vec(), report: None })]);
+        return Ok(vec![Box::new(KafkaHistoryCheckJob {
+            requested_guarantees: guarantees.to_vec(),
+            report: None,
+        })]);
     }
-    let scanned = single_pass::single_pass_guarantees(imported.model);
+    let scanned = single_pass::guarantees_decidable_in_one_pass(imported.model);
     let searched: Vec<Guarantee> = guarantees.iter().copied().filter(|one| !scanned.contains(one)).collect();
-    let in_time = RealTimeOrderCheckJob::for_objects(imported, history, &searched, request)?;
+    let in_time = RealTimeOrderCheckJob::for_single_object_history(imported, history, &searched, request)?;
     // Linearizability takes half of the memory, and each of the two examinations a quarter.
     let memory =
         request.memory.unwrap_or(DEFAULT_MEMORY_LIMIT_BYTES) / if searched.len() > 1 { 4 } else { 1 };
     let examination = |guarantees: Vec<Guarantee>| -> Box<dyn Job> {
         let request = HistoryCheckOptions { memory: Some(memory), ..request.clone() };
-        Box::new(WeakConsistencyJob {
+        Box::new(WeakConsistencyCheckJob {
             requested_guarantees: guarantees,
             request,
             consistency_check: None,
@@ -49,7 +52,10 @@ pub(super) fn plan_object_jobs(
     };
     let mut jobs: Vec<Box<dyn Job>> = Vec::new();
     if searched.len() < guarantees.len() {
-        jobs.push(Box::new(SinglePassCheckJob { settle_time_nanos: request.settle, results: Vec::new() }));
+        jobs.push(Box::new(SinglePassCheckJob {
+            allowed_staleness_nanos: request.settle,
+            results: Vec::new(),
+        }));
     }
     // The search treats a read that omits accounts as a read of the others. Only the total shows that money is
     // missing, so conservation comes first, whether or not it was requested.
@@ -110,7 +116,7 @@ pub(super) fn counterexample_from_proof(
     let mut story = proof.explain_with_client_names(&|lane| super::client_name(imported, lane));
     add_type_mismatch_hint(imported, history, &mut story);
     if proof.is_unwritten_value_read() {
-        add_later_write_hint(imported, history, &mut story);
+        add_read_before_write_hint(imported, history, &mut story);
     }
     counterexample_from_explanation(imported, story)
 }
@@ -161,7 +167,11 @@ fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, story: 
 }
 
 /// Amends the story if the observed value was first written only after the read had completed.
-fn add_later_write_hint(imported: &ImportedHistory, history: &History, story: &mut ViolationExplanation) {
+fn add_read_before_write_hint(
+    imported: &ImportedHistory,
+    history: &History,
+    story: &mut ViolationExplanation,
+) {
     let later = story.proof.iter().find_map(|proof| {
         let reader = history.get(proof.id)?;
         let seen = SingleValueModel::KeyValue.call(reader).ok()??.observed_value()?.clone();
@@ -190,7 +200,7 @@ fn add_later_write_hint(imported: &ImportedHistory, history: &History, story: &m
 
 /// Adds to the proof, for each append, a read that shows its piece, because that read determined how the append was
 /// rewritten. Returns true if any read was added.
-pub(super) fn add_append_witness_reads(history: &History, proof: &mut ViolationProof) -> bool {
+pub(super) fn add_reads_observing_appends(history: &History, proof: &mut ViolationProof) -> bool {
     let value = |one: &Operation| match SingleValueModel::KeyValue.call(one) {
         Ok(Some(RegisterCall::Read(Some(value)))) if one.outcome == Outcome::Ok => Some(value),
         _ => None,
@@ -218,7 +228,7 @@ pub(super) fn add_append_witness_reads(history: &History, proof: &mut ViolationP
 }
 
 /// The job that checks some of the guarantees weaker than linearizability.
-struct WeakConsistencyJob {
+struct WeakConsistencyCheckJob {
     requested_guarantees: Vec<Guarantee>,
     /// The request, with this job's share of the memory limit.
     request: HistoryCheckOptions,
@@ -228,7 +238,7 @@ struct WeakConsistencyJob {
 }
 
 /// The timestamps of the history's events, if the file gives all of them.
-fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes {
+fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimestampsByPosition {
     let mut clock: Vec<(u64, u64)> = Vec::with_capacity(history.operations().len() * 2);
     for (operation, origin) in
         history.operations().iter().zip(&imported.origins).skip(imported.made_up as usize)
@@ -240,7 +250,7 @@ fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes
         for (position, time) in events {
             let Some(position) = position else { continue };
             let Some(time) = time.and_then(|time| u64::try_from(time).ok()) else {
-                return EventTimes::default();
+                return EventTimestampsByPosition::default();
             };
             clock.push((position, time));
         }
@@ -248,12 +258,12 @@ fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes
     clock.sort_unstable();
     if clock.windows(2).any(|pair| pair[0].1 > pair[1].1) {
         // Timestamps that go backwards are unusable.
-        return EventTimes::default();
+        return EventTimestampsByPosition::default();
     }
-    EventTimes::from_timestamps(clock)
+    EventTimestampsByPosition::from_timestamps(clock)
 }
 
-impl Job for WeakConsistencyJob {
+impl Job for WeakConsistencyCheckJob {
     fn narrow(&mut self, _imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
         let is_known = |guarantee: Guarantee| {
             known_claims.iter().any(|claim| match claim.holds {
@@ -309,7 +319,10 @@ impl Job for WeakConsistencyJob {
                     None => "A total order that preserves each client's own order explains every response."
                         .to_owned(),
                 };
-                GuaranteeResult::satisfied_with_witness(*guarantee, GuaranteeWitness { sentence, order })
+                GuaranteeResult::satisfied_with_witness(
+                    *guarantee,
+                    EvidenceGuaranteeHolds { sentence, order },
+                )
             }
             ConsistencyResult::Undecided(why) => GuaranteeResult::undecided_because(*guarantee, why),
             ConsistencyResult::Broken(None) => {

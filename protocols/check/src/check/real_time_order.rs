@@ -10,11 +10,11 @@ use std::sync::Arc;
 use smallvec::smallvec;
 
 use crate::append_rewrite::rewrite_appends_as_cas;
-use crate::history::{History, Operation, Outcome, ordered_events};
+use crate::history::{History, Operation, Outcome, ordered_invocations_and_completions};
 use crate::isolation::{MicroOp, ReadResult, TransactionHistory};
 use crate::linearizability_monitor::{
-    LinearizabilityChecker, LinearizabilityVerdict, OfflineCheckOptions, checker_for_model,
-    checker_for_model_name,
+    LinearizabilityChecker, LinearizabilityVerdict, OfflineCheckOptions, checker_for_model_name,
+    new_linearizability_checker,
 };
 use crate::models::{Any, MultiRegisterModel};
 use crate::names::{DataModelName, Guarantee};
@@ -24,13 +24,14 @@ use crate::value::{Value, Values};
 
 use super::drains::expand_drains_into_dequeues;
 use super::{
-    CitedOperation, Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult,
-    GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, Job, counterexample_from_explanation, objects,
+    Counterexample, CounterexampleOperation, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET,
+    EvidenceGuaranteeHolds, GuaranteeResult, HistoryCheckError, HistoryCheckOptions, Job,
+    counterexample_from_explanation, objects,
 };
 
-/// Finding a counterexample may use at most 1/`PROOF_BUDGET_DIVISOR` of the step budget, so that it does not delay the
+/// Finding a counterexample may use at most 1/`COUNTEREXAMPLE_BUDGET_DIVISOR` of the step budget, so that it does not delay the
 /// verdict.
-const PROOF_BUDGET_DIVISOR: u64 = 400;
+const COUNTEREXAMPLE_BUDGET_DIVISOR: u64 = 400;
 
 /// Limits on the search.
 #[derive(Clone, Copy)]
@@ -48,7 +49,7 @@ pub(super) struct RealTimeOrderCheckJob {
     /// The history that is actually checked, if appends, drains or transactions had to be rewritten.
     rewritten_history: Option<History>,
     /// The factor by which IDs and positions are scaled in the rewritten history.
-    rewritten_id_multiplier: u64,
+    id_and_position_scale: u64,
     /// If appends were rewritten, the keys on which that was ambiguous: see [`crate::unfold`].
     keys_with_ambiguous_appends: Option<Vec<Option<Arc<str>>>>,
     /// The events to replay, each as (position, operation index, whether it is a completion).
@@ -64,7 +65,7 @@ impl RealTimeOrderCheckJob {
     /// Creates the job for single objects. It gets only part of the budget if other guarantees are requested too.
     /// Returns `None` if linearizability does not apply or was not requested. Either way, every operation is first
     /// validated against the model.
-    pub(super) fn for_objects(
+    pub(super) fn for_single_object_history(
         imported: &ImportedHistory,
         history: &History,
         requested: &[Guarantee],
@@ -83,13 +84,11 @@ impl RealTimeOrderCheckJob {
         } else {
             None
         };
-        let (mut rewritten, rewritten_id_multiplier) = drained
-            .map_or((None, 1), |(rewritten, rewritten_id_multiplier)| {
-                (Some(rewritten), rewritten_id_multiplier)
-            });
+        let (mut rewritten, id_and_position_scale) = drained
+            .map_or((None, 1), |(rewritten, id_and_position_scale)| (Some(rewritten), id_and_position_scale));
         for operation in rewritten.as_ref().unwrap_or(history).operations() {
             let origin =
-                || imported.origins.get(history.index_of(operation.id / rewritten_id_multiplier)? as usize);
+                || imported.origins.get(history.index_of(operation.id / id_and_position_scale)? as usize);
             let wrong = |error| HistoryCheckError::Model {
                 line: origin().map(OperationSourceInfo::invocation_line),
                 error,
@@ -105,11 +104,11 @@ impl RealTimeOrderCheckJob {
         {
             (rewritten, keys_with_ambiguous_appends) = (Some(unfolded.history), Some(unfolded.ambiguous));
         }
-        let events = ordered_events(rewritten.as_ref().unwrap_or(history).operations());
+        let events = ordered_invocations_and_completions(rewritten.as_ref().unwrap_or(history).operations());
         let limits =
             if requested.len() == 1 { u64::MAX } else { request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / 2 };
         Ok(Some(Self {
-            rewritten_id_multiplier,
+            id_and_position_scale,
             keys_with_ambiguous_appends,
             ..Self::new(checker, rewritten, events, request, limits)
         }))
@@ -125,11 +124,11 @@ impl RealTimeOrderCheckJob {
         operations.sort_by_key(|operation| operation.invoked);
         let rewritten = History::from_operations(operations).ok()?;
         let registers = Any::Registers(MultiRegisterModel { initial: history.conventions().initial.clone() });
-        let checker = checker_for_model(
+        let checker = new_linearizability_checker(
             registers,
             Some(OfflineCheckOptions { max_memory_bytes: memory_limit_bytes(request) }),
         );
-        let events = ordered_events(rewritten.operations());
+        let events = ordered_invocations_and_completions(rewritten.operations());
         Some(Self::new(checker, Some(rewritten), events, request, u64::MAX))
     }
 
@@ -140,10 +139,11 @@ impl RealTimeOrderCheckJob {
         request: &HistoryCheckOptions,
         verdict_steps_left: u64,
     ) -> Self {
-        let counterexample_steps_left = request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / PROOF_BUDGET_DIVISOR;
+        let counterexample_steps_left =
+            request.steps.unwrap_or(DEFAULT_STEP_BUDGET) / COUNTEREXAMPLE_BUDGET_DIVISOR;
         Self {
             rewritten_history,
-            rewritten_id_multiplier: 1,
+            id_and_position_scale: 1,
             keys_with_ambiguous_appends: None,
             events_to_replay,
             replayed_event_count: 0,
@@ -170,9 +170,9 @@ impl RealTimeOrderCheckJob {
                 proof.explain_with_client_names(&|lane| super::client_name(imported, lane)),
             );
         };
-        let mut proof = objects::proof_with_original_ids(history, proof, self.rewritten_id_multiplier);
+        let mut proof = objects::proof_with_original_ids(history, proof, self.id_and_position_scale);
         let places = self.keys_with_ambiguous_appends.is_some()
-            && objects::add_append_witness_reads(history, &mut proof);
+            && objects::add_reads_observing_appends(history, &mut proof);
         let mut evidence = objects::counterexample_from_proof(imported, history, &proof);
         let because = &mut evidence.because;
         if places {
@@ -200,11 +200,10 @@ impl RealTimeOrderCheckJob {
         violation_position: u64,
     ) -> Counterexample {
         let reader = history.operations().iter().find(|one| one.completed == Some(violation_position));
-        let op_index = reader.and_then(|reader| {
-            super::history_index_of_id(imported, reader.id / self.rewritten_id_multiplier)
-        });
+        let op_index = reader
+            .and_then(|reader| super::history_index_of_id(imported, reader.id / self.id_and_position_scale));
         let Some(op_index) = op_index else { return Counterexample::default() };
-        let shown = CitedOperation::from_history_index(imported, op_index);
+        let shown = CounterexampleOperation::from_history_index(imported, op_index);
         let line = shown.completed_line.map_or_else(String::new, |line| format!(" (line {line})"));
         let sentence = format!(
             "No order of the operations explains the response that {} received{line}. Time ran out before a \
@@ -235,7 +234,7 @@ impl RealTimeOrderCheckJob {
             }
             LinearizabilityVerdict::Holds if self.is_finished => {
                 let op_index = |id: &u64| {
-                    super::history_index_of_id(imported, *id / self.rewritten_id_multiplier).map(u64::from)
+                    super::history_index_of_id(imported, *id / self.id_and_position_scale).map(u64::from)
                 };
                 let order = self.checker.witness(history).iter().flatten().filter_map(op_index).collect();
                 let sentence = match imported.subject {
@@ -248,7 +247,7 @@ impl RealTimeOrderCheckJob {
                 };
                 GuaranteeResult::satisfied_with_witness(
                     guarantee,
-                    GuaranteeWitness { sentence: sentence.to_owned(), order },
+                    EvidenceGuaranteeHolds { sentence: sentence.to_owned(), order },
                 )
             }
             _ if self.checker.is_full() => GuaranteeResult::undecided_because(

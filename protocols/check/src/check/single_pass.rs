@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use crate::history::{History, Outcome};
-use crate::models::{BankCall, BankModel, model_call_with_outcome};
+use crate::models::{BankCall, BankModel, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-use super::{CitedOperation, Counterexample, GuaranteeResult, GuaranteeWitness, Job, counters};
+use super::{
+    Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult, Job, counters,
+};
 
 /// The guarantees of a model that a scan decides.
-pub(super) fn single_pass_guarantees(model: DataModelName) -> &'static [Guarantee] {
+pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
     match model {
         DataModelName::Bank => &[Guarantee::NoNegativeBalance],
         DataModelName::Counter => &[Guarantee::Convergent],
@@ -20,10 +22,10 @@ pub(super) fn single_pass_guarantees(model: DataModelName) -> &'static [Guarante
     }
 }
 
-/// The job that checks all of [`single_pass_guarantees`].
+/// The job that checks all of [`guarantees_decidable_in_one_pass`].
 pub(super) struct SinglePassCheckJob {
     /// How long after the last addition a counter's reads may still be stale: see [`super::HistoryCheckOptions::settle`].
-    pub(super) settle_time_nanos: u64,
+    pub(super) allowed_staleness_nanos: u64,
     pub(super) results: Vec<GuaranteeResult>,
 }
 
@@ -33,7 +35,7 @@ impl Job for SinglePassCheckJob {
         self.results = match imported.model {
             DataModelName::Bank => vec![check_no_negative_balance(imported, history)],
             DataModelName::Counter => {
-                vec![counters::check_counters_converge(imported, history, self.settle_time_nanos)]
+                vec![counters::check_counters_converge(imported, history, self.allowed_staleness_nanos)]
             }
             DataModelName::UniqueIds => {
                 let claim = check_unique_ids(imported, history);
@@ -53,12 +55,12 @@ impl Job for SinglePassCheckJob {
 /// Checks that no read shows an overdrawn account, as Jepsen's bank test does by default.
 fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> GuaranteeResult {
     for (op_index, operation) in (0..).zip(history.operations()) {
-        let Some(BankCall::Read(Some(balances))) = model_call_with_outcome(&BankModel::default(), operation)
+        let Some(BankCall::Read(Some(balances))) = model_call_unless_failed(&BankModel::default(), operation)
         else {
             continue;
         };
         let Some((account, balance)) = balances.iter().find(|(_, balance)| *balance < 0) else { continue };
-        let read = CitedOperation::from_history_index(imported, op_index);
+        let read = CounterexampleOperation::from_history_index(imported, op_index);
         let evidence = Counterexample {
             sentence: format!("{} read a balance of {balance} in account {account}.", read.client),
             operations: vec![read],
@@ -68,7 +70,7 @@ fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> G
     }
     GuaranteeResult::satisfied_with_witness(
         Guarantee::NoNegativeBalance,
-        GuaranteeWitness::from_description("No read shows a negative balance."),
+        EvidenceGuaranteeHolds::from_description("No read shows a negative balance."),
     )
 }
 
@@ -82,8 +84,8 @@ fn check_unique_ids(imported: &ImportedHistory, history: &History) -> GuaranteeR
         let Some(id) = operation.output.first() else { continue };
         let Some(earlier) = first.insert(id, op_index) else { continue };
         let (one, other) = (
-            CitedOperation::from_history_index(imported, earlier),
-            CitedOperation::from_history_index(imported, op_index),
+            CounterexampleOperation::from_history_index(imported, earlier),
+            CounterexampleOperation::from_history_index(imported, op_index),
         );
         let evidence = Counterexample {
             sentence: format!(
@@ -97,6 +99,6 @@ fn check_unique_ids(imported: &ImportedHistory, history: &History) -> GuaranteeR
     }
     GuaranteeResult::satisfied_with_witness(
         Guarantee::Linearizable,
-        GuaranteeWitness { sentence: "No ID was returned twice.".to_owned(), order },
+        EvidenceGuaranteeHolds { sentence: "No ID was returned twice.".to_owned(), order },
     )
 }

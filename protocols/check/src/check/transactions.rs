@@ -7,16 +7,16 @@ use std::sync::Arc;
 
 use crate::isolation::lattice::{Model, ModelHistoryKind};
 use crate::isolation::{
-    AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, ModelVerdict, ModelsToDecide,
-    SessionOrderScope, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
+    AnomalyFinding, IsolationCheck, IsolationReport, KeyDataType, LevelsRequiringSessionOrder, ModelVerdict,
+    ModelsToDecide, TransactionHistory, UndecidedReason, WitnessOrder as Found, explain_finding,
 };
 use crate::names::Guarantee;
 use crate::read::ImportedHistory;
 
-use super::model_map::{DirectModelResult, ModelStatus};
+use super::model_map::{DirectlyCheckedModelResult, ModelStatus};
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult, GuaranteeWitness,
+    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, EvidenceGuaranteeHolds, GuaranteeResult,
     HistoryCheckOptions, Job, counterexample_from_explanation,
 };
 
@@ -27,7 +27,11 @@ pub(super) fn plan_transaction_jobs(
     request: &HistoryCheckOptions,
 ) -> Vec<Box<dyn Job>> {
     let model = |guarantee: &Guarantee| {
-        super::model_for_guarantee(*guarantee, ModelHistoryKind::Transactions, history.conventions())
+        super::consistency_model_for_guarantee(
+            *guarantee,
+            ModelHistoryKind::Transactions,
+            history.conventions(),
+        )
     };
     let requested_models: Vec<(Guarantee, Model)> =
         requested.iter().filter_map(|guarantee| Some((*guarantee, model(guarantee)?))).collect();
@@ -56,8 +60,8 @@ struct IsolationJob {
 
 impl IsolationJob {
     /// The witness for a model that holds. It includes the order only if no other claim does.
-    fn witness_for_model(&self, report: &IsolationReport, model: Model) -> GuaranteeWitness {
-        let Some((by, found)) = report.witness_for(model) else { return GuaranteeWitness::default() };
+    fn witness_for_model(&self, report: &IsolationReport, model: Model) -> EvidenceGuaranteeHolds {
+        let Some((by, found)) = report.witness_for(model) else { return EvidenceGuaranteeHolds::default() };
         let mut witness = witness_from_order(found, by);
         if !matches!(report.verdict_for(by), ModelVerdict::Holds(_)) {
             // The stronger model is violated only by an internal anomaly, so its order is still valid.
@@ -69,7 +73,7 @@ impl IsolationJob {
         }
         let other = self.requested_models.iter().find(|(_, other)| *other == by).filter(|_| by != model);
         if let Some((guarantee, _)) = other {
-            return GuaranteeWitness::implied_by(*guarantee);
+            return EvidenceGuaranteeHolds::implied_by(*guarantee);
         }
         if by != model {
             witness.sentence = format!("Implied by {}. {}", by.name_in_prose(), witness.sentence);
@@ -79,7 +83,7 @@ impl IsolationJob {
 }
 
 /// Converts the order that showed a model to hold into a witness.
-fn witness_from_order(witness_order: &Found, model: Model) -> GuaranteeWitness {
+fn witness_from_order(witness_order: &Found, model: Model) -> EvidenceGuaranteeHolds {
     let (txn_order, sentence) = match witness_order {
         Found::Snapshots(txn_order) => (
             txn_order,
@@ -91,7 +95,7 @@ fn witness_from_order(witness_order: &Found, model: Model) -> GuaranteeWitness {
         }
         Found::Order(txn_order) => (txn_order, "There is a commit order in which every read is allowed."),
     };
-    GuaranteeWitness {
+    EvidenceGuaranteeHolds {
         sentence: sentence.to_owned(),
         order: txn_order.iter().map(|op_index| u64::from(*op_index)).collect(),
     }
@@ -139,7 +143,8 @@ impl Job for IsolationJob {
             let own = judged(report, *guarantee, *model);
             // Where session order always applies, repeatable read must also imply the session variant of read
             // committed.
-            let sessions = history.conventions().sessions == SessionOrderScope::AllLevels;
+            let sessions =
+                history.conventions().sessions == LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels;
             if *model == Model::RepeatableRead && sessions && own.holds == Some(true) {
                 let weaker = judged(report, *guarantee, Model::StrongSessionMonotonicAtomicView);
                 return if weaker.holds == Some(true) { own } else { weaker };
@@ -149,7 +154,7 @@ impl Job for IsolationJob {
         self.requested_models.iter().map(claim).collect()
     }
 
-    fn known(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn known(&self, imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
         let Some(report) = self.isolation_check.report() else { return Vec::new() };
         let history = self.isolation_check.history();
         // Models that are violated by the same finding share its evidence.
@@ -185,7 +190,7 @@ impl Job for IsolationJob {
                     (ModelStatus::Violated, proof.sentence.clone(), Some(proof))
                 }
             };
-            known.push(DirectModelResult { model, standing, reason, evidence });
+            known.push(DirectlyCheckedModelResult { model, standing, reason, evidence });
         }
         known
     }

@@ -3,13 +3,13 @@
 
 use crate::history::{Operation, Outcome};
 use crate::isolation::{MicroOp, ReadResult};
-use crate::models::{MultiRegisterModel, RegisterCall, model_call_with_outcome};
+use crate::models::{MultiRegisterModel, RegisterCall, model_call_unless_failed};
 use crate::names::DataModelName;
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
 /// Whether any response could have revealed a violation.
-pub(super) fn can_reveal_violation(imported: &ImportedHistory) -> bool {
+pub(super) fn responses_could_reveal_violation(imported: &ImportedHistory) -> bool {
     match &imported.subject {
         HistoryContents::Objects(history) => {
             history.operations().iter().any(|operation| reveals_object_state(imported.model, operation))
@@ -64,7 +64,7 @@ fn is_read(operation: &Operation) -> bool {
 fn reveals_object_state(model: DataModelName, operation: &Operation) -> bool {
     match (model, operation.output.first()) {
         (DataModelName::MultiRegister, _) if operation.function == "txn" => {
-            let steps = model_call_with_outcome(&MultiRegisterModel::default(), operation);
+            let steps = model_call_unless_failed(&MultiRegisterModel::default(), operation);
             return steps.is_some_and(|steps| {
                 steps.0.iter().any(|(_, call)| matches!(call, RegisterCall::Read(Some(_))))
             });

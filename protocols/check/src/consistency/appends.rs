@@ -21,10 +21,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleSuspects, OpIndexes};
-use crate::append_rewrite::FragmentDictionary;
+use super::{ConsistencyOptions, CounterexampleShrinkStart, OpIndexes};
+use crate::append_rewrite::AppendFragmentInterner;
 use crate::history::{History, Operation, Outcome};
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -45,10 +45,10 @@ pub(super) const MAX_PRAM_SEARCH_OPERATIONS: usize = 20_000;
 pub(super) struct PramOrderSearch {
     history: History,
     /// The sessions with reads that have not been searched yet.
-    unsearched_processes: Vec<u64>,
+    sessions_with_unsearched_reads: Vec<u64>,
     current_search: Option<Box<dyn Decider>>,
     options: ConsistencyOptions,
-    steps_used: u64,
+    search_steps_spent: u64,
     status: OrderSearchStatus,
 }
 
@@ -57,7 +57,7 @@ impl PramOrderSearch {
     /// what they found.
     pub(super) fn new(history: &History, options: &ConsistencyOptions) -> Self {
         let is_swap = |one: &Operation| {
-            let call = model_call_as_invoked(&SingleValueModel::KeyValue, one);
+            let call = model_call_ignoring_outcome(&SingleValueModel::KeyValue, one);
             !matches!(
                 call,
                 None | Some(RegisterCall::Read(_) | RegisterCall::Write(_) | RegisterCall::Append(_))
@@ -69,10 +69,10 @@ impl PramOrderSearch {
             history.operations().iter().filter(reads).map(|one| one.process).collect();
         Self {
             history: if swaps { History::new() } else { history.clone() },
-            unsearched_processes: if swaps { Vec::new() } else { readers.into_iter().collect() },
+            sessions_with_unsearched_reads: if swaps { Vec::new() } else { readers.into_iter().collect() },
             current_search: None,
             options: options.clone(),
-            steps_used: 0,
+            search_steps_spent: 0,
             status: if swaps { OrderSearchStatus::Unsupported } else { OrderSearchStatus::Running },
         }
     }
@@ -89,7 +89,7 @@ impl PramOrderSearch {
 
 fn is_update(operation: &Operation) -> bool {
     matches!(
-        model_call_as_invoked(&SingleValueModel::KeyValue, operation),
+        model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation),
         Some(RegisterCall::Write(_) | RegisterCall::Append(_))
     )
 }
@@ -102,21 +102,21 @@ impl Decider for PramOrderSearch {
     fn work(&mut self, budget: &mut u64) {
         while *budget > 0 && self.status == OrderSearchStatus::Running {
             let Some(decider) = &mut self.current_search else {
-                let Some(process) = self.unsearched_processes.pop() else {
+                let Some(process) = self.sessions_with_unsearched_reads.pop() else {
                     self.status = OrderSearchStatus::Holds(Vec::new());
                     return;
                 };
                 let view = self.subhistory_for_process(process);
                 *budget = budget.saturating_sub(1 + view.operations().len() as u64);
                 self.current_search =
-                    Some(sequential::generic_model_search(DataModelName::Kv, &view, &self.options));
+                    Some(sequential::new_general_order_search(DataModelName::Kv, &view, &self.options));
                 continue;
             };
             let before = *budget;
             decider.work(budget);
-            self.steps_used += before - *budget;
+            self.search_steps_spent += before - *budget;
             match decider.answer() {
-                OrderSearchStatus::Running if self.steps_used > MAX_PRAM_SEARCH_STEPS => {
+                OrderSearchStatus::Running if self.search_steps_spent > MAX_PRAM_SEARCH_STEPS => {
                     self.status = OrderSearchStatus::LimitExceeded
                 }
                 OrderSearchStatus::Running => {}
@@ -130,7 +130,7 @@ impl Decider for PramOrderSearch {
 /// The result of checking the session guarantees by visibility.
 pub(super) struct AppendSessionViolations {
     /// The violated guarantees, each with its counterexample.
-    pub violations: Vec<(Guarantee, CounterexampleSuspects)>,
+    pub violations: Vec<(Guarantee, CounterexampleShrinkStart)>,
 }
 
 /// The reason given when visibility is ambiguous.
@@ -180,7 +180,7 @@ struct ReadOfAppendedFragments<'a> {
 type LatestObservedFragmentByWriter = BTreeMap<u64, (u32, u32, u32)>;
 
 /// The guarantees that are checked by visibility.
-pub(super) const VISIBILITY_CHECKED_GUARANTEES: [Guarantee; 4] = [
+pub(super) const SESSION_GUARANTEES_CHECKED_BY_VISIBILITY: [Guarantee; 4] = [
     Guarantee::ReadYourWrites,
     Guarantee::MonotonicReads,
     Guarantee::MonotonicWrites,
@@ -213,11 +213,11 @@ impl AppendSessionViolations {
                 }
                 continue;
             }
-            let seen = model_call_with_outcome(&SingleValueModel::KeyValue, operation)
+            let seen = model_call_unless_failed(&SingleValueModel::KeyValue, operation)
                 .filter(|_| operation.outcome == Outcome::Ok);
             let Some(RegisterCall::Read(Some(value))) = seen else { continue };
             let Some(returned_fragments) = appended.split_into_fragments(key, &value) else {
-                VISIBILITY_CHECKED_GUARANTEES
+                SESSION_GUARANTEES_CHECKED_BY_VISIBILITY
                     .into_iter()
                     .for_each(|one| visible.record_violation(one, &[op_index]));
                 return Some(visible);
@@ -257,7 +257,7 @@ impl AppendSessionViolations {
         for latest in returned_fragments {
             let AppendedFragment { process, sequence_number, op_index: by, has_failed } = piece(*latest);
             if has_failed {
-                VISIBILITY_CHECKED_GUARANTEES
+                SESSION_GUARANTEES_CHECKED_BY_VISIBILITY
                     .into_iter()
                     .for_each(|one| self.record_violation(one, &[*op_index, by]));
             }
@@ -314,7 +314,7 @@ impl AppendSessionViolations {
             let mut op_indexes = OpIndexes::from_slice(op_indexes);
             op_indexes.sort_unstable();
             op_indexes.dedup();
-            self.violations.push((guarantee, CounterexampleSuspects::ExactCounterexample(op_indexes)));
+            self.violations.push((guarantee, CounterexampleShrinkStart::ExactCounterexample(op_indexes)));
         }
     }
 }
@@ -323,7 +323,7 @@ impl AppendSessionViolations {
 struct AppendedFragmentIndex<'a> {
     fragments: Vec<AppendedFragment>,
     fragment_by_op_index: BTreeMap<u32, u32>,
-    fragments_by_key: BTreeMap<&'a ObjectKey, FragmentDictionary<'a>>,
+    fragments_by_key: BTreeMap<&'a ObjectKey, AppendFragmentInterner<'a>>,
 }
 
 impl<'a> AppendedFragmentIndex<'a> {
@@ -337,7 +337,7 @@ impl<'a> AppendedFragmentIndex<'a> {
         for (op_index, operation) in (0..).zip(history.operations()) {
             let step = steps.entry(operation.process).or_default();
             *step += 1;
-            let piece = match model_call_as_invoked(&SingleValueModel::KeyValue, operation)? {
+            let piece = match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
                 RegisterCall::Append(_) => operation.input.first()?,
                 RegisterCall::Read(_) => continue,
                 _ => return None,
@@ -346,7 +346,7 @@ impl<'a> AppendedFragmentIndex<'a> {
             let known = appended
                 .fragments_by_key
                 .entry(&operation.key)
-                .or_insert_with(|| FragmentDictionary::empty_for_value(piece));
+                .or_insert_with(|| AppendFragmentInterner::empty_for_value(piece));
             if known.intern_fragment(piece, number)? != number {
                 return None;
             }
@@ -359,14 +359,14 @@ impl<'a> AppendedFragmentIndex<'a> {
             });
             appended.fragment_by_op_index.insert(op_index, number);
         }
-        appended.fragments_by_key.values().all(FragmentDictionary::is_prefix_free).then_some(appended)
+        appended.fragments_by_key.values().all(AppendFragmentInterner::is_prefix_free).then_some(appended)
     }
 
     /// Splits a value into its pieces, in order. Returns `None` unless it consists of distinct appended pieces.
     fn split_into_fragments(&self, key: &ObjectKey, value: &Value) -> Option<Vec<u32>> {
         let of_key = self.fragments_by_key.get(key).map(|pieces| pieces.split_into_fragments(value));
         let parts = of_key
-            .unwrap_or_else(|| FragmentDictionary::empty_for_value(value).split_into_fragments(value))?;
+            .unwrap_or_else(|| AppendFragmentInterner::empty_for_value(value).split_into_fragments(value))?;
         let mut seen = BTreeSet::new();
         parts.iter().all(|piece| seen.insert(*piece)).then_some(parts)
     }

@@ -16,7 +16,7 @@
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{LastReadByKey, NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation};
-use super::{CounterexampleSuspects, FirstViolationByGuarantee};
+use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::isolation::DynamicTopologicalOrder;
 use crate::names::Guarantee;
 
@@ -26,7 +26,7 @@ pub(super) struct CausalChecker {
     /// The graph of causal and conflict edges between writes, kept in topological order to detect cycles.
     write_order: DynamicTopologicalOrder,
     /// How many of the writes that are known to have taken effect have had their causal edges added.
-    writes_with_edges_count: usize,
+    causally_linked_write_count: usize,
     /// For each session, the writes that it has read since its own last write.
     writes_read_since_own_write: Vec<Vec<u32>>,
     /// For each session, the constraints already derived from its last read of each key.
@@ -69,19 +69,19 @@ impl CausalChecker {
             violations.record(
                 Guarantee::WeakCausal,
                 position,
-                CounterexampleSuspects::ShrinkFromOperations(found.clone()),
+                CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
             );
             violations.record(
                 Guarantee::CausalConvergence,
                 position,
-                CounterexampleSuspects::ShrinkFromOperations(found),
+                CounterexampleShrinkStart::ShrinkFromOperations(found),
             );
         }
-        self.check_convergence(reads_from, session, step, observed_write, position, violations);
+        self.check_causal_convergence(reads_from, session, step, observed_write, position, violations);
     }
 
     /// Checks causal convergence by adding conflict edges into the write that a read observed.
-    fn check_convergence(
+    fn check_causal_convergence(
         &mut self,
         reads_from: &ReadsFromGraph,
         session: u32,
@@ -90,7 +90,7 @@ impl CausalChecker {
         position: u64,
         violations: &mut FirstViolationByGuarantee,
     ) {
-        if !violations.is_still_checked(Guarantee::CausalConvergence) {
+        if !violations.is_requested_and_unviolated(Guarantee::CausalConvergence) {
             return;
         }
         if let Some(observed_write) = observed_write {
@@ -105,7 +105,13 @@ impl CausalChecker {
         let past = &reads_from.session_by_process[session as usize].causal_past;
         let settled = &mut self.last_reads_by_session[session as usize];
         let others = settled.writes_constraining_read(reads_from, step.key_id, past, step.own_write_id);
-        settled.record_read(reads_from, step.key_id, observed_write, past, step.own_write_id);
+        settled.order_past_writes_before_observed(
+            reads_from,
+            step.key_id,
+            observed_write,
+            past,
+            step.own_write_id,
+        );
         for other in others {
             if other != observed_write
                 && !reads_from
@@ -115,7 +121,7 @@ impl CausalChecker {
                 violations.record(
                     Guarantee::CausalConvergence,
                     position,
-                    CounterexampleSuspects::ShrinkFromAllOperations,
+                    CounterexampleShrinkStart::ShrinkFromAllOperations,
                 );
                 return;
             }
@@ -130,11 +136,11 @@ impl CausalChecker {
     /// Adds the causal edges of the writes that have become certain since the last call.
     fn add_causal_edges(&mut self, reads_from: &ReadsFromGraph) {
         self.write_order.grow_to(reads_from.writes.len() as u32);
-        for number in &reads_from.confirmed_writes[self.writes_with_edges_count..] {
+        for number in &reads_from.acknowledged_or_observed_writes[self.causally_linked_write_count..] {
             let write = reads_from.write_by_id(*number);
             if let Some(before) = write.sequence_number.checked_sub(2) {
-                let before =
-                    reads_from.session_by_process[write.session as usize].confirmed_writes[before as usize];
+                let before = reads_from.session_by_process[write.session as usize].writes_known_applied
+                    [before as usize];
                 self.add_edge_if_acyclic(before, *number);
             }
             let fresh = self
@@ -143,16 +149,16 @@ impl CausalChecker {
                 .map(std::mem::take)
                 .unwrap_or_default();
             for before in
-                fresh.into_iter().chain([write.cas_replaced_write_id]).filter(|before| *before != NO_INDEX)
+                fresh.into_iter().chain([write.write_replaced_by_cas]).filter(|before| *before != NO_INDEX)
             {
                 self.add_edge_if_acyclic(before, *number);
             }
         }
-        self.writes_with_edges_count = reads_from.confirmed_writes.len();
+        self.causally_linked_write_count = reads_from.acknowledged_or_observed_writes.len();
     }
 }
 
 /// Whether the guarantee is a variant of causal consistency.
-pub(super) fn is_causal_variant(guarantee: Guarantee) -> bool {
+pub(super) fn is_causal_consistency_variant(guarantee: Guarantee) -> bool {
     matches!(guarantee, Guarantee::Causal | Guarantee::WeakCausal | Guarantee::CausalConvergence)
 }

@@ -13,10 +13,10 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::{ConditionInterval, CounterexampleSuspects, EventTimes, OpIndexes};
+use super::{AnomalyInterval, CounterexampleShrinkStart, EventTimestampsByPosition, OpIndexes};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{
-    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
+    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
 };
 use crate::value::Value;
 
@@ -32,7 +32,7 @@ struct KeyConvergenceState {
     /// The number of pending writes.
     pending_write_count: u32,
     /// The values of indeterminate writes that have not been observed yet.
-    unobserved_unknown_writes: BTreeMap<Value, u32>,
+    unobserved_indeterminate_writes: BTreeMap<Value, u32>,
     /// The operations that wrote each value.
     writers_by_value: BTreeMap<Value, SmallVec<[u32; 1]>>,
     /// Position at which the last write ended.
@@ -50,13 +50,13 @@ pub(super) struct ConvergenceChecker {
     settle_time: u64,
     state_by_key: BTreeMap<Option<Arc<str>>, KeyConvergenceState>,
     /// The periods during which the last reads of some key disagreed.
-    pub divergence_intervals: Vec<ConditionInterval>,
+    pub divergence_intervals: Vec<AnomalyInterval>,
     /// The periods during which some key had last reads from at least two processes.
-    pub intervals_with_multiple_readers: Vec<ConditionInterval>,
+    pub intervals_with_multiple_readers: Vec<AnomalyInterval>,
     /// How many keys currently have last reads from at least two processes.
-    multi_reader_key_count: u32,
+    keys_with_multiple_readers_count: u32,
     /// The longest time after writes ceased at which reads still disagreed.
-    pub longest_divergence_time: u64,
+    pub longest_divergence_after_writes: u64,
 }
 
 impl ConvergenceChecker {
@@ -67,8 +67,8 @@ impl ConvergenceChecker {
             state_by_key: BTreeMap::new(),
             divergence_intervals: Vec::new(),
             intervals_with_multiple_readers: Vec::new(),
-            multi_reader_key_count: 0,
-            longest_divergence_time: 0,
+            keys_with_multiple_readers_count: 0,
+            longest_divergence_after_writes: 0,
         }
     }
 
@@ -76,13 +76,13 @@ impl ConvergenceChecker {
     fn written_value(&self, operation: &Operation) -> Option<Value> {
         match self.data_type {
             ConvergentDataType::Registers => {
-                match model_call_as_invoked(&SingleValueModel::KeyValue, operation)? {
+                match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)? {
                     RegisterCall::Write(value) | RegisterCall::Append(value) => Some(value),
                     RegisterCall::Cas { to, .. } => Some(to),
                     _ => None,
                 }
             }
-            ConvergentDataType::Set => match model_call_as_invoked(&SetModel, operation)? {
+            ConvergentDataType::Set => match model_call_ignoring_outcome(&SetModel, operation)? {
                 SetCall::Add(value) | SetCall::Remove(value) => Some(value),
                 _ => None,
             },
@@ -93,13 +93,13 @@ impl ConvergenceChecker {
     fn observed_value(&self, operation: &Operation) -> Option<Value> {
         match self.data_type {
             ConvergentDataType::Registers => {
-                match model_call_with_outcome(&SingleValueModel::KeyValue, operation)? {
+                match model_call_unless_failed(&SingleValueModel::KeyValue, operation)? {
                     RegisterCall::Read(observed) => observed,
                     RegisterCall::Mismatch { seen: observed, .. } => Some(observed),
                     _ => None,
                 }
             }
-            ConvergentDataType::Set => match model_call_with_outcome(&SetModel, operation)? {
+            ConvergentDataType::Set => match model_call_unless_failed(&SetModel, operation)? {
                 SetCall::Read(observed) => observed.map(Value::List),
                 _ => None,
             },
@@ -113,22 +113,22 @@ impl ConvergenceChecker {
         let key = self.state_by_key.entry(operation.key.clone()).or_default();
         key.pending_write_count += 1;
         key.writers_by_value.entry(value).or_default().push(op_index);
-        self.discard_reads(&operation.key, operation.invoked);
+        self.discard_reads_before_write(&operation.key, operation.invoked);
     }
 
     /// Discards a key's reads so far, because a write has intervened.
-    fn discard_reads(&mut self, key: &Option<Arc<str>>, position: u64) {
+    fn discard_reads_before_write(&mut self, key: &Option<Arc<str>>, position: u64) {
         let Self {
             state_by_key,
             divergence_intervals,
             intervals_with_multiple_readers,
-            multi_reader_key_count,
+            keys_with_multiple_readers_count,
             ..
         } = self;
         let Some(key) = state_by_key.get_mut(key) else { return };
         if key.last_read_by_process.len() > 1 {
-            *multi_reader_key_count -= 1;
-            if *multi_reader_key_count == 0
+            *keys_with_multiple_readers_count -= 1;
+            if *keys_with_multiple_readers_count == 0
                 && let Some(span) = intervals_with_multiple_readers.last_mut()
             {
                 span.end_position = Some(position);
@@ -141,7 +141,12 @@ impl ConvergenceChecker {
     }
 
     /// Updates the checker for the completion of the operation at this index of the history.
-    pub(super) fn on_complete(&mut self, history: &History, op_index: u32, times: &EventTimes) {
+    pub(super) fn on_complete(
+        &mut self,
+        history: &History,
+        op_index: u32,
+        times: &EventTimestampsByPosition,
+    ) {
         let operation = &history.operations()[op_index as usize];
         let position = operation.completed.unwrap_or(operation.invoked);
         if let Some(value) = self.written_value(operation) {
@@ -149,7 +154,7 @@ impl ConvergenceChecker {
             key.pending_write_count -= 1;
             key.last_write_end_position = Some(position);
             match operation.outcome {
-                Outcome::Unknown => *key.unobserved_unknown_writes.entry(value).or_default() += 1,
+                Outcome::Unknown => *key.unobserved_indeterminate_writes.entry(value).or_default() += 1,
                 Outcome::Failed => {
                     let writers = key.writers_by_value.entry(value).or_default();
                     writers.retain(|writer| *writer != op_index);
@@ -170,12 +175,12 @@ impl ConvergenceChecker {
         op_index: u32,
         observed: Value,
         position: u64,
-        times: &EventTimes,
+        times: &EventTimestampsByPosition,
     ) {
         let key = self.state_by_key.entry(operation.key.clone()).or_default();
-        if observes_indeterminate_write(key, &observed) {
+        if claim_unobserved_indeterminate_write(key, &observed) {
             key.last_write_end_position = Some(position);
-            self.discard_reads(&operation.key, position);
+            self.discard_reads_before_write(&operation.key, position);
             return;
         }
         let ceased = key.last_write_end_position;
@@ -189,14 +194,14 @@ impl ConvergenceChecker {
         let before = key.last_read_by_process.len();
         key.last_read_by_process.insert(operation.process, (observed.clone(), op_index));
         if before < 2 && key.last_read_by_process.len() == 2 {
-            if self.multi_reader_key_count == 0 {
-                self.intervals_with_multiple_readers.push(ConditionInterval {
+            if self.keys_with_multiple_readers_count == 0 {
+                self.intervals_with_multiple_readers.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleSuspects::ShrinkFromAllOperations,
+                    suspect_operations: CounterexampleShrinkStart::ShrinkFromAllOperations,
                 });
             }
-            self.multi_reader_key_count += 1;
+            self.keys_with_multiple_readers_count += 1;
         }
         let other = key.last_read_by_process.values().find(|(value, _)| *value != observed).cloned();
         match (other, key.divergence_interval_index) {
@@ -213,20 +218,20 @@ impl ConvergenceChecker {
                     found.extend(writer.iter().copied());
                 }
                 let suspect_operations = match self.data_type {
-                    ConvergentDataType::Registers => CounterexampleSuspects::ShrinkFromOperations(found),
-                    ConvergentDataType::Set => CounterexampleSuspects::ShrinkFromAllOperations,
+                    ConvergentDataType::Registers => CounterexampleShrinkStart::ShrinkFromOperations(found),
+                    ConvergentDataType::Set => CounterexampleShrinkStart::ShrinkFromAllOperations,
                 };
-                self.divergence_intervals.push(ConditionInterval {
+                self.divergence_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations,
                 });
-                self.longest_divergence_time =
-                    self.longest_divergence_time.max(if ceased.is_some() { since } else { 0 });
+                self.longest_divergence_after_writes =
+                    self.longest_divergence_after_writes.max(if ceased.is_some() { since } else { 0 });
             }
             (Some(_), Some(_)) => {
-                self.longest_divergence_time =
-                    self.longest_divergence_time.max(if ceased.is_some() { since } else { 0 })
+                self.longest_divergence_after_writes =
+                    self.longest_divergence_after_writes.max(if ceased.is_some() { since } else { 0 })
             }
             (None, None) => {}
         }
@@ -235,18 +240,18 @@ impl ConvergenceChecker {
 
 /// Whether a read observes a so far unobserved indeterminate write. That write is then marked as observed, unless
 /// another write of the same value could explain the read.
-fn observes_indeterminate_write(key: &mut KeyConvergenceState, observed: &Value) -> bool {
+fn claim_unobserved_indeterminate_write(key: &mut KeyConvergenceState, observed: &Value) -> bool {
     let elements = match observed {
-        Value::List(items) if !key.unobserved_unknown_writes.contains_key(observed) => items.to_vec(),
+        Value::List(items) if !key.unobserved_indeterminate_writes.contains_key(observed) => items.to_vec(),
         other => vec![other.clone()],
     };
     let mut shows = false;
     for element in elements {
         let alone = key.writers_by_value.get(&element).is_none_or(|writers| writers.len() == 1);
-        if key.unobserved_unknown_writes.contains_key(&element) {
+        if key.unobserved_indeterminate_writes.contains_key(&element) {
             shows = true;
             if alone {
-                key.unobserved_unknown_writes.remove(&element);
+                key.unobserved_indeterminate_writes.remove(&element);
             }
         }
     }

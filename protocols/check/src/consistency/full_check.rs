@@ -4,22 +4,22 @@ use std::collections::VecDeque;
 
 use super::appends::{
     AMBIGUOUS_VISIBILITY_REASON, APPENDS_UNCHECKED_REASON, AppendSessionViolations,
-    MAX_PRAM_SEARCH_OPERATIONS, PramOrderSearch, VISIBILITY_CHECKED_GUARANTEES, has_appends,
+    MAX_PRAM_SEARCH_OPERATIONS, PramOrderSearch, SESSION_GUARANTEES_CHECKED_BY_VISIBILITY, has_appends,
 };
-use super::causal::is_causal_variant;
+use super::causal::is_causal_consistency_variant;
 use super::incremental::{
-    GuaranteeStatus, HistoryReplay, IncrementalConsistencyChecker, REAL_TIME_GUARANTEES,
-    SESSION_ORDER_GUARANTEES, incremental_guarantees,
+    GuaranteeStatus, HistoryToCheckerReplay, IncrementalConsistencyChecker, REAL_TIME_GUARANTEES,
+    SESSION_ORDER_GUARANTEES, incrementally_checkable_guarantees,
 };
 use super::normalize::{NormalizedHistory, normalize_history};
 use super::proof::CounterexampleSearch;
 use super::reorder::{ReorderedHistory, reorder_by_reads_from};
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleSuspects, ViolationProof};
+use super::{ConsistencyOptions, CounterexampleShrinkStart, ViolationProof};
 use crate::explanation;
 use crate::history::History;
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedTotals;
+use crate::proof::CounterBoundsAndBankTotal;
 
 /// The guarantees weaker than linearizability that can be checked for `model`.
 pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
@@ -27,7 +27,7 @@ pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
         return Vec::new();
     }
     let mut known = vec![Guarantee::Sequential];
-    known.extend(incremental_guarantees(model));
+    known.extend(incrementally_checkable_guarantees(model));
     known
 }
 
@@ -76,14 +76,14 @@ pub struct ConsistencyCheck {
     model: DataModelName,
     options: ConsistencyOptions,
     normalized_history: NormalizedHistory,
-    check_in_real_time_order: Option<IncrementalReplayCheck>,
+    check_in_real_time_order: Option<EventByEventGuaranteeCheck>,
     /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
-    reordered_check: Option<(ReorderedHistory, IncrementalReplayCheck)>,
+    reordered_check: Option<(ReorderedHistory, EventByEventGuaranteeCheck)>,
     sequential_search: Option<Box<dyn Decider>>,
     /// The checks for histories with appends or causal cycles.
-    fallback_checks: FallbackConsistencyChecks,
+    append_and_causal_cycle_checks: FallbackConsistencyChecks,
     /// Violated guarantees that do not have a counterexample yet.
-    awaiting_counterexample: VecDeque<Guarantee>,
+    violations_awaiting_counterexample: VecDeque<Guarantee>,
     counterexample_search: Option<CounterexampleSearch>,
     wants_counterexamples: bool,
     results_by_guarantee: Vec<(Guarantee, Option<ConsistencyResult>)>,
@@ -93,19 +93,19 @@ pub struct ConsistencyCheck {
 #[derive(Default)]
 struct FallbackConsistencyChecks {
     /// The guarantees that cannot be checked incrementally because the history has appends.
-    batch_only_guarantees: Vec<Guarantee>,
+    non_incremental_guarantees: Vec<Guarantee>,
     /// The result of the visibility check once it has run. The inner `None` means that it was inconclusive.
-    append_sessions_result: Option<Option<AppendSessionViolations>>,
+    append_visibility_check_result: Option<Option<AppendSessionViolations>>,
     pram_search: Option<PramOrderSearch>,
 }
 
 /// Guarantees that are checked by replaying the history event by event.
-struct IncrementalReplayCheck {
+struct EventByEventGuaranteeCheck {
     guarantees: Vec<Guarantee>,
-    replayer: HistoryReplay,
+    replayer: HistoryToCheckerReplay,
 }
 
-impl IncrementalReplayCheck {
+impl EventByEventGuaranteeCheck {
     fn new(
         history: &History,
         model: DataModelName,
@@ -113,7 +113,7 @@ impl IncrementalReplayCheck {
         options: &ConsistencyOptions,
     ) -> Self {
         let watch = IncrementalConsistencyChecker::new(model, &guarantees, options);
-        Self { replayer: HistoryReplay::new(watch, history), guarantees }
+        Self { replayer: HistoryToCheckerReplay::new(watch, history), guarantees }
     }
 }
 
@@ -128,17 +128,20 @@ impl ConsistencyCheck {
     ) -> Self {
         let normalized_history = normalize_history(history, model, options);
         let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
-        let mut live: Vec<Guarantee> =
-            requested.iter().copied().filter(|one| incremental_guarantees(model).contains(one)).collect();
+        let mut live: Vec<Guarantee> = requested
+            .iter()
+            .copied()
+            .filter(|one| incrementally_checkable_guarantees(model).contains(one))
+            .collect();
         let mut reordered_check = None;
         let mut fallback = FallbackConsistencyChecks::default();
         if has_appends(history, model) {
             let is_grown = |one: &mut Guarantee| {
                 SESSION_ORDER_GUARANTEES.contains(one) || REAL_TIME_GUARANTEES.contains(one)
             };
-            fallback.batch_only_guarantees = live.extract_if(.., is_grown).collect();
+            fallback.non_incremental_guarantees = live.extract_if(.., is_grown).collect();
             // A synthetic initial write would have to come first in every session's view.
-            if fallback.batch_only_guarantees.contains(&Guarantee::Pram) && options.made_up == 0 {
+            if fallback.non_incremental_guarantees.contains(&Guarantee::Pram) && options.made_up == 0 {
                 fallback.pram_search = Some(PramOrderSearch::new(history, options));
             }
         }
@@ -146,16 +149,18 @@ impl ConsistencyCheck {
             && let Some(reordering) = reorder_by_reads_from(effective, model)
         {
             let without_time = live.extract_if(.., |one| SESSION_ORDER_GUARANTEES.contains(one)).collect();
-            let mut watched = IncrementalReplayCheck::new(
+            let mut watched = EventByEventGuaranteeCheck::new(
                 reordering.history_if_changed.as_ref().unwrap_or(effective),
                 model,
                 without_time,
                 options,
             );
-            watched.replayer.checker =
-                watched.replayer.checker.with_known_ambiguities(&reordering.known_ambiguities);
+            watched.replayer.checker = watched
+                .replayer
+                .checker
+                .with_known_ambiguous_writers(&reordering.ambiguities_from_later_writes);
             if reordering.has_causal_cycle {
-                watched.replayer.discard_events();
+                watched.replayer.discard_events_to_replay();
                 if model.is_register_like() && watched.guarantees.contains(&Guarantee::Pram) {
                     fallback.pram_search = Some(PramOrderSearch::new(effective, options));
                 }
@@ -163,7 +168,7 @@ impl ConsistencyCheck {
             reordered_check = Some((reordering, watched));
         }
         let check_in_real_time_order =
-            (!live.is_empty()).then(|| IncrementalReplayCheck::new(effective, model, live, options));
+            (!live.is_empty()).then(|| EventByEventGuaranteeCheck::new(effective, model, live, options));
         let is_known = |one: &Guarantee| supported_guarantees(model).contains(one);
         let unknown = |one: &Guarantee| {
             (!is_known(one))
@@ -175,8 +180,8 @@ impl ConsistencyCheck {
             check_in_real_time_order,
             reordered_check,
             sequential_search: None,
-            fallback_checks: fallback,
-            awaiting_counterexample: VecDeque::new(),
+            append_and_causal_cycle_checks: fallback,
+            violations_awaiting_counterexample: VecDeque::new(),
             counterexample_search: None,
             wants_counterexamples: true,
             results_by_guarantee: requested.iter().map(|one| (*one, unknown(one))).collect(),
@@ -208,16 +213,16 @@ impl ConsistencyCheck {
         let mut steps_left = steps.max(1);
         while steps_left > 0 {
             if self.has_unreplayed_events() {
-                self.replay_events(history, &mut steps_left);
-            } else if self.fallback_checks.append_sessions_result.is_none()
+                self.replay_history_into_checkers(history, &mut steps_left);
+            } else if self.append_and_causal_cycle_checks.append_visibility_check_result.is_none()
                 && self
-                    .fallback_checks
-                    .batch_only_guarantees
+                    .append_and_causal_cycle_checks
+                    .non_incremental_guarantees
                     .iter()
-                    .any(|one| VISIBILITY_CHECKED_GUARANTEES.contains(one))
+                    .any(|one| SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(one))
             {
                 steps_left = steps_left.saturating_sub(history.operations().len() as u64);
-                self.fallback_checks.append_sessions_result =
+                self.append_and_causal_cycle_checks.append_visibility_check_result =
                     Some(AppendSessionViolations::check_history(history));
             } else if self
                 .results_by_guarantee
@@ -225,10 +230,10 @@ impl ConsistencyCheck {
                 .any(|(one, found)| self.is_awaiting_final_result(*one, found))
             {
                 self.record_replay_results(history);
-            } else if let Some(guarantee) = self.awaiting_counterexample.front().copied() {
+            } else if let Some(guarantee) = self.violations_awaiting_counterexample.front().copied() {
                 self.advance_counterexample_search(history, guarantee, &mut steps_left);
             } else if let Some(pram) = self
-                .fallback_checks
+                .append_and_causal_cycle_checks
                 .pram_search
                 .as_mut()
                 .filter(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -240,7 +245,7 @@ impl ConsistencyCheck {
                 return true;
             }
         }
-        self.awaiting_counterexample.is_empty()
+        self.violations_awaiting_counterexample.is_empty()
             && self.results_by_guarantee.iter().all(|(_, found)| found.is_some())
     }
 
@@ -253,7 +258,7 @@ impl ConsistencyCheck {
         self.check_in_real_time_order.iter().chain(fallback).any(|watched| !watched.replayer.is_finished())
     }
 
-    fn replay_events(&mut self, history: &History, steps_left: &mut u64) {
+    fn replay_history_into_checkers(&mut self, history: &History, steps_left: &mut u64) {
         let Self { normalized_history, check_in_real_time_order, reordered_check, .. } = self;
         let effective = normalized_history.history_if_changed.as_ref().unwrap_or(history);
         if let Some(watched) = check_in_real_time_order {
@@ -267,10 +272,10 @@ impl ConsistencyCheck {
     }
 
     /// The status of any guarantee other than sequential consistency, after the replay.
-    fn status_after_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
-        if let Some(pram) = self.fallback_checks.pram_search.as_ref().filter(|pram| {
+    fn status_after_history_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
+        if let Some(pram) = self.append_and_causal_cycle_checks.pram_search.as_ref().filter(|pram| {
             let is_known = *pram.answer() != OrderSearchStatus::Unsupported
-                || !self.fallback_checks.batch_only_guarantees.is_empty();
+                || !self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty();
             guarantee == Guarantee::Pram && is_known
         }) {
             return match pram.answer() {
@@ -284,11 +289,15 @@ impl ConsistencyCheck {
                 ),
             };
         }
-        if self.fallback_checks.batch_only_guarantees.contains(&guarantee) {
-            if !VISIBILITY_CHECKED_GUARANTEES.contains(&guarantee) {
+        if self.append_and_causal_cycle_checks.non_incremental_guarantees.contains(&guarantee) {
+            if !SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(&guarantee) {
                 return GuaranteeStatus::Undecided(APPENDS_UNCHECKED_REASON.to_string());
             }
-            let visible = self.fallback_checks.append_sessions_result.as_ref().and_then(Option::as_ref);
+            let visible = self
+                .append_and_causal_cycle_checks
+                .append_visibility_check_result
+                .as_ref()
+                .and_then(Option::as_ref);
             return match visible.map(|visible| visible.violations.iter().any(|(one, _)| *one == guarantee)) {
                 Some(true) => GuaranteeStatus::Broken { at: u64::MAX },
                 Some(false) => GuaranteeStatus::Holds,
@@ -299,7 +308,7 @@ impl ConsistencyCheck {
             && watched.guarantees.contains(&guarantee)
         {
             return match reordering.has_causal_cycle {
-                true if is_causal_variant(guarantee) => GuaranteeStatus::Broken { at: u64::MAX },
+                true if is_causal_consistency_variant(guarantee) => GuaranteeStatus::Broken { at: u64::MAX },
                 true => GuaranteeStatus::Undecided(CAUSAL_CYCLE_REASON.to_string()),
                 false => watched.replayer.checker.status_at(guarantee, u64::MAX),
             };
@@ -319,9 +328,9 @@ impl ConsistencyCheck {
         for (guarantee, _) in
             self.results_by_guarantee.iter().filter(|(one, found)| self.is_awaiting_final_result(*one, found))
         {
-            let finding = match self.status_after_replay(*guarantee) {
+            let finding = match self.status_after_history_replay(*guarantee) {
                 GuaranteeStatus::Undecided(_)
-                    if *guarantee == Guarantee::Pram && self.can_search_for_pram(history) =>
+                    if *guarantee == Guarantee::Pram && self.can_pram_use_search_fallback(history) =>
                 {
                     search = true;
                     continue;
@@ -332,7 +341,10 @@ impl ConsistencyCheck {
                 }),
                 GuaranteeStatus::Undecided(why) => ConsistencyResult::Undecided(why),
                 GuaranteeStatus::Broken { .. }
-                    if !self.fallback_checks.batch_only_guarantees.contains(guarantee)
+                    if !self
+                        .append_and_causal_cycle_checks
+                        .non_incremental_guarantees
+                        .contains(guarantee)
                         && self.could_violation_be_spurious(*guarantee) =>
                 {
                     ConsistencyResult::Undecided(AMBIGUOUS_APPENDS_REASON.to_string())
@@ -342,31 +354,31 @@ impl ConsistencyCheck {
             found.push((*guarantee, finding));
         }
         if search {
-            self.fallback_checks.pram_search =
+            self.append_and_causal_cycle_checks.pram_search =
                 Some(PramOrderSearch::new(self.normalized_or_original(history), &self.options));
         }
         for (guarantee, finding) in found {
             if self.wants_counterexamples && matches!(finding, ConsistencyResult::Broken(_)) {
-                self.awaiting_counterexample.push_back(guarantee);
+                self.violations_awaiting_counterexample.push_back(guarantee);
             }
             self.set_result(guarantee, finding);
         }
     }
 
     /// Whether PRAM can fall back to a search when reads are ambiguous.
-    fn can_search_for_pram(&self, history: &History) -> bool {
+    fn can_pram_use_search_fallback(&self, history: &History) -> bool {
         let is_cell = self.model.is_register_like();
         let is_small = history.operations().len() <= MAX_PRAM_SEARCH_OPERATIONS;
         is_cell
             && is_small
-            && self.fallback_checks.pram_search.is_none()
-            && self.fallback_checks.batch_only_guarantees.is_empty()
+            && self.append_and_causal_cycle_checks.pram_search.is_none()
+            && self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty()
     }
 
     /// Whether a guarantee has no finding yet and is not waiting for a search.
     fn is_awaiting_final_result(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
         let searched = || {
-            self.fallback_checks
+            self.append_and_causal_cycle_checks
                 .pram_search
                 .as_ref()
                 .is_some_and(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -378,7 +390,7 @@ impl ConsistencyCheck {
     /// Whether a violation could be an artefact of how repeated pieces were matched to their appends.
     fn could_violation_be_spurious(&self, guarantee: Guarantee) -> bool {
         let counted = matches!(guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation);
-        self.normalized_history.has_ambiguous_appends && !counted
+        self.normalized_history.has_ambiguous_append_matching && !counted
     }
 
     fn set_result(&mut self, guarantee: Guarantee, finding: ConsistencyResult) {
@@ -394,7 +406,7 @@ impl ConsistencyCheck {
         let watch = &self.check_in_real_time_order.as_ref()?.replayer.checker;
         match guarantee {
             Guarantee::BoundedStaleness => {
-                let (versions, time) = watch.stalest_reads()?;
+                let (versions, time) = watch.stalest_by_versions_and_time()?;
                 Some(explanation::describe_staleness(
                     versions.versions,
                     time.time,
@@ -424,14 +436,15 @@ impl ConsistencyCheck {
             let proof = explain.proof(history);
             self.set_result(guarantee, ConsistencyResult::Broken(Some(proof)));
             self.counterexample_search = None;
-            self.awaiting_counterexample.pop_front();
+            self.violations_awaiting_counterexample.pop_front();
         }
     }
 
     fn start_counterexample_search(&self, history: &History, guarantee: Guarantee) -> CounterexampleSearch {
         let effective = self.normalized_or_original(history);
         let whole = |effective: &History| {
-            let (all, figures) = (CounterexampleSuspects::ShrinkFromAllOperations, ExpectedTotals::default());
+            let (all, figures) =
+                (CounterexampleShrinkStart::ShrinkFromAllOperations, CounterBoundsAndBankTotal::default());
             CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -442,19 +455,26 @@ impl ConsistencyCheck {
                 figures,
             )
         };
-        if guarantee == Guarantee::Pram && self.fallback_checks.pram_search.is_some() {
+        if guarantee == Guarantee::Pram && self.append_and_causal_cycle_checks.pram_search.is_some() {
             // Use the original history if it has appends, and otherwise the one without the synthetic initial writes.
-            let effective =
-                if self.fallback_checks.batch_only_guarantees.is_empty() { effective } else { history };
-            return whole(effective).using_pram_search();
+            let effective = if self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty() {
+                effective
+            } else {
+                history
+            };
+            return whole(effective).with_pram_checked_by_search();
         }
-        if self.fallback_checks.batch_only_guarantees.contains(&guarantee) {
-            let visible = self.fallback_checks.append_sessions_result.as_ref().and_then(Option::as_ref);
+        if self.append_and_causal_cycle_checks.non_incremental_guarantees.contains(&guarantee) {
+            let visible = self
+                .append_and_causal_cycle_checks
+                .append_visibility_check_result
+                .as_ref()
+                .and_then(Option::as_ref);
             let broken =
                 visible.iter().flat_map(|visible| &visible.violations).find(|(one, _)| *one == guarantee);
             let suspects = broken
-                .map_or(CounterexampleSuspects::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
-            let figures = ExpectedTotals::default();
+                .map_or(CounterexampleShrinkStart::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
+            let figures = CounterBoundsAndBankTotal::default();
             return CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -504,12 +524,12 @@ impl ConsistencyCheck {
             }
             OrderSearchStatus::Violated if self.could_violation_be_spurious(Guarantee::Sequential) => {
                 // Search the original history, whose appends need no matching.
-                self.normalized_history = NormalizedHistory { history_if_changed: None, has_ambiguous_appends: false };
-                self.sequential_search = Some(sequential::generic_model_search(self.model, history, &self.options));
+                self.normalized_history = NormalizedHistory { history_if_changed: None, has_ambiguous_append_matching: false };
+                self.sequential_search = Some(sequential::new_general_order_search(self.model, history, &self.options));
                 return;
             }
             OrderSearchStatus::Violated => {
-                self.awaiting_counterexample.extend(self.wants_counterexamples.then_some(Guarantee::Sequential));
+                self.violations_awaiting_counterexample.extend(self.wants_counterexamples.then_some(Guarantee::Sequential));
                 ConsistencyResult::Broken(None)
             }
             OrderSearchStatus::LimitExceeded => ConsistencyResult::Undecided(

@@ -25,9 +25,9 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{OUT_OF_MEMORY_REASON, VectorClock, VectorClockEntryLimit};
-use super::{ConditionInterval, CounterexampleSuspects, FirstViolationByGuarantee};
+use super::{AnomalyInterval, CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::history::{History, Operation, Outcome};
-use crate::models::{SetCall, SetModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{SetCall, SetModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::Guarantee;
 use crate::value::Value;
 
@@ -87,12 +87,12 @@ pub(super) struct GrowOnlySetChecker {
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
     /// Position of the first removal.
-    first_removal_at: Option<u64>,
+    first_removal_position: Option<u64>,
     /// Position of the first read whose writer is ambiguous.
-    first_ambiguous_read_at: Option<u64>,
-    pub lost_element_intervals: Vec<ConditionInterval>,
+    first_ambiguous_read_position: Option<u64>,
+    pub lost_element_intervals: Vec<AnomalyInterval>,
     /// Position of the first completed read.
-    first_read_at: Option<u64>,
+    first_completed_read_position: Option<u64>,
     /// Elements that are known in advance to be added more than once.
     repeatedly_added_elements: BTreeSet<(Option<Arc<str>>, Value)>,
 }
@@ -119,13 +119,13 @@ impl GrowOnlySetChecker {
     /// The reason why a guarantee is undecided at `position`, if it is.
     pub(super) fn undecided_reason(&self, guarantee: Guarantee, position: u64) -> Option<String> {
         let by_then = |since: Option<u64>| since.is_some_and(|since| since <= position);
-        if by_then(self.first_removal_at) {
+        if by_then(self.first_removal_position) {
             return Some(
                 "the history removes elements, but this guarantee is only checked for grow-only sets"
                     .to_string(),
             );
         }
-        if !by_then(self.first_read_at) {
+        if !by_then(self.first_completed_read_position) {
             return Some("the history has no completed reads".to_string());
         }
         if matches!(guarantee, Guarantee::NoLostOrStaleElement | Guarantee::NoLostWrite) {
@@ -139,7 +139,7 @@ impl GrowOnlySetChecker {
         if matches!(guarantee, Guarantee::ReadYourWrites | Guarantee::MonotonicReads) {
             return None;
         }
-        by_then(self.first_ambiguous_read_at).then(|| {
+        by_then(self.first_ambiguous_read_position).then(|| {
             "some elements were added more than once, so it is unclear which addition a read observed"
                 .to_string()
         })
@@ -177,7 +177,7 @@ impl GrowOnlySetChecker {
                 (operation.invoked, format!("process {process} {why}"))
             });
         }
-        match model_call_as_invoked(&SetModel, operation) {
+        match model_call_ignoring_outcome(&SetModel, operation) {
             Some(SetCall::Add(value)) => {
                 let element = self.intern_element(&operation.key, &value);
                 let own_session = &mut self.sessions[session as usize];
@@ -187,7 +187,7 @@ impl GrowOnlySetChecker {
                     own_session.addition_count,
                     if kept { own_session.causal_past.clone() } else { VectorClock::default() },
                 );
-                self.vector_clock_entry_count += causal_past.len();
+                self.vector_clock_entry_count += causal_past.entry_count();
                 if self.vector_clock_entry_count > self.clock_entry_limit.0 {
                     self.uncheckable_position_and_reason
                         .get_or_insert_with(|| (operation.invoked, OUT_OF_MEMORY_REASON.to_string()));
@@ -202,7 +202,7 @@ impl GrowOnlySetChecker {
                 self.elements[element as usize].additions.push(added);
             }
             Some(SetCall::Remove(_)) => {
-                self.first_removal_at.get_or_insert(operation.invoked);
+                self.first_removal_position.get_or_insert(operation.invoked);
             }
             _ => {}
         }
@@ -216,7 +216,8 @@ impl GrowOnlySetChecker {
         violations: &mut FirstViolationByGuarantee,
     ) {
         let operation = &history.operations()[op_index as usize];
-        if matches!(operation.outcome, Outcome::Unknown | Outcome::Pending) || self.first_removal_at.is_some()
+        if matches!(operation.outcome, Outcome::Unknown | Outcome::Pending)
+            || self.first_removal_position.is_some()
         {
             return;
         }
@@ -225,17 +226,22 @@ impl GrowOnlySetChecker {
             self.sessions[session as usize].pending_op_index = None;
         }
         let position = operation.completed.unwrap_or(operation.invoked);
-        match (model_call_as_invoked(&SetModel, operation), model_call_with_outcome(&SetModel, operation)) {
+        match (
+            model_call_ignoring_outcome(&SetModel, operation),
+            model_call_unless_failed(&SetModel, operation),
+        ) {
             (Some(SetCall::Add(value)), known) => {
                 let element = self.intern_element(&operation.key, &value);
                 let succeeded = known.is_some();
-                self.complete_addition(session, element, op_index, position, succeeded, violations);
+                self.on_element_addition_completed(
+                    session, element, op_index, position, succeeded, violations,
+                );
             }
             (_, Some(SetCall::Read(Some(seen)))) => {
                 self.check_set_read(operation, session, op_index, &seen, violations)
             }
             (_, Some(SetCall::Contains(value, Some(seen)))) => {
-                self.first_read_at.get_or_insert(position);
+                self.first_completed_read_position.get_or_insert(position);
                 let element = self.intern_element(&operation.key, &value);
                 self.record_observation(operation, session, op_index, element, seen, violations);
             }
@@ -244,7 +250,7 @@ impl GrowOnlySetChecker {
     }
 
     /// Handles a completed addition.
-    fn complete_addition(
+    fn on_element_addition_completed(
         &mut self,
         session: u32,
         element_id: u32,
@@ -263,9 +269,9 @@ impl GrowOnlySetChecker {
             if let Some((_, by)) = element.first_presence_time_and_op.filter(|_| element.additions.is_empty())
             {
                 let suspect_operations =
-                    CounterexampleSuspects::ShrinkFromOperations(smallvec![op_index, by]);
-                violations.record_for_all_guarantees(position, &suspect_operations);
-                self.lost_element_intervals.push(ConditionInterval {
+                    CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, by]);
+                violations.record_violation_of_all_guarantees(position, &suspect_operations);
+                self.lost_element_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations,
@@ -291,7 +297,7 @@ impl GrowOnlySetChecker {
         returned_elements: &[Value],
         violations: &mut FirstViolationByGuarantee,
     ) {
-        self.first_read_at.get_or_insert(operation.completed.unwrap_or(operation.invoked));
+        self.first_completed_read_position.get_or_insert(operation.completed.unwrap_or(operation.invoked));
         let mut shown: Vec<u32> =
             returned_elements.iter().map(|value| self.intern_element(&operation.key, value)).collect();
         shown.sort_unstable();
@@ -327,7 +333,7 @@ impl GrowOnlySetChecker {
             elements,
             sessions,
             lost_element_intervals,
-            first_ambiguous_read_at,
+            first_ambiguous_read_position,
             uncheckable_position_and_reason,
             vector_clock_entry_count,
             clock_entry_limit,
@@ -337,13 +343,15 @@ impl GrowOnlySetChecker {
         if element.additions.is_empty() {
             let found: SmallVec<[u32; 6]> =
                 std::iter::once(op_index).chain(element.failed_additions.iter().copied()).collect();
-            lost_element_intervals.push(ConditionInterval {
+            lost_element_intervals.push(AnomalyInterval {
                 start_position: position,
                 end_position: None,
-                suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found.clone()),
+                suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
             });
-            violations
-                .record_for_all_guarantees(position, &CounterexampleSuspects::ShrinkFromOperations(found));
+            violations.record_violation_of_all_guarantees(
+                position,
+                &CounterexampleShrinkStart::ShrinkFromOperations(found),
+            );
             return;
         }
         element.first_presence_time_and_op.get_or_insert((position + 1, op_index));
@@ -373,7 +381,7 @@ impl GrowOnlySetChecker {
                 own_session.causal_past.raise_to_at_least(one.session, one.sequence_number);
             }
             _ => {
-                first_ambiguous_read_at.get_or_insert(position);
+                first_ambiguous_read_position.get_or_insert(position);
             }
         }
     }
@@ -394,7 +402,7 @@ impl GrowOnlySetChecker {
             let mut found: SmallVec<[u32; 6]> = smallvec![op_index];
             found.extend(element.additions.iter().map(|added| added.op_index));
             found.extend_from_slice(others);
-            CounterexampleSuspects::ShrinkFromOperations(found)
+            CounterexampleShrinkStart::ShrinkFromOperations(found)
         };
         if let Some((_, by)) =
             element.first_presence_time_and_op.filter(|(known, _)| *known < read_invoked_at)
@@ -402,7 +410,7 @@ impl GrowOnlySetChecker {
             violations.record(Guarantee::NoLostOrStaleElement, position, these(&[by]));
         }
         if self.uncheckable_position_and_reason.is_some() {
-            self.mark_if_lost(op_index, element_id, position, read_invoked_at);
+            self.mark_element_if_lost(op_index, element_id, position, read_invoked_at);
             return;
         }
         if let Some(by) = seen_by {
@@ -414,11 +422,19 @@ impl GrowOnlySetChecker {
                 violations.record(Guarantee::ReadYourWrites, position, these(&[]));
             }
             if own || own_session.latest_observed_additions.get(added.session) >= added.sequence_number {
-                violations.record(Guarantee::Pram, position, CounterexampleSuspects::ShrinkFromAllOperations);
+                violations.record(
+                    Guarantee::Pram,
+                    position,
+                    CounterexampleShrinkStart::ShrinkFromAllOperations,
+                );
             }
             if own_session.causal_past.get(added.session) >= added.sequence_number {
                 for guarantee in [Guarantee::Causal, Guarantee::WeakCausal, Guarantee::CausalConvergence] {
-                    violations.record(guarantee, position, CounterexampleSuspects::ShrinkFromAllOperations);
+                    violations.record(
+                        guarantee,
+                        position,
+                        CounterexampleShrinkStart::ShrinkFromAllOperations,
+                    );
                 }
             }
             if seen_by.is_none()
@@ -427,7 +443,7 @@ impl GrowOnlySetChecker {
                 violations.record(
                     Guarantee::MonotonicWrites,
                     position,
-                    CounterexampleSuspects::ShrinkFromAllOperations,
+                    CounterexampleShrinkStart::ShrinkFromAllOperations,
                 );
             }
         }
@@ -437,7 +453,8 @@ impl GrowOnlySetChecker {
                 .get(&element_id)
                 .is_some_and(|(count, _)| *count < own_session.latest_observed_additions.get(other as u32))
         };
-        let is_open = seen_by.is_none() && violations.is_still_checked(Guarantee::WritesFollowReads);
+        let is_open =
+            seen_by.is_none() && violations.is_requested_and_unviolated(Guarantee::WritesFollowReads);
         if is_open
             && element.first_presence_time_and_op.is_some()
             && self.sessions.iter().enumerate().any(was_seen_before)
@@ -445,15 +462,15 @@ impl GrowOnlySetChecker {
             violations.record(
                 Guarantee::WritesFollowReads,
                 position,
-                CounterexampleSuspects::ShrinkFromAllOperations,
+                CounterexampleShrinkStart::ShrinkFromAllOperations,
             );
         }
-        self.mark_if_lost(op_index, element_id, position, read_invoked_at);
+        self.mark_element_if_lost(op_index, element_id, position, read_invoked_at);
     }
 
     /// Marks the element as lost if it was acknowledged before this read, which lacked it, began, and no later read
     /// contains it.
-    fn mark_if_lost(&mut self, op_index: u32, element_id: u32, position: u64, read_invoked_at: u64) {
+    fn mark_element_if_lost(&mut self, op_index: u32, element_id: u32, position: u64, read_invoked_at: u64) {
         let Self { elements, lost_element_intervals, .. } = self;
         let element = &mut elements[element_id as usize];
         if element.acknowledged_at.is_some_and(|acknowledged| acknowledged < read_invoked_at) {
@@ -465,10 +482,10 @@ impl GrowOnlySetChecker {
                 let found = std::iter::once(op_index)
                     .chain(element.additions.iter().map(|added| added.op_index))
                     .collect();
-                lost_element_intervals.push(ConditionInterval {
+                lost_element_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found),
+                    suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found),
                 });
             }
         }

@@ -11,7 +11,7 @@ use super::convergence::{ConvergenceChecker, ConvergentDataType};
 use super::grow_only_set::GrowOnlySetChecker;
 use super::proof::CounterexampleSearch;
 use super::reads_from::{
-    CompletionEffect, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
+    CompletionEffectOnGraph, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
 };
 use super::recency::{StaleReadChecker, Staleness};
 use super::reorder::AmbiguousWriters;
@@ -19,12 +19,12 @@ use super::session_views::SessionViewChecker;
 use super::sessions::SessionGuaranteeChecker;
 use super::sums::{BalanceConservationChecker, CounterBoundsChecker};
 use super::{
-    ConditionInterval, ConsistencyOptions, CounterexampleSuspects, EventTimes, FirstViolationByGuarantee,
-    OpIndexes,
+    AnomalyInterval, ConsistencyOptions, CounterexampleShrinkStart, EventTimestampsByPosition,
+    FirstViolationByGuarantee, OpIndexes,
 };
-use crate::history::{History, Operation, ordered_events};
+use crate::history::{History, Operation, ordered_invocations_and_completions};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::ExpectedTotals;
+use crate::proof::CounterBoundsAndBankTotal;
 
 /// The status of a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,7 +58,10 @@ enum CheckersByDataType {
     Set(Box<GrowOnlySetChecker>),
     Counter(BTreeMap<Option<Arc<str>>, CounterBoundsChecker>),
     /// The checker of each bank, and the template for a new one.
-    Bank(BTreeMap<Option<Arc<str>>, BalanceConservationChecker>, BalanceConservationChecker),
+    BankCheckersAndTemplate(
+        BTreeMap<Option<Arc<str>>, BalanceConservationChecker>,
+        BalanceConservationChecker,
+    ),
     Unsupported,
 }
 
@@ -87,7 +90,7 @@ pub(super) const REAL_TIME_GUARANTEES: [Guarantee; 3] =
     [Guarantee::RegularRegister, Guarantee::BoundedStaleness, Guarantee::NoLostWrite];
 
 /// The guarantees that a [`IncrementalConsistencyChecker`] can check for `model`.
-pub(super) fn incremental_guarantees(model: DataModelName) -> Vec<Guarantee> {
+pub(super) fn incrementally_checkable_guarantees(model: DataModelName) -> Vec<Guarantee> {
     let (sessions, recency) = (SESSION_ORDER_GUARANTEES.iter(), REAL_TIME_GUARANTEES.iter());
     match model {
         DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv => {
@@ -133,7 +136,7 @@ impl IncrementalConsistencyChecker {
                 CheckersByDataType::Set(Box::new(GrowOnlySetChecker::new(limit)))
             }
             DataModelName::Counter => CheckersByDataType::Counter(BTreeMap::new()),
-            DataModelName::Bank => CheckersByDataType::Bank(
+            DataModelName::Bank => CheckersByDataType::BankCheckersAndTemplate(
                 BTreeMap::new(),
                 BalanceConservationChecker::new(options.accounts.as_ref()),
             ),
@@ -151,7 +154,7 @@ impl IncrementalConsistencyChecker {
     }
 
     /// Supplies facts that are known in advance because the history is complete.
-    pub(super) fn with_known_ambiguities(mut self, ambiguities: &AmbiguousWriters) -> Self {
+    pub(super) fn with_known_ambiguous_writers(mut self, ambiguities: &AmbiguousWriters) -> Self {
         match &mut self.data_type_checkers {
             CheckersByDataType::Registers(cells) => {
                 cells.reads_from.set_known_ambiguous_operations(ambiguities.ambiguous_op_indexes.clone())
@@ -160,7 +163,7 @@ impl IncrementalConsistencyChecker {
                 elements.set_repeatedly_added_elements(ambiguities.repeatedly_added_elements.clone())
             }
             CheckersByDataType::Counter(_)
-            | CheckersByDataType::Bank(..)
+            | CheckersByDataType::BankCheckersAndTemplate(..)
             | CheckersByDataType::Unsupported => {}
         }
         self
@@ -187,7 +190,7 @@ impl IncrementalConsistencyChecker {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_invoke(history, op_index);
             }
-            CheckersByDataType::Bank(..) | CheckersByDataType::Unsupported => {}
+            CheckersByDataType::BankCheckersAndTemplate(..) | CheckersByDataType::Unsupported => {}
         }
         if let Some(convergence) = &mut self.convergence_checker {
             convergence.on_invoke(history, op_index);
@@ -205,7 +208,7 @@ impl IncrementalConsistencyChecker {
                 let key = history.operations()[op_index as usize].key.clone();
                 counters.entry(key).or_default().on_complete(history, op_index, violations);
             }
-            CheckersByDataType::Bank(banks, first) => {
+            CheckersByDataType::BankCheckersAndTemplate(banks, first) => {
                 let key = history.operations()[op_index as usize].key.clone();
                 banks.entry(key).or_insert_with(|| first.clone()).on_complete(history, op_index, violations);
             }
@@ -222,7 +225,7 @@ impl IncrementalConsistencyChecker {
             CheckersByDataType::Set(elements) => elements.estimated_steps_to_check(operation),
             CheckersByDataType::Registers(cells) => cells.reads_from.session_by_process.len() as u64 / 32,
             CheckersByDataType::Counter(_)
-            | CheckersByDataType::Bank(..)
+            | CheckersByDataType::BankCheckersAndTemplate(..)
             | CheckersByDataType::Unsupported => 0,
         }
     }
@@ -250,8 +253,8 @@ impl IncrementalConsistencyChecker {
         // Later reads can undo these violations, so the counterexample must consider the whole prefix.
         let whole = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         let at = if whole { position } else { since };
-        let mut figures = ExpectedTotals::default();
-        if let CounterexampleSuspects::ExactCounterexample(op_indexes) = suspects
+        let mut figures = CounterBoundsAndBankTotal::default();
+        if let CounterexampleShrinkStart::ExactCounterexample(op_indexes) = suspects
             && let Some(op_index) = op_indexes.last()
         {
             figures.counter_read_bounds = self.counter_read_bounds(*op_index);
@@ -261,15 +264,15 @@ impl IncrementalConsistencyChecker {
     }
 
     /// The stalest reads so far, by versions and by time.
-    pub fn stalest_reads(&self) -> Option<(Staleness, Staleness)> {
+    pub fn stalest_by_versions_and_time(&self) -> Option<(Staleness, Staleness)> {
         let CheckersByDataType::Registers(cells) = &self.data_type_checkers else { return None };
         let recency = cells.stale_read_checker.as_ref()?;
-        Some((recency.stalest_read_by_versions, recency.stalest_read_by_time))
+        Some((recency.max_staleness_by_version_count, recency.stalest_read_by_time))
     }
 
     /// The longest time after writes ceased at which reads still disagreed.
     pub(super) fn longest_divergence_time(&self) -> Option<u64> {
-        self.convergence_checker.as_ref().map(|convergence| convergence.longest_divergence_time)
+        self.convergence_checker.as_ref().map(|convergence| convergence.longest_divergence_after_writes)
     }
 
     /// The bounds on the counter read at this index of the history.
@@ -280,12 +283,14 @@ impl IncrementalConsistencyChecker {
 
     /// A bank's expected total, if known.
     fn expected_bank_total(&self, key: &Option<Arc<str>>) -> Option<i128> {
-        let CheckersByDataType::Bank(banks, _) = &self.data_type_checkers else { return None };
+        let CheckersByDataType::BankCheckersAndTemplate(banks, _) = &self.data_type_checkers else {
+            return None;
+        };
         banks.get(key)?.expected_total()
     }
 
     /// The periods of violation, for guarantees whose violations can be temporary.
-    fn violation_intervals(&self, guarantee: Guarantee) -> &[ConditionInterval] {
+    fn violation_intervals(&self, guarantee: Guarantee) -> &[AnomalyInterval] {
         match (guarantee, &self.data_type_checkers, &self.convergence_checker) {
             (Guarantee::Convergent, _, Some(convergence)) => &convergence.divergence_intervals,
             (Guarantee::NoLostWrite, CheckersByDataType::Registers(cells), _) => {
@@ -299,7 +304,7 @@ impl IncrementalConsistencyChecker {
     }
 
     /// The start and suspects of the violation in force at `position`, if any.
-    fn violation_at(&self, guarantee: Guarantee, position: u64) -> Option<(u64, &CounterexampleSuspects)> {
+    fn violation_at(&self, guarantee: Guarantee, position: u64) -> Option<(u64, &CounterexampleShrinkStart)> {
         let in_spans = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         if in_spans && self.violations.requested_guarantees.contains(&guarantee) {
             let span = self.violation_intervals(guarantee).iter().find(|span| span.contains(position))?;
@@ -328,7 +333,7 @@ impl IncrementalConsistencyChecker {
         match &self.data_type_checkers {
             CheckersByDataType::Registers(cells) => cells.undecided_reason(guarantee, position),
             CheckersByDataType::Set(elements) => elements.undecided_reason(guarantee, position),
-            CheckersByDataType::Bank(..) | CheckersByDataType::Counter(_) => None,
+            CheckersByDataType::BankCheckersAndTemplate(..) | CheckersByDataType::Counter(_) => None,
             CheckersByDataType::Unsupported => {
                 Some("this guarantee does not apply to this kind of object".to_string())
             }
@@ -341,7 +346,7 @@ impl RegisterCheckers {
         &mut self,
         history: &History,
         op_index: u32,
-        times: &EventTimes,
+        times: &EventTimestampsByPosition,
         violations: &mut FirstViolationByGuarantee,
     ) {
         let operation = &history.operations()[op_index as usize];
@@ -353,15 +358,16 @@ impl RegisterCheckers {
             return;
         }
         match self.reads_from.on_complete(history, op_index) {
-            Some(CompletionEffect::ReadOrWrote { session, operation: step }) => {
+            Some(CompletionEffectOnGraph::ReadOrWrote { session, operation: step }) => {
                 if step.read_source == Some(ReadSource::NeverWritten) {
                     let mut found: OpIndexes = smallvec![step.op_index];
-                    if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_still_checked(*one)) {
+                    if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_requested_and_unviolated(*one))
+                    {
                         found.extend(self.reads_from.failed_writers_of_value(history, step.op_index));
-                        record_session_violations(
+                        violate_all_session_guarantees(
                             violations,
                             at,
-                            &CounterexampleSuspects::ShrinkFromOperations(found),
+                            &CounterexampleShrinkStart::ShrinkFromOperations(found),
                         );
                     }
                 }
@@ -374,11 +380,11 @@ impl RegisterCheckers {
                     views.check_operation(reads_from, session, step, at, violations);
                 }
             }
-            Some(CompletionEffect::ObservedWriteFailed { op_index, observer_op_index }) => {
-                record_session_violations(
+            Some(CompletionEffectOnGraph::WriteFailedAfterBeingRead { op_index, observer_op_index }) => {
+                violate_all_session_guarantees(
                     violations,
                     at,
-                    &CounterexampleSuspects::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
+                    &CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
                 );
             }
             None => {}
@@ -394,7 +400,9 @@ impl RegisterCheckers {
                     "the appended values are not all distinct, so it is unclear which appends a read observed"
                         .to_string(),
                 )
-            } else if guarantee == Guarantee::NoLostWrite && by_then(recency.lost_writes_ambiguous_since) {
+            } else if guarantee == Guarantee::NoLostWrite
+                && by_then(recency.first_failed_observed_write_position)
+            {
                 Some(
                     "a read returned a value that a failed write had also tried to write, so it is unclear which \
                      write the read observed"
@@ -434,10 +442,10 @@ impl RegisterCheckers {
 }
 
 /// Records a violation of all session-order guarantees, for a read of a value that was never written.
-fn record_session_violations(
+fn violate_all_session_guarantees(
     violations: &mut FirstViolationByGuarantee,
     position: u64,
-    suspects: &CounterexampleSuspects,
+    suspects: &CounterexampleShrinkStart,
 ) {
     for guarantee in SESSION_ORDER_GUARANTEES {
         violations.record(guarantee, position, suspects.clone());
@@ -445,15 +453,19 @@ fn record_session_violations(
 }
 
 /// Replays a complete history into a [`IncrementalConsistencyChecker`] in bounded steps.
-pub(super) struct HistoryReplay {
+pub(super) struct HistoryToCheckerReplay {
     pub checker: IncrementalConsistencyChecker,
     events_to_replay: Vec<(u64, u32, bool)>,
     replayed_event_count: usize,
 }
 
-impl HistoryReplay {
+impl HistoryToCheckerReplay {
     pub(super) fn new(checker: IncrementalConsistencyChecker, history: &History) -> Self {
-        Self { checker, events_to_replay: ordered_events(history.operations()), replayed_event_count: 0 }
+        Self {
+            checker,
+            events_to_replay: ordered_invocations_and_completions(history.operations()),
+            replayed_event_count: 0,
+        }
     }
 
     /// Replays events until `steps_left` steps are used up. Returns true once all have been replayed.
@@ -481,7 +493,7 @@ impl HistoryReplay {
     }
 
     /// Discards the events, so that nothing is replayed.
-    pub(super) fn discard_events(&mut self) {
+    pub(super) fn discard_events_to_replay(&mut self) {
         self.events_to_replay.clear();
     }
 }

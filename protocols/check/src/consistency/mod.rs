@@ -72,7 +72,7 @@ pub struct ConsistencyOptions {
     /// [`Guarantee::Convergent`].
     pub settle: u64,
     /// The timestamps of the events.
-    pub times: EventTimes,
+    pub times: EventTimestampsByPosition,
     /// A map of a bank's initial balances, if known.
     pub accounts: Option<Value>,
     /// The number of synthetic operations at the start of the history that only set initial values.
@@ -99,14 +99,14 @@ impl StalenessBound {
 
 /// The times of a history's events: timestamps if there is a clock, and otherwise the positions themselves.
 #[derive(Clone, Debug, Default)]
-pub struct EventTimes {
+pub struct EventTimestampsByPosition {
     /// Pairs of position and timestamp, sorted by position.
     timestamps_by_position: Option<Arc<Vec<(u64, u64)>>>,
     /// The offset to subtract from a position before looking it up.
     position_offset: u64,
 }
 
-impl EventTimes {
+impl EventTimestampsByPosition {
     /// Creates a clock from pairs of position and timestamp in nanoseconds, sorted by position.
     pub fn from_timestamps(clock: impl IntoIterator<Item = (u64, u64)>) -> Self {
         Self { timestamps_by_position: Some(Arc::new(clock.into_iter().collect())), position_offset: 0 }
@@ -132,7 +132,7 @@ impl EventTimes {
     }
 
     /// The time of the last event at or before `position`.
-    fn time_at(&self, position: u64) -> u64 {
+    fn time_at_history_position(&self, position: u64) -> u64 {
         let position = position.saturating_sub(self.position_offset);
         let Some(clock) = &self.timestamps_by_position else { return position };
         let upto = clock.partition_point(|(other, _)| *other <= position);
@@ -141,7 +141,8 @@ impl EventTimes {
 
     /// The time elapsed between two positions.
     fn elapsed_between(&self, from_position: u64, to_position: u64) -> u64 {
-        self.time_at(to_position).saturating_sub(self.time_at(from_position))
+        self.time_at_history_position(to_position)
+            .saturating_sub(self.time_at_history_position(from_position))
     }
 }
 
@@ -150,7 +151,7 @@ type OpIndexes = SmallVec<[u32; 6]>;
 
 /// The operations from which a counterexample is shrunk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum CounterexampleSuspects {
+enum CounterexampleShrinkStart {
     /// Shrinking starts from these operations.
     ShrinkFromOperations(OpIndexes),
     /// Shrinking starts from all operations up to the violation.
@@ -161,13 +162,13 @@ enum CounterexampleSuspects {
 
 /// A period between two positions during which some condition held, such as a write being missing.
 #[derive(Clone, Debug)]
-struct ConditionInterval {
+struct AnomalyInterval {
     start_position: u64,
     end_position: Option<u64>,
-    suspect_operations: CounterexampleSuspects,
+    suspect_operations: CounterexampleShrinkStart,
 }
 
-impl ConditionInterval {
+impl AnomalyInterval {
     fn contains(&self, position: u64) -> bool {
         self.start_position <= position && self.end_position.is_none_or(|until| until > position)
     }
@@ -177,7 +178,7 @@ impl ConditionInterval {
 #[derive(Clone, Debug, Default)]
 struct FirstViolationByGuarantee {
     requested_guarantees: Vec<Guarantee>,
-    recorded_violations: Vec<(Guarantee, u64, CounterexampleSuspects)>,
+    recorded_violations: Vec<(Guarantee, u64, CounterexampleShrinkStart)>,
 }
 
 impl FirstViolationByGuarantee {
@@ -186,24 +187,24 @@ impl FirstViolationByGuarantee {
     }
 
     /// Whether the guarantee was requested and has not been violated yet.
-    fn is_still_checked(&self, guarantee: Guarantee) -> bool {
+    fn is_requested_and_unviolated(&self, guarantee: Guarantee) -> bool {
         self.requested_guarantees.contains(&guarantee) && self.first_violation_of(guarantee).is_none()
     }
 
-    fn first_violation_of(&self, guarantee: Guarantee) -> Option<(u64, &CounterexampleSuspects)> {
+    fn first_violation_of(&self, guarantee: Guarantee) -> Option<(u64, &CounterexampleShrinkStart)> {
         let found = self.recorded_violations.iter().find(|(broken, ..)| *broken == guarantee)?;
         Some((found.1, &found.2))
     }
 
     /// Records a violation at position `position`, unless an earlier one is known.
-    fn record(&mut self, guarantee: Guarantee, position: u64, suspects: CounterexampleSuspects) {
-        if self.is_still_checked(guarantee) {
+    fn record(&mut self, guarantee: Guarantee, position: u64, suspects: CounterexampleShrinkStart) {
+        if self.is_requested_and_unviolated(guarantee) {
             self.recorded_violations.push((guarantee, position, suspects));
         }
     }
 
     /// Records a violation of every requested guarantee.
-    fn record_for_all_guarantees(&mut self, position: u64, suspects: &CounterexampleSuspects) {
+    fn record_violation_of_all_guarantees(&mut self, position: u64, suspects: &CounterexampleShrinkStart) {
         for guarantee in self.requested_guarantees.clone() {
             self.record(guarantee, position, suspects.clone());
         }

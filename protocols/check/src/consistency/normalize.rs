@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::ConsistencyOptions;
 use crate::append_rewrite::rewrite_appends_as_cas;
 use crate::history::{History, Operation};
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome};
 use crate::names::DataModelName;
 use crate::value::Value;
 
@@ -16,7 +16,7 @@ pub(super) struct NormalizedHistory {
     pub history_if_changed: Option<History>,
     /// Whether repeated pieces were matched to their appends in one of several possible ways. A guarantee that holds
     /// then really holds, but a violation may be spurious.
-    pub has_ambiguous_appends: bool,
+    pub has_ambiguous_append_matching: bool,
 }
 
 /// Normalises a register or key-value history. Other histories are left unchanged.
@@ -25,18 +25,18 @@ pub(super) fn normalize_history(
     model: DataModelName,
     options: &ConsistencyOptions,
 ) -> NormalizedHistory {
-    let mut normalized = NormalizedHistory { history_if_changed: None, has_ambiguous_appends: false };
+    let mut normalized = NormalizedHistory { history_if_changed: None, has_ambiguous_append_matching: false };
     if !model.is_register_like() {
         return normalized;
     }
     if let Ok(Some(unfolded)) = rewrite_appends_as_cas(history) {
-        normalized.has_ambiguous_appends = has_duplicate_appends(history);
+        normalized.has_ambiguous_append_matching = has_duplicate_appends(history);
         normalized.history_if_changed = Some(unfolded.history);
     }
     if options.made_up > 0 {
         let current = normalized.history_if_changed.as_ref().unwrap_or(history);
         normalized.history_if_changed =
-            without_initial_writes(current, options.made_up).or(normalized.history_if_changed);
+            without_synthetic_initial_writes(current, options.made_up).or(normalized.history_if_changed);
     }
     normalized
 }
@@ -50,11 +50,12 @@ fn has_duplicate_appends(history: &History) -> bool {
 }
 
 /// Removes the synthetic initial writes, and swaps each key's initial value with nil throughout the history.
-fn without_initial_writes(history: &History, synthetic_count: u32) -> Option<History> {
+fn without_synthetic_initial_writes(history: &History, synthetic_count: u32) -> Option<History> {
     let (first, rest) = history.operations().split_at_checked(synthetic_count as usize)?;
     let mut initial = BTreeMap::new();
     for operation in first {
-        let Some(RegisterCall::Write(value)) = model_call_as_invoked(&SingleValueModel::KeyValue, operation)
+        let Some(RegisterCall::Write(value)) =
+            model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
         else {
             return None;
         };

@@ -7,15 +7,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::appends::PramOrderSearch;
-use super::causal::is_causal_variant;
-use super::incremental::{HistoryReplay, IncrementalConsistencyChecker};
+use super::causal::is_causal_consistency_variant;
+use super::incremental::{HistoryToCheckerReplay, IncrementalConsistencyChecker};
 use super::reorder::reorder_by_reads_from;
 use super::sequential::{self, Decider, OrderSearchStatus};
-use super::{ConsistencyOptions, CounterexampleSuspects, GuaranteeStatus};
+use super::{ConsistencyOptions, CounterexampleShrinkStart, GuaranteeStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{Any, SingleValueModel};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::{ExpectedTotals, ProofCandidateOperations, ProofShrinker, ViolationProof};
+use crate::proof::{CounterBoundsAndBankTotal, ProofCandidateOperations, ProofShrinker, ViolationProof};
 use crate::value::Values;
 
 /// The steps after which a trial's search is abandoned as inconclusive.
@@ -23,7 +23,7 @@ const MAX_STEPS_PER_SHRINK_TRIAL: u64 = 100_000;
 
 /// A running check of a reduced history.
 enum ShrinkTrial {
-    Replay(Box<(HistoryReplay, History)>),
+    Replay(Box<(HistoryToCheckerReplay, History)>),
     OrderSearch(Box<dyn Decider>, u64),
 }
 
@@ -31,19 +31,19 @@ enum ShrinkTrial {
 pub struct CounterexampleSearch {
     guarantee: Guarantee,
     model: DataModelName,
-    options: ConsistencyOptions,
+    consistency_options: ConsistencyOptions,
     violation_position: u64,
     has_several_keys: bool,
-    expected_totals: ExpectedTotals,
+    expected_totals: CounterBoundsAndBankTotal,
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
     /// Whether each trial must first reorder its history: see [`super::reorder`].
-    ignores_real_time: bool,
+    reorders_history_before_each_trial: bool,
     /// Whether PRAM is checked by a search for each session.
     uses_pram_search: bool,
     /// Whether it remains to be confirmed that the initial suspects violate the guarantee on their own.
-    suspects_are_unconfirmed: bool,
+    needs_initial_suspects_check: bool,
     is_finished: bool,
 }
 
@@ -56,15 +56,15 @@ impl CounterexampleSearch {
         options: &ConsistencyOptions,
         history: &History,
         position: u64,
-        suspects: &CounterexampleSuspects,
-        expected_totals: ExpectedTotals,
+        suspects: &CounterexampleShrinkStart,
+        expected_totals: CounterBoundsAndBankTotal,
     ) -> Self {
         let candidate_operations: Vec<Operation> =
             history.operations().iter().map_while(|one| one.as_of_position(position)).collect();
         let mut keep =
-            vec![*suspects == CounterexampleSuspects::ShrinkFromAllOperations; candidate_operations.len()];
-        if let CounterexampleSuspects::ShrinkFromOperations(op_indexes)
-        | CounterexampleSuspects::ExactCounterexample(op_indexes) = suspects
+            vec![*suspects == CounterexampleShrinkStart::ShrinkFromAllOperations; candidate_operations.len()];
+        if let CounterexampleShrinkStart::ShrinkFromOperations(op_indexes)
+        | CounterexampleShrinkStart::ExactCounterexample(op_indexes) = suspects
         {
             for op_index in op_indexes {
                 keep[*op_index as usize] = true;
@@ -80,27 +80,30 @@ impl CounterexampleSearch {
         Self {
             guarantee,
             model,
-            options: options.clone(),
+            consistency_options: options.clone(),
             violation_position: position,
             has_several_keys,
             expected_totals,
             shrinker: ProofShrinker::new(keep, |position| candidate_operations.is_read_only(position)),
             candidate_operations,
             running_shrink_trial: None,
-            ignores_real_time: false,
+            reorders_history_before_each_trial: false,
             uses_pram_search: false,
-            suspects_are_unconfirmed: matches!(suspects, CounterexampleSuspects::ShrinkFromOperations(_)),
-            is_finished: matches!(suspects, CounterexampleSuspects::ExactCounterexample(_)),
+            needs_initial_suspects_check: matches!(
+                suspects,
+                CounterexampleShrinkStart::ShrinkFromOperations(_)
+            ),
+            is_finished: matches!(suspects, CounterexampleShrinkStart::ExactCounterexample(_)),
         }
     }
 
     /// Makes the trials ignore real-time order.
     pub(super) fn ignoring_real_time(self) -> Self {
-        Self { ignores_real_time: true, ..self }
+        Self { reorders_history_before_each_trial: true, ..self }
     }
 
     /// Makes the trials check PRAM by search.
-    pub(super) fn using_pram_search(self) -> Self {
+    pub(super) fn with_pram_checked_by_search(self) -> Self {
         Self { uses_pram_search: true, ..self }
     }
 
@@ -114,7 +117,7 @@ impl CounterexampleSearch {
         while !self.is_finished && *steps_left > 0 {
             *steps_left = steps_left.saturating_sub(1);
             match self.running_shrink_trial.take() {
-                None if self.suspects_are_unconfirmed => {
+                None if self.needs_initial_suspects_check => {
                     self.start_trial(&self.shrinker.is_operation_kept.clone(), steps_left)
                 }
                 None => {
@@ -123,7 +126,7 @@ impl CounterexampleSearch {
                         None => self.is_finished = true,
                     }
                 }
-                Some(mut trial) => match advance_trial(&mut trial, self.guarantee, steps_left) {
+                Some(mut trial) => match advance_shrink_trial(&mut trial, self.guarantee, steps_left) {
                     None => self.running_shrink_trial = Some(trial),
                     Some(is_violated) => self.record_trial_result(is_violated),
                 },
@@ -134,8 +137,8 @@ impl CounterexampleSearch {
 
     /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
     fn record_trial_result(&mut self, is_violated: Option<bool>) {
-        if !std::mem::take(&mut self.suspects_are_unconfirmed) {
-            self.shrinker.record_trial_result(is_violated);
+        if !std::mem::take(&mut self.needs_initial_suspects_check) {
+            self.shrinker.record_removal_trial_result(is_violated);
         } else if is_violated != Some(true) {
             // The initial suspects are not enough, so start from all operations.
             let all = vec![true; self.candidate_operations.operations.len()];
@@ -151,7 +154,7 @@ impl CounterexampleSearch {
             self.record_trial_result(None);
             return;
         };
-        let mut setting = self.options.clone();
+        let mut setting = self.consistency_options.clone();
         setting.times = setting.times.with_position_offset(shift);
         setting.made_up = 0;
         self.running_shrink_trial = Some(if self.guarantee == Guarantee::Sequential {
@@ -161,17 +164,17 @@ impl CounterexampleSearch {
         } else {
             let mut watch = IncrementalConsistencyChecker::new(self.model, &[self.guarantee], &setting);
             let mut history = history;
-            if self.ignores_real_time
+            if self.reorders_history_before_each_trial
                 && let Some(timeless) = reorder_by_reads_from(&history, self.model)
             {
                 if timeless.has_causal_cycle {
-                    self.record_trial_result(is_causal_variant(self.guarantee).then_some(true));
+                    self.record_trial_result(is_causal_consistency_variant(self.guarantee).then_some(true));
                     return;
                 }
-                watch = watch.with_known_ambiguities(&timeless.known_ambiguities);
+                watch = watch.with_known_ambiguous_writers(&timeless.ambiguities_from_later_writes);
                 history = timeless.history_if_changed.unwrap_or(history);
             }
-            ShrinkTrial::Replay(Box::new((HistoryReplay::new(watch, &history), history)))
+            ShrinkTrial::Replay(Box::new((HistoryToCheckerReplay::new(watch, &history), history)))
         });
     }
 
@@ -179,7 +182,7 @@ impl CounterexampleSearch {
     /// positions.
     fn history_of_kept_operations(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
-        let helps = self.candidate_operations.enabling_ops_mask(is_operation_kept, false);
+        let helps = self.candidate_operations.mark_ops_enabling_kept_ops(is_operation_kept, false);
         let forgotten: Vec<usize> = (0..pool.len()).filter(|index| helps[*index]).collect();
         let shift = forgotten.len() as u64 * 2;
         let mut operations = Vec::new();
@@ -209,10 +212,13 @@ impl CounterexampleSearch {
             (0..pool.len()).filter(|index| self.shrinker.is_operation_kept[*index]).collect();
         // For other objects, the explanation is clear without showing the writers.
         let is_cell = matches!(self.candidate_operations.model, Any::Cell(_));
-        let sources =
-            if is_cell { self.candidate_operations.source_writes(&needed) } else { BTreeSet::new() };
+        let sources = if is_cell {
+            self.candidate_operations.writers_of_observed_values(&needed)
+        } else {
+            BTreeSet::new()
+        };
         let members: BTreeSet<usize> = needed.into_iter().chain(sources.iter().copied()).collect();
-        let until = if self.ignores_real_time { u64::MAX } else { self.violation_position };
+        let until = if self.reorders_history_before_each_trial { u64::MAX } else { self.violation_position };
         let as_in_original = |index: &usize| {
             let original = original.get(pool[*index].id).and_then(|original| original.as_of_position(until));
             original.unwrap_or_else(|| pool[*index].clone())
@@ -227,7 +233,7 @@ impl CounterexampleSearch {
             of: pool.len() as u64,
             minimal: self.shrinker.is_minimal && self.is_finished,
             whys: Vec::new(),
-            expected_totals: self.expected_totals,
+            expected_counter_or_bank_totals: self.expected_totals,
             model: Some(self.model),
         }
     }
@@ -235,7 +241,7 @@ impl CounterexampleSearch {
 
 /// Advances a trial. Returns `None` while it runs, and then whether it found a violation, or `Some(None)` if it gave
 /// up.
-fn advance_trial(
+fn advance_shrink_trial(
     trial: &mut ShrinkTrial,
     guarantee: Guarantee,
     steps_left: &mut u64,
@@ -243,7 +249,7 @@ fn advance_trial(
     match trial {
         ShrinkTrial::Replay(trial) => {
             let (replay, history) = &mut **trial;
-            let is_violated = |replay: &HistoryReplay| {
+            let is_violated = |replay: &HistoryToCheckerReplay| {
                 matches!(replay.checker.status_at(guarantee, u64::MAX), GuaranteeStatus::Broken { .. })
             };
             replay.replay_events(history, steps_left).then(|| Some(is_violated(replay)))

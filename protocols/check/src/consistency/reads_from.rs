@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 
 use crate::history::{History, Outcome};
 use crate::intern::InternMap;
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::value::Value;
 
 pub(super) const NO_INDEX: u32 = u32::MAX;
@@ -56,7 +56,7 @@ pub(super) struct VectorClock(Vec<u32>);
 
 impl VectorClock {
     /// The number of entries.
-    pub(super) fn len(&self) -> u64 {
+    pub(super) fn entry_count(&self) -> u64 {
         self.0.len() as u64
     }
 
@@ -104,7 +104,7 @@ pub(super) struct TrackedWrite {
     /// For a compare-and-set, the interned value that it expected. Otherwise `NO_INDEX`.
     cas_expected_value_id: u32,
     /// For a compare-and-set, the write that it replaced, once known.
-    pub cas_replaced_write_id: u32,
+    pub write_replaced_by_cas: u32,
 }
 
 /// The source of the value that a read returned.
@@ -133,7 +133,7 @@ pub(super) struct SessionOperation {
 #[derive(Clone, Debug)]
 pub(super) struct RegisterSessionState {
     /// The session's writes that are known to have taken effect, in order.
-    pub confirmed_writes: Vec<u32>,
+    pub writes_known_applied: Vec<u32>,
     /// Its completed operations, in order.
     pub completed_operations: Vec<SessionOperation>,
     /// The writes in the causal past of its last operation, including that operation.
@@ -154,17 +154,17 @@ pub(super) struct SessionWritesToKey {
 
 /// The effect of a completion on the graph.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum CompletionEffect {
+pub(super) enum CompletionEffectOnGraph {
     /// An operation read, wrote, or did both in that order.
     ReadOrWrote { session: u32, operation: SessionOperation },
     /// A write failed although its value had been read.
-    ObservedWriteFailed { op_index: u32, observer_op_index: u32 },
+    WriteFailedAfterBeingRead { op_index: u32, observer_op_index: u32 },
 }
 
 /// A session's last observed write and causal past for each key, so that earlier writes need not be compared again.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastReadByKey {
-    observed_write_and_past_by_key: BTreeMap<u32, (u32, VectorClock)>,
+    write_and_clock_by_key: BTreeMap<u32, (u32, VectorClock)>,
 }
 
 impl LastReadByKey {
@@ -177,7 +177,7 @@ impl LastReadByKey {
         past: &VectorClock,
         excluded_write: u32,
     ) -> SmallVec<[u32; 8]> {
-        let Some((last, then)) = self.observed_write_and_past_by_key.get(&key) else {
+        let Some((last, then)) = self.write_and_clock_by_key.get(&key) else {
             return reads_from.latest_write_per_session(key, past, excluded_write).collect();
         };
         let news = reads_from
@@ -196,7 +196,7 @@ impl LastReadByKey {
 
     /// Records that a read returned `observed_write`, so that all other writes to `key` in `past`, except the operation's own,
     /// precede it.
-    pub(super) fn record_read(
+    pub(super) fn order_past_writes_before_observed(
         &mut self,
         reads_from: &ReadsFromGraph,
         key: u32,
@@ -210,7 +210,7 @@ impl LastReadByKey {
         {
             past.0[*session as usize] = sequence_number.saturating_sub(1);
         }
-        self.observed_write_and_past_by_key.insert(key, (observed_write, past));
+        self.write_and_clock_by_key.insert(key, (observed_write, past));
     }
 }
 
@@ -219,7 +219,7 @@ pub(super) struct ReadsFromGraph {
     pub writes: Vec<TrackedWrite>,
     /// The writes that are known to have taken effect (acknowledged or observed), in the order in which that became
     /// known.
-    pub confirmed_writes: Vec<u32>,
+    pub acknowledged_or_observed_writes: Vec<u32>,
     /// The sessions, by process.
     pub session_by_process: InternMap<u64, RegisterSessionState>,
     /// The certain writes of each key, grouped by session.
@@ -229,11 +229,11 @@ pub(super) struct ReadsFromGraph {
     /// For each operation of the history, its write or `NO_INDEX`.
     write_by_op_index: Vec<u32>,
     /// For each write, the operation whose completion showed that the write took effect, or `NO_INDEX`.
-    confirming_op_by_write: Vec<u32>,
+    op_proving_effect_by_write: Vec<u32>,
     /// The position from which the history cannot be analysed, and the reason.
     uncheckable_position_and_reason: Option<(u64, String)>,
     /// The total number of entries in all vector clocks.
-    vector_clock_entry_count: u64,
+    total_vector_clock_entries: u64,
     clock_entry_limit: VectorClockEntryLimit,
     /// Position of the first read whose writer is ambiguous.
     first_ambiguous_read_at: Option<u64>,
@@ -261,9 +261,9 @@ impl ReadsFromGraph {
     }
 
     /// Accounts for `added_count` vector clock entries, and gives up if the limit is exceeded.
-    fn charge_clock_entries(&mut self, added_count: u64, position: u64) {
-        self.vector_clock_entry_count += added_count;
-        if self.vector_clock_entry_count > self.clock_entry_limit.0 {
+    fn count_clock_entries_against_limit(&mut self, added_count: u64, position: u64) {
+        self.total_vector_clock_entries += added_count;
+        if self.total_vector_clock_entries > self.clock_entry_limit.0 {
             self.mark_uncheckable(position, || OUT_OF_MEMORY_REASON.to_string());
         }
     }
@@ -301,7 +301,7 @@ impl ReadsFromGraph {
     }
 
     /// Adds a write and its causal past to `clock`.
-    pub(super) fn add_write_and_predecessors(&self, clock: &mut VectorClock, write: u32) {
+    pub(super) fn join_write_into_clock(&self, clock: &mut VectorClock, write: u32) {
         let TrackedWrite { session, sequence_number, causal_past: past, .. } = &self.writes[write as usize];
         clock.join(past);
         clock.raise_to_at_least(*session, *sequence_number);
@@ -365,10 +365,10 @@ impl ReadsFromGraph {
                         .get(op_index as usize)
                         .and_then(|own| self.writes.get(*own as usize))
                     {
-                        Some(TrackedWrite { cas_replaced_write_id, .. })
-                            if *cas_replaced_write_id != NO_INDEX && leads(*cas_replaced_write_id) =>
+                        Some(TrackedWrite { write_replaced_by_cas, .. })
+                            if *write_replaced_by_cas != NO_INDEX && leads(*write_replaced_by_cas) =>
                         {
-                            *cas_replaced_write_id
+                            *write_replaced_by_cas
                         }
                         _ => return,
                     }
@@ -402,7 +402,7 @@ impl ReadsFromGraph {
         }
         self.write_by_op_index.push(NO_INDEX);
         let (value_id, cas_expected_value_id) =
-            match model_call_as_invoked(&SingleValueModel::KeyValue, operation) {
+            match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
                 Some(RegisterCall::Write(value_id)) => (value_id, None),
                 Some(RegisterCall::Cas { from: cas_expected_value_id, to }) => {
                     (to, Some(cas_expected_value_id))
@@ -421,7 +421,7 @@ impl ReadsFromGraph {
         let value_id = self.intern_value(key_id, &value_id);
         let write = self.writes.len() as u32;
         let causal_past = self.session_by_process[session as usize].causal_past.clone();
-        self.charge_clock_entries(causal_past.len(), operation.invoked);
+        self.count_clock_entries_against_limit(causal_past.entry_count(), operation.invoked);
         self.writes.push(TrackedWrite {
             op_index,
             session,
@@ -430,16 +430,20 @@ impl ReadsFromGraph {
             causal_past,
             value_id,
             cas_expected_value_id,
-            cas_replaced_write_id: NO_INDEX,
+            write_replaced_by_cas: NO_INDEX,
         });
-        self.confirming_op_by_write.push(NO_INDEX);
+        self.op_proving_effect_by_write.push(NO_INDEX);
         self.writes_by_value[value_id as usize].push(write);
         self.write_by_op_index[op_index as usize] = write;
     }
 
     /// Updates the checker for the completion of the operation at this index of the history.
-    pub(super) fn on_complete(&mut self, history: &History, op_index: u32) -> Option<CompletionEffect> {
-        if self.vector_clock_entry_count > self.clock_entry_limit.0 {
+    pub(super) fn on_complete(
+        &mut self,
+        history: &History,
+        op_index: u32,
+    ) -> Option<CompletionEffectOnGraph> {
+        if self.total_vector_clock_entries > self.clock_entry_limit.0 {
             return None;
         }
         let operation = &history.operations()[op_index as usize];
@@ -447,7 +451,7 @@ impl ReadsFromGraph {
         let session = self.intern_session(operation.process);
         let write = self.write_by_op_index[op_index as usize];
         let known = match operation.outcome {
-            Outcome::Ok | Outcome::Failed => model_call_with_outcome(&SingleValueModel::KeyValue, operation),
+            Outcome::Ok | Outcome::Failed => model_call_unless_failed(&SingleValueModel::KeyValue, operation),
             // An indeterminate operation ends its session.
             Outcome::Pending | Outcome::Unknown => return None,
         };
@@ -457,9 +461,9 @@ impl ReadsFromGraph {
         }
         if operation.outcome == Outcome::Failed && write != NO_INDEX {
             if self.writes[write as usize].sequence_number > 0 {
-                return Some(CompletionEffect::ObservedWriteFailed {
+                return Some(CompletionEffectOnGraph::WriteFailedAfterBeingRead {
                     op_index,
-                    observer_op_index: self.confirming_op_by_write[write as usize],
+                    observer_op_index: self.op_proving_effect_by_write[write as usize],
                 });
             }
             let value = self.writes[write as usize].value_id;
@@ -479,7 +483,7 @@ impl ReadsFromGraph {
                 step.read_source = Some(self.resolve_read_source(seen, op_index, position));
             }
             Some(RegisterCall::Write(_)) => {
-                self.try_confirm_write(write, op_index, position);
+                self.try_mark_write_took_effect(write, op_index, position);
                 step.own_write_id = write;
             }
             Some(RegisterCall::Cas { from, .. }) => {
@@ -489,21 +493,21 @@ impl ReadsFromGraph {
             }
         }
         self.extend_causal_past(session, step, position);
-        Some(CompletionEffect::ReadOrWrote { session, operation: step })
+        Some(CompletionEffectOnGraph::ReadOrWrote { session, operation: step })
     }
 
     /// The failed writes of the value that the given operation read.
     pub(super) fn failed_writers_of_value(&self, history: &History, op_index: u32) -> SmallVec<[u32; 6]> {
         let all = history.operations();
         let reader = &all[op_index as usize];
-        let Some(seen) = model_call_with_outcome(&SingleValueModel::KeyValue, reader) else {
+        let Some(seen) = model_call_unless_failed(&SingleValueModel::KeyValue, reader) else {
             return SmallVec::new();
         };
         let wrote = |other: &&u32| {
             let other = &all[**other as usize];
             let failed = other.outcome == Outcome::Failed && other.key == reader.key;
             failed
-                && model_call_as_invoked(&SingleValueModel::KeyValue, other)
+                && model_call_ignoring_outcome(&SingleValueModel::KeyValue, other)
                     .is_some_and(|call| call.written_value() == seen.observed_value())
         };
         let before: Vec<u32> = (0..op_index).collect();
@@ -513,19 +517,19 @@ impl ReadsFromGraph {
     /// Adds what an operation read and wrote to its session's causal past.
     fn extend_causal_past(&mut self, session: u32, step: SessionOperation, position: u64) {
         let mut past = std::mem::take(&mut self.session_by_process[session as usize].causal_past);
-        let held = past.len();
+        let held = past.entry_count();
         if let Some(ReadSource::Write(seen)) = step.read_source {
-            self.add_write_and_predecessors(&mut past, seen);
+            self.join_write_into_clock(&mut past, seen);
             if let Some(write) = self.writes.get_mut(step.own_write_id as usize) {
                 write.causal_past.join(&past);
-                write.cas_replaced_write_id = seen;
+                write.write_replaced_by_cas = seen;
             }
         }
         if step.own_write_id != NO_INDEX {
-            self.try_confirm_write(step.own_write_id, step.op_index, position);
+            self.try_mark_write_took_effect(step.own_write_id, step.op_index, position);
             past.raise_to_at_least(session, self.writes[step.own_write_id as usize].sequence_number);
         }
-        self.charge_clock_entries(past.len() - held, position);
+        self.count_clock_entries_against_limit(past.entry_count() - held, position);
         let session = &mut self.session_by_process[session as usize];
         session.causal_past = past;
         session.completed_operations.push(step);
@@ -537,12 +541,12 @@ impl ReadsFromGraph {
             self.first_ambiguous_read_at.get_or_insert(position);
             return ReadSource::Ambiguous;
         }
-        match self.writes_and_is_initial_value(value) {
+        match self.writers_and_whether_initial(value) {
             ([], true) => ReadSource::Initial,
             ([], false) => ReadSource::NeverWritten,
             ([write], false) => {
                 let write = *write;
-                if self.try_confirm_write(write, observer_op_index, position) {
+                if self.try_mark_write_took_effect(write, observer_op_index, position) {
                     ReadSource::Write(write)
                 } else {
                     ReadSource::NeverWritten
@@ -557,7 +561,7 @@ impl ReadsFromGraph {
 
     /// Records that a write took effect, because it was acknowledged or observed. Returns false if it cannot have
     /// taken effect.
-    fn try_confirm_write(&mut self, write: u32, observer_op_index: u32, position: u64) -> bool {
+    fn try_mark_write_took_effect(&mut self, write: u32, observer_op_index: u32, position: u64) -> bool {
         // All earlier compare-and-sets in the chain become certain too.
         let mut chain: SmallVec<[u32; 4]> = SmallVec::new();
         let mut next = write;
@@ -571,7 +575,7 @@ impl ReadsFromGraph {
                 self.first_ambiguous_read_at.get_or_insert(position);
                 break;
             }
-            match self.writes_and_is_initial_value(cas_expected_value_id) {
+            match self.writers_and_whether_initial(cas_expected_value_id) {
                 ([], false) => return false,
                 ([one], false) if !chain.contains(one) => next = *one,
                 ([_], false) => return false,
@@ -587,18 +591,18 @@ impl ReadsFromGraph {
                 self.writes[write as usize];
             let is_plain =
                 cas_expected_value_id != NO_INDEX && !self.known_ambiguous_operations.contains(&op_index);
-            if is_plain && let ([parent], false) = self.writes_and_is_initial_value(cas_expected_value_id) {
+            if is_plain && let ([parent], false) = self.writers_and_whether_initial(cas_expected_value_id) {
                 let parent = *parent;
                 let mut clock = std::mem::take(&mut self.writes[write as usize].causal_past);
-                self.add_write_and_predecessors(&mut clock, parent);
+                self.join_write_into_clock(&mut clock, parent);
                 self.writes[write as usize].causal_past = clock;
-                self.writes[write as usize].cas_replaced_write_id = parent;
+                self.writes[write as usize].write_replaced_by_cas = parent;
             }
-            self.confirmed_writes.push(write);
-            let own = &mut self.session_by_process[session as usize].confirmed_writes;
+            self.acknowledged_or_observed_writes.push(write);
+            let own = &mut self.session_by_process[session as usize].writes_known_applied;
             own.push(write);
             self.writes[write as usize].sequence_number = own.len() as u32;
-            self.confirming_op_by_write[write as usize] = observer_op_index;
+            self.op_proving_effect_by_write[write as usize] = observer_op_index;
             let rows = &mut self.writes_by_key[key_id as usize];
             match rows.iter_mut().find(|session_writes| session_writes.session == session) {
                 Some(session_writes) => session_writes.writes.push(write),
@@ -609,7 +613,7 @@ impl ReadsFromGraph {
     }
 
     /// The writes of a value, and whether it is the initial value.
-    fn writes_and_is_initial_value(&self, value: u32) -> (&[u32], bool) {
+    fn writers_and_whether_initial(&self, value: u32) -> (&[u32], bool) {
         let known = self.writes_by_value.get_index(value as usize);
         known.map_or((&[], false), |((_, value), writers)| (writers, *value == Value::Nil))
     }
@@ -618,7 +622,7 @@ impl ReadsFromGraph {
         let entry = self.session_by_process.entry(process);
         let number = entry.index() as u32;
         entry.or_insert_with(|| RegisterSessionState {
-            confirmed_writes: Vec::new(),
+            writes_known_applied: Vec::new(),
             completed_operations: Vec::new(),
             causal_past: VectorClock::default(),
             pending_op_index: NO_INDEX,

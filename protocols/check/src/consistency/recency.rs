@@ -20,12 +20,12 @@ use std::sync::Arc;
 use smallvec::{SmallVec, smallvec};
 
 use super::{
-    ConditionInterval, CounterexampleSuspects, EventTimes, FirstViolationByGuarantee, OpIndexes,
-    StalenessBound,
+    AnomalyInterval, CounterexampleShrinkStart, EventTimestampsByPosition, FirstViolationByGuarantee,
+    OpIndexes, StalenessBound,
 };
 use crate::history::{History, Operation, Outcome};
 use crate::intern::InternMap;
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::Guarantee;
 use crate::value::Value;
 
@@ -59,9 +59,9 @@ pub struct Staleness {
 struct MissedWrite {
     missed_write: TimedWrite,
     /// The invocation time of the read that missed it.
-    missed_by_read_invoked_at: u64,
+    stale_read_invoked_at: u64,
     /// The index of the period during which the write is missing, in the checker's list of such periods.
-    interval_index: usize,
+    missing_period_index: usize,
 }
 
 /// A stale read, kept until another stale read begins after its completion.
@@ -76,10 +76,10 @@ struct StaleRead {
 #[derive(Clone, Debug, Default)]
 struct KeyStalenessState {
     /// Acknowledged writes in completion order, each with the running maximum of their invocation times.
-    acked_writes_with_max_invocation: Vec<(TimedWrite, u64)>,
+    acked_writes_with_latest_start: Vec<(TimedWrite, u64)>,
     /// Pairs of a write's completion time and the invocation time of a read that returned it. Dominated pairs are
     /// removed.
-    write_ack_and_read_times: Vec<(u64, u64)>,
+    write_completion_read_invocation_pairs: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
     missed_writes: Vec<MissedWrite>,
     /// The acknowledged writes that two non-overlapping reads have missed.
@@ -88,7 +88,7 @@ struct KeyStalenessState {
     /// For each value, the operations that wrote it or may have written it.
     writers_by_value: Vec<SmallVec<[TimedWrite; 1]>>,
     /// For each value, the reads that returned it while one of its writes could still fail.
-    tentative_reads_by_value: Vec<SmallVec<[u32; 1]>>,
+    reads_of_unconfirmed_values: Vec<SmallVec<[u32; 1]>>,
 }
 
 /// The incremental checker for regularity, bounded staleness and lost writes.
@@ -102,13 +102,13 @@ pub(super) struct StaleReadChecker {
     pub first_append_at: Option<u64>,
     /// Position at which a write first failed after its value had been read. From then on it is unclear which missing
     /// writes were found again.
-    pub lost_writes_ambiguous_since: Option<u64>,
-    pub stalest_read_by_versions: Staleness,
+    pub first_failed_observed_write_position: Option<u64>,
+    pub max_staleness_by_version_count: Staleness,
     pub stalest_read_by_time: Staleness,
     /// The periods during which at least one read had missed an acknowledged write.
-    pub missed_write_intervals: Vec<ConditionInterval>,
+    pub missed_write_intervals: Vec<AnomalyInterval>,
     /// The periods during which two non-overlapping reads had missed an acknowledged write.
-    pub lost_write_intervals: Vec<ConditionInterval>,
+    pub lost_write_intervals: Vec<AnomalyInterval>,
 }
 
 impl StaleReadChecker {
@@ -118,8 +118,8 @@ impl StaleReadChecker {
             value_ids: InternMap::default(),
             staleness_bound,
             first_append_at: None,
-            lost_writes_ambiguous_since: None,
-            stalest_read_by_versions: Staleness::default(),
+            first_failed_observed_write_position: None,
+            max_staleness_by_version_count: Staleness::default(),
             stalest_read_by_time: Staleness::default(),
             missed_write_intervals: Vec::new(),
             lost_write_intervals: Vec::new(),
@@ -130,7 +130,7 @@ impl StaleReadChecker {
         let Self { state_by_key, value_ids, .. } = self;
         *value_ids.entry((key.clone(), value.clone())).or_insert_with(|| {
             let home = state_by_key.entry(key.clone()).or_default();
-            home.tentative_reads_by_value.push(SmallVec::new());
+            home.reads_of_unconfirmed_values.push(SmallVec::new());
             home.writers_by_value.push(if *value == Value::Nil {
                 smallvec![INITIAL_WRITE]
             } else {
@@ -143,7 +143,7 @@ impl StaleReadChecker {
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         let operation = &history.operations()[op_index as usize];
-        let value = match model_call_as_invoked(&SingleValueModel::KeyValue, operation) {
+        let value = match model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation) {
             Some(RegisterCall::Write(value)) => value,
             Some(RegisterCall::Cas { to, .. }) => to,
             Some(RegisterCall::Append(_)) => {
@@ -167,14 +167,14 @@ impl StaleReadChecker {
         &mut self,
         history: &History,
         op_index: u32,
-        times: &EventTimes,
+        times: &EventTimestampsByPosition,
         violations: &mut FirstViolationByGuarantee,
     ) {
         let operation = &history.operations()[op_index as usize];
         let Some(completed) = operation.completed.filter(|_| operation.outcome != Outcome::Unknown) else {
             return;
         };
-        let known = model_call_with_outcome(&SingleValueModel::KeyValue, operation);
+        let known = model_call_unless_failed(&SingleValueModel::KeyValue, operation);
         let (writes, sees) = match &known {
             Some(RegisterCall::Read(Some(seen)) | RegisterCall::Mismatch { seen, .. }) => {
                 (None, Some(seen.clone()))
@@ -198,13 +198,13 @@ impl StaleReadChecker {
             writer.acknowledged_at = now;
             let writer = *writer;
             let latest = key
-                .acked_writes_with_max_invocation
+                .acked_writes_with_latest_start
                 .last()
                 .map_or(0, |(_, latest)| *latest)
                 .max(writer.invoked_at);
-            key.acked_writes_with_max_invocation.push((writer, latest));
+            key.acked_writes_with_latest_start.push((writer, latest));
         } else if operation.outcome == Outcome::Failed {
-            let asked = model_call_as_invoked(&SingleValueModel::KeyValue, operation);
+            let asked = model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
             if let Some(value) = asked.as_ref().and_then(RegisterCall::written_value) {
                 let number = self.intern_value(&operation.key, value);
                 let key = self.key_state_mut(operation);
@@ -214,9 +214,9 @@ impl StaleReadChecker {
                     .filter(|writer| writer.op_index == op_index)
                     .for_each(|writer| writer.has_failed = true);
                 // The readers of this value cannot have observed this write, so check them again.
-                let affected_reads = std::mem::take(&mut key.tentative_reads_by_value[number as usize]);
+                let affected_reads = std::mem::take(&mut key.reads_of_unconfirmed_values[number as usize]);
                 if !affected_reads.is_empty() {
-                    self.lost_writes_ambiguous_since.get_or_insert(completed);
+                    self.first_failed_observed_write_position.get_or_insert(completed);
                 }
                 for reader in affected_reads {
                     let reader_op = &history.operations()[reader as usize];
@@ -234,7 +234,7 @@ impl StaleReadChecker {
         op_index: u32,
         observed: &Value,
         position: u64,
-        times: &EventTimes,
+        times: &EventTimestampsByPosition,
         violations: &mut FirstViolationByGuarantee,
     ) {
         let read_invoked_at = operation.invoked + 1;
@@ -243,7 +243,7 @@ impl StaleReadChecker {
         let key = self.key_state_mut(operation);
         let writers = &key.writers_by_value[value as usize];
         if writers.iter().any(|writer| writer.acknowledged_at == u64::MAX && !writer.has_failed) {
-            key.tentative_reads_by_value[value as usize].push(op_index);
+            key.reads_of_unconfirmed_values[value as usize].push(op_index);
         }
         // The most favourable possible writer is the one that completed last.
         let ended = operation.completed.map_or(u64::MAX, |completed| completed + 1);
@@ -258,21 +258,22 @@ impl StaleReadChecker {
                     violations.record(
                         guarantee,
                         position,
-                        CounterexampleSuspects::ShrinkFromOperations(found.clone()),
+                        CounterexampleShrinkStart::ShrinkFromOperations(found.clone()),
                     );
                 }
-                self.lost_write_intervals.push(ConditionInterval {
+                self.lost_write_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
-                    suspect_operations: CounterexampleSuspects::ShrinkFromOperations(found),
+                    suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(found),
                 });
             }
             return;
         };
         if let Some(newer) = key.summarize_newer_writes(writer.acknowledged_at, read_invoked_at) {
-            let time = times.elapsed_between(newer.first_acknowledged.acknowledged_at - 1, operation.invoked);
+            let time = times
+                .elapsed_between(newer.earliest_acknowledged_write.acknowledged_at - 1, operation.invoked);
             let broken = self.staleness_bound.is_exceeded_by(newer.count, time);
-            if broken && violations.is_still_checked(Guarantee::BoundedStaleness) {
+            if broken && violations.is_requested_and_unviolated(Guarantee::BoundedStaleness) {
                 let key = self.key_state_mut(operation);
                 let writers =
                     key.newer_writes(writer.acknowledged_at, read_invoked_at).map(|writer| writer.op_index);
@@ -280,27 +281,27 @@ impl StaleReadChecker {
                 violations.record(
                     Guarantee::BoundedStaleness,
                     position,
-                    CounterexampleSuspects::ShrinkFromOperations(found),
+                    CounterexampleShrinkStart::ShrinkFromOperations(found),
                 );
             }
-            let found = [op_index, newer.first_acknowledged.op_index]
+            let found = [op_index, newer.earliest_acknowledged_write.op_index]
                 .into_iter()
                 .chain(writer.history_index())
                 .collect();
             violations.record(
                 Guarantee::RegularRegister,
                 position,
-                CounterexampleSuspects::ShrinkFromOperations(found),
+                CounterexampleShrinkStart::ShrinkFromOperations(found),
             );
             let stale = Staleness { versions: newer.count, time, operation: operation.id };
-            if stale.versions > self.stalest_read_by_versions.versions {
-                self.stalest_read_by_versions = stale;
+            if stale.versions > self.max_staleness_by_version_count.versions {
+                self.max_staleness_by_version_count = stale;
             }
             if stale.time > self.stalest_read_by_time.time {
                 self.stalest_read_by_time = stale;
             }
             self.clear_missed_writes(operation, writer, position);
-            self.mark_write_missed(operation, op_index, writer, newer.last_invoked, position);
+            self.mark_write_missed(operation, op_index, writer, newer.last_invoked_write, position);
             self.mark_lost_writes(operation, op_index, writer, position);
         } else {
             self.clear_missed_writes(operation, writer, position);
@@ -317,9 +318,9 @@ impl StaleReadChecker {
         {
             writes.retain(|write| {
                 let found = write.missed_write.invoked_at <= returned_write.acknowledged_at
-                    && read_invoked_at > write.missed_by_read_invoked_at;
+                    && read_invoked_at > write.stale_read_invoked_at;
                 if found {
-                    spans[write.interval_index].end_position = Some(position);
+                    spans[write.missing_period_index].end_position = Some(position);
                 }
                 !found
             });
@@ -339,7 +340,7 @@ impl StaleReadChecker {
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
         let read_invoked_at = operation.invoked + 1;
-        if key.latest_observing_read_time(missed_write.invoked_at) < read_invoked_at {
+        if key.latest_read_of_writes_since(missed_write.invoked_at) < read_invoked_at {
             let found =
                 [op_index, missed_write.op_index].into_iter().chain(returned_write.history_index()).collect();
             record_missed_write(
@@ -378,11 +379,11 @@ impl StaleReadChecker {
         for first in before {
             let older = first.returned_write.acknowledged_at.max(returned_write.acknowledged_at);
             let Some(write) =
-                key.summarize_newer_writes(older, first.invoked_at).map(|newer| newer.last_invoked)
+                key.summarize_newer_writes(older, first.invoked_at).map(|newer| newer.last_invoked_write)
             else {
                 continue;
             };
-            if key.latest_observing_read_time(write.invoked_at) < first.invoked_at {
+            if key.latest_read_of_writes_since(write.invoked_at) < first.invoked_at {
                 let writers =
                     [returned_write, first.returned_write].into_iter().filter_map(TimedWrite::history_index);
                 let mut found: OpIndexes =
@@ -404,34 +405,34 @@ impl StaleReadChecker {
 /// Records that a write is missing according to a read invoked at `read_invoked_at`.
 fn record_missed_write(
     writes: &mut Vec<MissedWrite>,
-    spans: &mut Vec<ConditionInterval>,
+    spans: &mut Vec<AnomalyInterval>,
     (missed_write, read_invoked_at): (TimedWrite, u64),
     position: u64,
     suspects: OpIndexes,
 ) {
     if let Some(known) = writes.iter_mut().find(|known| known.missed_write.op_index == missed_write.op_index)
     {
-        known.missed_by_read_invoked_at = known.missed_by_read_invoked_at.max(read_invoked_at);
+        known.stale_read_invoked_at = known.stale_read_invoked_at.max(read_invoked_at);
         return;
     }
     // Drop the entries that any read that finds this write would also clear.
     writes.retain(|known| {
         let easier = known.missed_write.invoked_at <= missed_write.invoked_at
-            && known.missed_by_read_invoked_at <= read_invoked_at;
+            && known.stale_read_invoked_at <= read_invoked_at;
         if easier {
-            spans[known.interval_index].end_position = Some(position);
+            spans[known.missing_period_index].end_position = Some(position);
         }
         !easier
     });
     writes.push(MissedWrite {
         missed_write,
-        missed_by_read_invoked_at: read_invoked_at,
-        interval_index: spans.len(),
+        stale_read_invoked_at: read_invoked_at,
+        missing_period_index: spans.len(),
     });
-    spans.push(ConditionInterval {
+    spans.push(AnomalyInterval {
         start_position: position,
         end_position: None,
-        suspect_operations: CounterexampleSuspects::ShrinkFromOperations(suspects),
+        suspect_operations: CounterexampleShrinkStart::ShrinkFromOperations(suspects),
     });
 }
 
@@ -440,9 +441,9 @@ fn record_missed_write(
 struct NewerWritesSummary {
     count: u64,
     /// The newer write that was acknowledged first.
-    first_acknowledged: TimedWrite,
+    earliest_acknowledged_write: TimedWrite,
     /// The newer write that was invoked last.
-    last_invoked: TimedWrite,
+    last_invoked_write: TimedWrite,
 }
 
 impl TimedWrite {
@@ -460,14 +461,14 @@ impl KeyStalenessState {
         read_invoked_at: u64,
     ) -> impl Iterator<Item = TimedWrite> {
         let end = self
-            .acked_writes_with_max_invocation
+            .acked_writes_with_latest_start
             .partition_point(|(writer, _)| writer.acknowledged_at < read_invoked_at);
         // Fast path: the running maximum of the invocation times usually shows that there are none.
-        let none = end == 0 || self.acked_writes_with_max_invocation[end - 1].1 <= write_acknowledged_at;
+        let none = end == 0 || self.acked_writes_with_latest_start[end - 1].1 <= write_acknowledged_at;
         let end = if none { 0 } else { end };
-        let start = self.acked_writes_with_max_invocation[..end]
+        let start = self.acked_writes_with_latest_start[..end]
             .partition_point(|(writer, _)| writer.acknowledged_at <= write_acknowledged_at);
-        let within = self.acked_writes_with_max_invocation[start..end].iter().map(|(writer, _)| *writer);
+        let within = self.acked_writes_with_latest_start[start..end].iter().map(|(writer, _)| *writer);
         within.filter(move |writer| writer.invoked_at > write_acknowledged_at)
     }
 
@@ -477,12 +478,16 @@ impl KeyStalenessState {
         read_invoked_at: u64,
     ) -> Option<NewerWritesSummary> {
         let mut all = self.newer_writes(write_acknowledged_at, read_invoked_at);
-        let first_acknowledged = all.next()?;
-        let mut newer = NewerWritesSummary { count: 1, first_acknowledged, last_invoked: first_acknowledged };
+        let earliest_acknowledged_write = all.next()?;
+        let mut newer = NewerWritesSummary {
+            count: 1,
+            earliest_acknowledged_write,
+            last_invoked_write: earliest_acknowledged_write,
+        };
         for writer in all {
             newer.count += 1;
-            if writer.invoked_at > newer.last_invoked.invoked_at {
-                newer.last_invoked = writer;
+            if writer.invoked_at > newer.last_invoked_write.invoked_at {
+                newer.last_invoked_write = writer;
             }
         }
         Some(newer)
@@ -490,21 +495,23 @@ impl KeyStalenessState {
 
     /// Records that a read invoked at `read_invoked_at` returned a write acknowledged at `write_acknowledged_at`.
     fn record_read(&mut self, write_acknowledged_at: u64, read_invoked_at: u64) {
-        if self.latest_observing_read_time(write_acknowledged_at) >= read_invoked_at {
+        if self.latest_read_of_writes_since(write_acknowledged_at) >= read_invoked_at {
             return;
         }
-        self.write_ack_and_read_times
+        self.write_completion_read_invocation_pairs
             .retain(|(other, other_began)| *other > write_acknowledged_at || *other_began > read_invoked_at);
-        let index =
-            self.write_ack_and_read_times.partition_point(|(other, _)| *other < write_acknowledged_at);
-        self.write_ack_and_read_times.insert(index, (write_acknowledged_at, read_invoked_at));
+        let index = self
+            .write_completion_read_invocation_pairs
+            .partition_point(|(other, _)| *other < write_acknowledged_at);
+        self.write_completion_read_invocation_pairs.insert(index, (write_acknowledged_at, read_invoked_at));
     }
 
     /// The latest invocation time of a read that returned a write acknowledged at or after `acknowledged_since`.
-    fn latest_observing_read_time(&self, acknowledged_since: u64) -> u64 {
-        let index =
-            self.write_ack_and_read_times.partition_point(|(completed, _)| *completed < acknowledged_since);
-        self.write_ack_and_read_times[index..]
+    fn latest_read_of_writes_since(&self, acknowledged_since: u64) -> u64 {
+        let index = self
+            .write_completion_read_invocation_pairs
+            .partition_point(|(completed, _)| *completed < acknowledged_since);
+        self.write_completion_read_invocation_pairs[index..]
             .iter()
             .map(|(_, read_invoked_at)| *read_invoked_at)
             .max()

@@ -19,9 +19,9 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::history::{History, Operation, Outcome, ordered_events};
+use crate::history::{History, Operation, Outcome, ordered_invocations_and_completions};
 use crate::models::{
-    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_as_invoked, model_call_with_outcome,
+    RegisterCall, SetCall, SetModel, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::value::Value;
@@ -32,7 +32,7 @@ pub(super) struct ReorderedHistory {
     /// The reordered history, or `None` if the order is unchanged. Operations keep their IDs.
     pub history_if_changed: Option<History>,
     /// The ambiguities caused by later writes.
-    pub known_ambiguities: AmbiguousWriters,
+    pub ambiguities_from_later_writes: AmbiguousWriters,
     /// Whether the causal order has a cycle, so that no such reordering exists.
     pub has_causal_cycle: bool,
 }
@@ -61,7 +61,7 @@ struct ValueWriteState {
     writers: SmallVec<[u32; 2]>,
     is_initial: bool,
     /// Whether it is the initial value, or one of its writes has been invoked.
-    is_written_or_initial: bool,
+    is_initial_or_write_invoked: bool,
     /// The processes that have read this value and are blocked until its write is invoked.
     blocked_processes: Vec<u64>,
     /// The compare-and-sets that expect this value and cannot take effect until it is available.
@@ -78,19 +78,22 @@ pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> 
     };
     let order = facts.order_events(history);
     let is_reordered = order.is_reordered;
-    let retimed = is_reordered.then(|| with_event_order(history, &order.op_and_is_completion)).flatten();
+    let retimed =
+        is_reordered.then(|| rebuild_history_in_event_order(history, &order.events_in_new_order)).flatten();
     let reordered = retimed.as_ref().unwrap_or(history);
-    let known_ambiguities = facts.find_ambiguities(history, reordered);
-    let differs = is_reordered || order.has_causal_cycle || known_ambiguities != AmbiguousWriters::default();
+    let ambiguities_from_later_writes = facts.find_ambiguous_writers(history, reordered);
+    let differs = is_reordered
+        || order.has_causal_cycle
+        || ambiguities_from_later_writes != AmbiguousWriters::default();
     differs.then_some(ReorderedHistory {
         history_if_changed: retimed,
-        known_ambiguities,
+        ambiguities_from_later_writes,
         has_causal_cycle: order.has_causal_cycle,
     })
 }
 
 struct EventReorderer<'a> {
-    accesses: Vec<ValuesReadAndWritten>,
+    values_read_and_written: Vec<ValuesReadAndWritten>,
     value_states: Vec<ValueWriteState>,
     value_ids: BTreeMap<(Option<&'a Arc<str>>, Value), u32>,
     is_set_model: bool,
@@ -100,7 +103,7 @@ struct EventReorderer<'a> {
 #[derive(Default)]
 struct ReorderedEvents {
     /// Each event as (operation index, whether it is a completion).
-    op_and_is_completion: Vec<(u32, bool)>,
+    events_in_new_order: Vec<(u32, bool)>,
     is_reordered: bool,
     has_causal_cycle: bool,
 }
@@ -108,21 +111,21 @@ struct ReorderedEvents {
 impl<'a> EventReorderer<'a> {
     fn from_history(history: &'a History, model: DataModelName) -> Self {
         let mut facts = Self {
-            accesses: Vec::with_capacity(history.operations().len()),
+            values_read_and_written: Vec::with_capacity(history.operations().len()),
             value_states: Vec::new(),
             value_ids: BTreeMap::new(),
             is_set_model: model == DataModelName::Set,
         };
         for (op_index, operation) in history.operations().iter().enumerate() {
             let access = if facts.is_set_model {
-                facts.access_of_set_operation(operation)
+                facts.elements_read_and_written(operation)
             } else {
-                facts.access_of_register_operation(operation)
+                facts.register_values_read_and_written(operation)
             };
             if let Some(wrote) = access.written_value_id {
                 facts.value_states[wrote as usize].writers.push(op_index as u32);
             }
-            facts.accesses.push(access);
+            facts.values_read_and_written.push(access);
         }
         facts.drop_impossible_cas_writes();
         facts
@@ -135,8 +138,11 @@ impl<'a> EventReorderer<'a> {
                 let ValueWriteState { is_initial, writers, .. } = &self.value_states[needs as usize];
                 *is_initial || writers.iter().any(|writer| *writer != op_index)
             };
-            let swaps =
-                self.accesses.iter().enumerate().filter(|(_, access)| access.written_value_id.is_some());
+            let swaps = self
+                .values_read_and_written
+                .iter()
+                .enumerate()
+                .filter(|(_, access)| access.written_value_id.is_some());
             let swaps =
                 swaps.filter_map(|(op_index, access)| Some((op_index as u32, access.cas_expected_value_id?)));
             let dropped: Vec<u32> = swaps.filter(|swap| !can(*swap)).map(|(op_index, _)| op_index).collect();
@@ -144,7 +150,7 @@ impl<'a> EventReorderer<'a> {
                 return;
             }
             for op_index in dropped {
-                if let Some(wrote) = self.accesses[op_index as usize].written_value_id.take() {
+                if let Some(wrote) = self.values_read_and_written[op_index as usize].written_value_id.take() {
                     self.value_states[wrote as usize].writers.retain(|writer| *writer != op_index);
                 }
             }
@@ -157,25 +163,25 @@ impl<'a> EventReorderer<'a> {
             let is_initial = !*is_set_model && *value == Value::Nil;
             value_states.push(ValueWriteState {
                 is_initial,
-                is_written_or_initial: is_initial,
+                is_initial_or_write_invoked: is_initial,
                 ..ValueWriteState::default()
             });
             value_states.len() as u32 - 1
         })
     }
 
-    fn access_of_register_operation(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn register_values_read_and_written(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
         if has_definite_outcome(operation)
-            && let Some(seen) = model_call_with_outcome(&SingleValueModel::KeyValue, operation)
+            && let Some(seen) = model_call_unless_failed(&SingleValueModel::KeyValue, operation)
                 .as_ref()
                 .and_then(RegisterCall::observed_value)
         {
             access.read_value_ids.push(self.intern_value(key, seen));
         }
         if operation.outcome != Outcome::Failed {
-            let asked = model_call_as_invoked(&SingleValueModel::KeyValue, operation);
+            let asked = model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation);
             access.written_value_id = asked
                 .as_ref()
                 .and_then(RegisterCall::written_value)
@@ -187,10 +193,10 @@ impl<'a> EventReorderer<'a> {
         access
     }
 
-    fn access_of_set_operation(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn elements_read_and_written(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
-        match model_call_with_outcome(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
+        match model_call_unless_failed(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
             Some(SetCall::Read(Some(all))) => {
                 access.read_value_ids = all.iter().map(|value| self.intern_value(key, value)).collect();
             }
@@ -200,7 +206,7 @@ impl<'a> EventReorderer<'a> {
             _ => {}
         }
         if operation.outcome != Outcome::Failed
-            && let Some(SetCall::Add(value)) = model_call_as_invoked(&SetModel, operation)
+            && let Some(SetCall::Add(value)) = model_call_ignoring_outcome(&SetModel, operation)
         {
             access.written_value_id = Some(self.intern_value(key, &value));
         }
@@ -208,30 +214,30 @@ impl<'a> EventReorderer<'a> {
     }
 
     /// A value that the operation read and that another operation has yet to write.
-    fn read_value_awaiting_writer(&self, op_index: u32) -> Option<u32> {
+    fn find_value_read_before_written(&self, op_index: u32) -> Option<u32> {
         let waits = |value: &&u32| {
             let known = &self.value_states[**value as usize];
-            !known.is_written_or_initial && known.writers.iter().any(|writer| *writer != op_index)
+            !known.is_initial_or_write_invoked && known.writers.iter().any(|writer| *writer != op_index)
         };
-        self.accesses[op_index as usize].read_value_ids.iter().find(waits).copied()
+        self.values_read_and_written[op_index as usize].read_value_ids.iter().find(waits).copied()
     }
 
     /// Handles an invocation: its value becomes available once the value it needs is. Returns the processes that this
     /// unblocks.
-    fn make_write_available(&mut self, op_index: u32) -> Vec<u64> {
+    fn publish_write_and_unblock_processes(&mut self, op_index: u32) -> Vec<u64> {
         let (mut woken, mut asked) = (Vec::new(), vec![op_index]);
         while let Some(op_index) = asked.pop() {
             let ValuesReadAndWritten { written_value_id, cas_expected_value_id, .. } =
-                self.accesses[op_index as usize];
+                self.values_read_and_written[op_index as usize];
             let Some(written_value_id) = written_value_id else { continue };
             if let Some(cas_expected_value_id) = cas_expected_value_id.filter(|cas_expected_value_id| {
-                !self.value_states[*cas_expected_value_id as usize].is_written_or_initial
+                !self.value_states[*cas_expected_value_id as usize].is_initial_or_write_invoked
             }) {
                 self.value_states[cas_expected_value_id as usize].blocked_cas_operations.push(op_index);
                 continue;
             }
             let known = &mut self.value_states[written_value_id as usize];
-            if !std::mem::replace(&mut known.is_written_or_initial, true) {
+            if !std::mem::replace(&mut known.is_initial_or_write_invoked, true) {
                 woken.append(&mut known.blocked_processes);
                 asked.append(&mut known.blocked_cas_operations);
             }
@@ -243,7 +249,7 @@ impl<'a> EventReorderer<'a> {
         let operations = history.operations();
         let mut sessions: BTreeMap<u64, std::vec::IntoIter<(u64, u32, bool)>> = BTreeMap::new();
         let mut by_process: BTreeMap<u64, Vec<(u64, u32, bool)>> = BTreeMap::new();
-        for (at, op_index, completes) in ordered_events(operations) {
+        for (at, op_index, completes) in ordered_invocations_and_completions(operations) {
             by_process
                 .entry(operations[op_index as usize].process)
                 .or_default()
@@ -260,17 +266,17 @@ impl<'a> EventReorderer<'a> {
         let mut blocked_events: BTreeMap<u64, (u64, u32, bool)> = BTreeMap::new();
         while let Some(Reverse((event, process))) = ready.pop() {
             let (_, op_index, completes) = event;
-            if let Some(value) = self.read_value_awaiting_writer(op_index).filter(|_| completes) {
+            if let Some(value) = self.find_value_read_before_written(op_index).filter(|_| completes) {
                 self.value_states[value as usize].blocked_processes.push(process);
                 blocked_events.insert(process, event);
                 order.is_reordered = true;
                 continue;
             }
-            order.op_and_is_completion.push((op_index, completes));
+            order.events_in_new_order.push((op_index, completes));
             let next = sessions.get_mut(&process).and_then(Iterator::next);
             ready.extend(next.map(|event| Reverse((event, process))));
             if !completes {
-                for woken in self.make_write_available(op_index) {
+                for woken in self.publish_write_and_unblock_processes(op_index) {
                     ready.extend(blocked_events.remove(&woken).map(|event| Reverse((event, woken))));
                 }
             }
@@ -279,7 +285,7 @@ impl<'a> EventReorderer<'a> {
         order
     }
 
-    fn find_ambiguities(&self, history: &History, reordered: &History) -> AmbiguousWriters {
+    fn find_ambiguous_writers(&self, history: &History, reordered: &History) -> AmbiguousWriters {
         let mut foreseen = AmbiguousWriters::default();
         if self.is_set_model {
             let again = self
@@ -291,7 +297,7 @@ impl<'a> EventReorderer<'a> {
             return foreseen;
         }
         let all = history.operations();
-        for (op_index, access) in self.accesses.iter().enumerate() {
+        for (op_index, access) in self.values_read_and_written.iter().enumerate() {
             let operation = &all[op_index];
             let sees = if has_definite_outcome(operation) {
                 access.read_value_ids.first()
@@ -329,7 +335,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 }
 
 /// Rebuilds the history with its events in the given order, at new positions.
-fn with_event_order(history: &History, events: &[(u32, bool)]) -> Option<History> {
+fn rebuild_history_in_event_order(history: &History, events: &[(u32, bool)]) -> Option<History> {
     let all = history.operations();
     let mut moments: Vec<(Option<u64>, Option<u64>)> = vec![(None, None); all.len()];
     for (at, (op_index, completes)) in events.iter().enumerate() {

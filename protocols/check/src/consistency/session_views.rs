@@ -25,17 +25,17 @@ use std::collections::BTreeMap;
 use super::reads_from::{
     LastReadByKey, NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, VectorClock, VectorClockEntryLimit,
 };
-use super::{CounterexampleSuspects, FirstViolationByGuarantee};
+use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
 /// The writes of one session that have predecessors beyond the base order.
 #[derive(Clone, Debug, Default)]
-struct ExtraWritePredecessors {
+struct SessionWritesWithExtraPredecessors {
     /// Pairs of a write's sequence number and the extra predecessors of it and its session's earlier writes, sorted.
     predecessors_by_sequence_number: Vec<(u32, VectorClock)>,
 }
 
-impl ExtraWritePredecessors {
+impl SessionWritesWithExtraPredecessors {
     /// The extra predecessors of the session's first `write_count` writes.
     fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
         let within = self.predecessors_by_sequence_number.partition_point(|(index, _)| *index <= write_count);
@@ -60,28 +60,28 @@ impl ExtraWritePredecessors {
 #[derive(Clone, Debug, Default)]
 struct SessionOrderConstraints {
     /// The writes that precede the session's last operation.
-    preceding_writes: VectorClock,
-    extra_predecessors_by_session: BTreeMap<u32, ExtraWritePredecessors>,
+    writes_before_last_operation: VectorClock,
+    extra_predecessors_by_session: BTreeMap<u32, SessionWritesWithExtraPredecessors>,
     last_reads: LastReadByKey,
     /// Its reads, in session order.
-    reads: Vec<ReadWithPredecessors>,
+    reads: Vec<SessionRead>,
     /// How many times its reads have been rechecked.
     read_recheck_count: u64,
 }
 
 /// One read of a session.
 #[derive(Clone, Debug)]
-struct ReadWithPredecessors {
+struct SessionRead {
     key_id: u32,
     observed_write: Option<u32>,
     /// The write of the same operation if it is a compare-and-set, otherwise `NO_INDEX`.
-    own_write_id: u32,
+    cas_write_id: u32,
     /// The writes that precede this read.
     preceding_writes: VectorClock,
 }
 
 /// The most rechecks of one session's reads before the check gives up.
-const MAX_READ_RECHECKS: u64 = 2_000_000;
+const MAX_READ_RECHECKS_PER_SESSION: u64 = 2_000_000;
 
 /// The incremental checker for PRAM or causal memory.
 #[derive(Clone, Debug)]
@@ -112,7 +112,7 @@ impl SessionViewChecker {
     }
 
     /// How many of `session`'s writes precede or equal `write` in the base order.
-    fn count_writes_up_to(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
+    fn count_session_writes_up_to(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
         let write = reads_from.write_by_id(write);
         match (write.session == session, self.guarantee) {
             (true, _) => write.sequence_number,
@@ -122,7 +122,7 @@ impl SessionViewChecker {
     }
 
     /// A write and all its predecessors in a view.
-    fn write_with_predecessors(
+    fn clock_of_write_and_predecessors(
         &self,
         reads_from: &ReadsFromGraph,
         view: &SessionOrderConstraints,
@@ -133,10 +133,11 @@ impl SessionViewChecker {
             let write = reads_from.write_by_id(write);
             predecessors.raise_to_at_least(write.session, write.sequence_number);
         } else {
-            reads_from.add_write_and_predecessors(&mut predecessors, write);
+            reads_from.join_write_into_clock(&mut predecessors, write);
         }
         for (session, later) in &view.extra_predecessors_by_session {
-            if let Some(more) = later.predecessors_up_to(self.count_writes_up_to(reads_from, write, *session))
+            if let Some(more) =
+                later.predecessors_up_to(self.count_session_writes_up_to(reads_from, write, *session))
             {
                 predecessors.join(more);
             }
@@ -156,10 +157,11 @@ impl SessionViewChecker {
         if write == other {
             return false;
         }
-        self.count_writes_up_to(reads_from, other, session) >= reads_from.write_by_id(write).sequence_number
+        self.count_session_writes_up_to(reads_from, other, session)
+            >= reads_from.write_by_id(write).sequence_number
             || view.extra_predecessors_by_session.iter().any(|(session, later)| {
                 let predecessors =
-                    later.predecessors_up_to(self.count_writes_up_to(reads_from, other, *session));
+                    later.predecessors_up_to(self.count_session_writes_up_to(reads_from, other, *session));
                 predecessors.is_some_and(|predecessors| reads_from.clock_includes_write(predecessors, write))
             })
     }
@@ -173,7 +175,7 @@ impl SessionViewChecker {
         position: u64,
         violations: &mut FirstViolationByGuarantee,
     ) {
-        if self.gave_up_at_position.is_some() || !violations.is_still_checked(self.guarantee) {
+        if self.gave_up_at_position.is_some() || !violations.is_requested_and_unviolated(self.guarantee) {
             return;
         }
         if self.constraints_by_session.len() <= session as usize {
@@ -182,16 +184,16 @@ impl SessionViewChecker {
         let mut view = std::mem::take(&mut self.constraints_by_session[session as usize]);
         let holds = match step.read_source {
             Some(ReadSource::Initial) => reads_from
-                .latest_write_per_session(step.key_id, &view.preceding_writes, step.own_write_id)
+                .latest_write_per_session(step.key_id, &view.writes_before_last_operation, step.own_write_id)
                 .next()
                 .is_none(),
             Some(ReadSource::Write(observed_write)) => {
-                self.add_read_constraints(reads_from, &mut view, step, observed_write)
+                self.try_add_read_constraints(reads_from, &mut view, step, observed_write)
             }
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => true,
         };
         if !holds {
-            violations.record(self.guarantee, position, CounterexampleSuspects::ShrinkFromAllOperations);
+            violations.record(self.guarantee, position, CounterexampleShrinkStart::ShrinkFromAllOperations);
         }
         let observed_write = match step.read_source {
             Some(ReadSource::Initial) => Some(None),
@@ -199,12 +201,12 @@ impl SessionViewChecker {
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => None,
         };
         if let Some(observed_write) = observed_write {
-            self.vector_clock_entry_count += view.preceding_writes.len();
-            view.reads.push(ReadWithPredecessors {
+            self.vector_clock_entry_count += view.writes_before_last_operation.entry_count();
+            view.reads.push(SessionRead {
                 key_id: step.key_id,
                 observed_write,
-                own_write_id: step.own_write_id,
-                preceding_writes: view.preceding_writes.clone(),
+                cas_write_id: step.own_write_id,
+                preceding_writes: view.writes_before_last_operation.clone(),
             });
         }
         if step.own_write_id != NO_INDEX {
@@ -213,13 +215,13 @@ impl SessionViewChecker {
                 view.extra_predecessors_by_session
                     .entry(session)
                     .or_default()
-                    .add_predecessors(write.sequence_number, &view.preceding_writes);
+                    .add_predecessors(write.sequence_number, &view.writes_before_last_operation);
             }
-            view.preceding_writes.raise_to_at_least(session, write.sequence_number);
+            view.writes_before_last_operation.raise_to_at_least(session, write.sequence_number);
         }
-        self.vector_clock_entry_count += view.preceding_writes.len() * 2;
+        self.vector_clock_entry_count += view.writes_before_last_operation.entry_count() * 2;
         let too_much = self.vector_clock_entry_count > self.clock_entry_limit.0
-            || view.read_recheck_count > MAX_READ_RECHECKS;
+            || view.read_recheck_count > MAX_READ_RECHECKS_PER_SESSION;
         self.constraints_by_session[session as usize] = view;
         if too_much {
             self.gave_up_at_position = Some(position);
@@ -228,24 +230,24 @@ impl SessionViewChecker {
     }
 
     /// Adds the constraints of a read of write `observed_write`. Returns false if they are contradictory.
-    fn add_read_constraints(
+    fn try_add_read_constraints(
         &self,
         reads_from: &ReadsFromGraph,
         view: &mut SessionOrderConstraints,
         step: SessionOperation,
         observed_write: u32,
     ) -> bool {
-        let was_in_view = reads_from.clock_includes_write(&view.preceding_writes, observed_write);
+        let was_in_view = reads_from.clock_includes_write(&view.writes_before_last_operation, observed_write);
         if !was_in_view {
-            let predecessors = self.write_with_predecessors(reads_from, view, observed_write);
-            view.preceding_writes.join(&predecessors);
+            let predecessors = self.clock_of_write_and_predecessors(reads_from, view, observed_write);
+            view.writes_before_last_operation.join(&predecessors);
         }
         let mut before = VectorClock::default();
         let mut found = false;
         for other in view.last_reads.writes_constraining_read(
             reads_from,
             step.key_id,
-            &view.preceding_writes,
+            &view.writes_before_last_operation,
             step.own_write_id,
         ) {
             if other == observed_write {
@@ -255,21 +257,21 @@ impl SessionViewChecker {
                 return false;
             }
             if !self.write_precedes(reads_from, view, other, observed_write) {
-                before.join(&self.write_with_predecessors(reads_from, view, other));
+                before.join(&self.clock_of_write_and_predecessors(reads_from, view, other));
                 found = true;
             }
         }
         if found {
             self.order_writes_before(reads_from, view, &before, observed_write, was_in_view);
-            if was_in_view && !self.recheck_reads(reads_from, view, observed_write, before) {
+            if was_in_view && !self.try_propagate_new_predecessors(reads_from, view, observed_write, before) {
                 return false;
             }
         }
-        view.last_reads.record_read(
+        view.last_reads.order_past_writes_before_observed(
             reads_from,
             step.key_id,
             observed_write,
-            &view.preceding_writes,
+            &view.writes_before_last_operation,
             step.own_write_id,
         );
         true
@@ -277,7 +279,7 @@ impl SessionViewChecker {
 
     /// Rechecks the session's reads since it observed `write`, which has gained the predecessors `new_predecessors`. Returns
     /// false on a violation.
-    fn recheck_reads(
+    fn try_propagate_new_predecessors(
         &self,
         reads_from: &ReadsFromGraph,
         view: &mut SessionOrderConstraints,
@@ -286,8 +288,8 @@ impl SessionViewChecker {
     ) -> bool {
         let mut worklist = vec![(write, new_predecessors)];
         while let Some((write, new_predecessors)) = worklist.pop() {
-            let is_earlier = |read: &ReadWithPredecessors| {
-                read.own_write_id != write && !reads_from.clock_includes_write(&read.preceding_writes, write)
+            let is_earlier = |read: &SessionRead| {
+                read.cas_write_id != write && !reads_from.clock_includes_write(&read.preceding_writes, write)
             };
             let start = view.reads.partition_point(is_earlier);
             for at in start..view.reads.len() {
@@ -296,9 +298,9 @@ impl SessionViewChecker {
                     break;
                 }
                 view.read_recheck_count += 1;
-                let ReadWithPredecessors { key_id, observed_write, own_write_id, .. } = view.reads[at];
+                let SessionRead { key_id, observed_write, cas_write_id, .. } = view.reads[at];
                 let others: Vec<u32> = reads_from
-                    .latest_write_per_session(key_id, &view.reads[at].preceding_writes, own_write_id)
+                    .latest_write_per_session(key_id, &view.reads[at].preceding_writes, cas_write_id)
                     .collect();
                 let Some(observed_write) = observed_write else {
                     if others.is_empty() { continue } else { return false }
@@ -309,10 +311,10 @@ impl SessionViewChecker {
                         return false;
                     }
                     if !self.write_precedes(reads_from, view, other, observed_write) {
-                        more.join(&self.write_with_predecessors(reads_from, view, other));
+                        more.join(&self.clock_of_write_and_predecessors(reads_from, view, other));
                     }
                 }
-                if more.len() > 0 {
+                if more.entry_count() > 0 {
                     self.order_writes_before(reads_from, view, &more, observed_write, true);
                     worklist.push((observed_write, more));
                 }
@@ -332,7 +334,7 @@ impl SessionViewChecker {
     ) {
         let mut above: Vec<(u32, u32)> = Vec::new();
         for (session, later) in view.extra_predecessors_by_session.iter().filter(|_| was_in_view) {
-            let own = &reads_from.session_by_process[*session as usize].confirmed_writes;
+            let own = &reads_from.session_by_process[*session as usize].writes_known_applied;
             let after = |(index, _): &&(u32, VectorClock)| {
                 self.write_precedes(reads_from, view, write, own[*index as usize - 1])
             };

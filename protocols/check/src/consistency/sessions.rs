@@ -27,14 +27,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::reads_from::{NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, TrackedWrite};
-use super::{CounterexampleSuspects, FirstViolationByGuarantee};
+use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
 /// One observation of another session's write.
 #[derive(Clone, Copy, Debug)]
 struct WriteObservation {
     /// How many certain writes the observer had made at the time.
-    observer_write_count: u32,
+    definite_write_count_of_observer: u32,
     /// The observed write's sequence number within its session.
     write_sequence_number: u32,
     /// The history index of the observing operation.
@@ -54,10 +54,10 @@ struct ObservedWritesOfKey {
 
 impl ObservedWritesOfKey {
     /// The newest write of `session` that the observer had seen before making its own write number `before_own_write`.
-    fn newest_observation(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
+    fn newest_seen_before_own_write(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
-        let within =
-            observations.partition_point(|observation| observation.observer_write_count < before_own_write);
+        let within = observations
+            .partition_point(|observation| observation.definite_write_count_of_observer < before_own_write);
         within.checked_sub(1).map(|last| observations[last])
     }
 }
@@ -74,7 +74,7 @@ struct NewestObservedWrites {
 struct WritesSeenBySession {
     observations_by_key: BTreeMap<u32, ObservedWritesOfKey>,
     /// For each writing session, its newest observed writes as (sequence number, key, observing operation).
-    newest_by_writer: BTreeMap<u32, NewestObservedWrites>,
+    newest_writes_by_writer_session: BTreeMap<u32, NewestObservedWrites>,
 }
 
 /// The incremental checker for the session guarantees.
@@ -125,9 +125,9 @@ impl SessionGuaranteeChecker {
     /// Adds the read to its session's view.
     fn record_read(&mut self, read: &CompletedRead<'_>, write: u32) {
         let CompletedRead { reads_from, session, operation, .. } = *read;
-        let observer_write_count = reads_from.session_by_process[session as usize].confirmed_writes.len()
-            as u32
-            - u32::from(operation.own_write_id != NO_INDEX);
+        let definite_write_count_of_observer =
+            reads_from.session_by_process[session as usize].writes_known_applied.len() as u32
+                - u32::from(operation.own_write_id != NO_INDEX);
         let TrackedWrite { session: writer, sequence_number, key_id, .. } = *reads_from.write_by_id(write);
         let view = &mut self.observations_by_session[session as usize];
         let seen = view.observations_by_key.entry(key_id).or_default();
@@ -136,14 +136,14 @@ impl SessionGuaranteeChecker {
         let observations = seen.observations_by_writer.entry(writer).or_default();
         if observations.last().is_none_or(|last| last.write_sequence_number < sequence_number) {
             observations.push(WriteObservation {
-                observer_write_count,
+                definite_write_count_of_observer,
                 write_sequence_number: sequence_number,
                 observer_op_index: operation.op_index,
             });
         }
         let one = (sequence_number, key_id, operation.op_index);
         let met = view
-            .newest_by_writer
+            .newest_writes_by_writer_session
             .entry(writer)
             .or_insert(NewestObservedWrites { newest_on_any_key: one, newest_on_any_other_key: None });
         if met.newest_on_any_key.0 < sequence_number {
@@ -159,7 +159,7 @@ impl SessionGuaranteeChecker {
     }
 
     /// Checks monotonic reads: the read must not return something older than the session has seen.
-    fn check_monotonic_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleSuspects> {
+    fn check_monotonic_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let seen = self.key_observations(session, operation.key_id)?;
         let (last, last_op_index) = seen.last_observed_write_and_op?;
@@ -175,7 +175,7 @@ impl SessionGuaranteeChecker {
                         || (newest.write_sequence_number == sequence_number && last != observed_write)
                 };
                 let write = |newest: &WriteObservation| {
-                    reads_from.session_by_process[writer as usize].confirmed_writes
+                    reads_from.session_by_process[writer as usize].writes_known_applied
                         [newest.write_sequence_number as usize - 1]
                 };
                 newest.filter(went_back).map(|newest| (write(newest), newest.observer_op_index))
@@ -185,18 +185,18 @@ impl SessionGuaranteeChecker {
     }
 
     /// Checks monotonic writes: the read must not miss a write whose session has a later observed write.
-    fn check_monotonic_writes(&self, read: &CompletedRead<'_>) -> Option<CounterexampleSuspects> {
+    fn check_monotonic_writes(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
         let seen = view.observations_by_key.get(&operation.key_id);
         let newest_seen = |writer: u32| {
-            seen.and_then(|seen| seen.newest_observation(writer, NO_INDEX))
+            seen.and_then(|seen| seen.newest_seen_before_own_write(writer, NO_INDEX))
                 .map_or(0, |observation| observation.write_sequence_number)
         };
         // The read misses a write that preceded an observed write to another key.
         for row in reads_from.key_writes_by_session(operation.key_id) {
             let Some(NewestObservedWrites { newest_on_any_key: (met, _, by), .. }) =
-                view.newest_by_writer.get(&row.session)
+                view.newest_writes_by_writer_session.get(&row.session)
             else {
                 continue;
             };
@@ -207,8 +207,8 @@ impl SessionGuaranteeChecker {
                         < reads_from.write_by_id(before).sequence_number
             });
             if older && newest_seen(row.session) < reads_from.write_by_id(before).sequence_number {
-                let met =
-                    reads_from.session_by_process[row.session as usize].confirmed_writes[*met as usize - 1];
+                let met = reads_from.session_by_process[row.session as usize].writes_known_applied
+                    [*met as usize - 1];
                 return Some(read.counterexample_suspects(&[before, met], &[*by]));
             }
         }
@@ -216,33 +216,34 @@ impl SessionGuaranteeChecker {
         let (observed_write, seen) = (observed_write?, seen?);
         let TrackedWrite { session: writer, sequence_number, .. } = *reads_from.write_by_id(observed_write);
         let later = seen
-            .newest_observation(writer, NO_INDEX)
+            .newest_seen_before_own_write(writer, NO_INDEX)
             .filter(|later| later.write_sequence_number > sequence_number)?;
-        let met = reads_from.session_by_process[writer as usize].confirmed_writes
+        let met = reads_from.session_by_process[writer as usize].writes_known_applied
             [later.write_sequence_number as usize - 1];
         (!seen.observed_writes.contains(&observed_write))
             .then(|| read.counterexample_suspects(&[met], &[later.observer_op_index]))
     }
 
     /// Checks writes follow reads: the read must not miss a write that the author of an observed write had read.
-    fn check_writes_follow_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleSuspects> {
+    fn check_writes_follow_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
         let seen = view.observations_by_key.get(&operation.key_id);
         let newest_seen = |writer: u32| {
-            seen.and_then(|seen| seen.newest_observation(writer, NO_INDEX))
+            seen.and_then(|seen| seen.newest_seen_before_own_write(writer, NO_INDEX))
                 .map_or(0, |observation| observation.write_sequence_number)
         };
         let suspects = |writer: u32, met: u32, by: u32, head: u32, observation: WriteObservation| {
             let write = |session: u32, sequence_number: u32| {
-                reads_from.session_by_process[session as usize].confirmed_writes[sequence_number as usize - 1]
+                reads_from.session_by_process[session as usize].writes_known_applied
+                    [sequence_number as usize - 1]
             };
             let writes = [write(writer, met), write(head, observation.write_sequence_number)];
             // Include the read that shows what the writer had seen.
             read.counterexample_suspects(&writes, &[by, observation.observer_op_index])
         };
         // The read misses a write that was read before an observed write to another key was made.
-        for (writer, met) in &view.newest_by_writer {
+        for (writer, met) in &view.newest_writes_by_writer_session {
             let Some((sequence_number, _, by)) = [Some(met.newest_on_any_key), met.newest_on_any_other_key]
                 .into_iter()
                 .flatten()
@@ -252,7 +253,7 @@ impl SessionGuaranteeChecker {
             };
             let Some(theirs) = self.key_observations(*writer, operation.key_id) else { continue };
             let lacks = |head: &u32| {
-                let observation = theirs.newest_observation(*head, sequence_number)?;
+                let observation = theirs.newest_seen_before_own_write(*head, sequence_number)?;
                 let older = observed_write.is_none_or(|observed_write| {
                     reads_from.write_by_id(observed_write).session == *head
                         && reads_from.write_by_id(observed_write).sequence_number
@@ -279,18 +280,18 @@ impl SessionGuaranteeChecker {
             let Some(met) = observations.last() else { continue };
             let theirs = self
                 .key_observations(*writer, operation.key_id)
-                .and_then(|theirs| theirs.newest_observation(head, met.write_sequence_number));
+                .and_then(|theirs| theirs.newest_seen_before_own_write(head, met.write_sequence_number));
             // A compare-and-set is also a read, even while it is pending.
             let write = reads_from.write_by_id(
-                reads_from.session_by_process[*writer as usize].confirmed_writes
+                reads_from.session_by_process[*writer as usize].writes_known_applied
                     [met.write_sequence_number as usize - 1],
             );
-            let swapped = (write.cas_replaced_write_id != NO_INDEX)
-                .then(|| reads_from.write_by_id(write.cas_replaced_write_id));
+            let swapped = (write.write_replaced_by_cas != NO_INDEX)
+                .then(|| reads_from.write_by_id(write.write_replaced_by_cas));
             let swapped = swapped
                 .filter(|parent| parent.session == head && parent.key_id == operation.key_id)
                 .map(|parent| WriteObservation {
-                    observer_write_count: 0,
+                    definite_write_count_of_observer: 0,
                     write_sequence_number: parent.sequence_number,
                     observer_op_index: write.op_index,
                 });
@@ -324,7 +325,7 @@ struct CompletedRead<'a> {
 
 impl CompletedRead<'_> {
     /// Checks read your writes: the read must not return something older than its session's own last write.
-    fn check_read_your_writes(&self) -> Option<CounterexampleSuspects> {
+    fn check_read_your_writes(&self) -> Option<CounterexampleShrinkStart> {
         let Self { reads_from, session, operation, observed_write } = *self;
         let own =
             reads_from.key_writes_by_session(operation.key_id).iter().find(|row| row.session == session)?;
@@ -339,11 +340,11 @@ impl CompletedRead<'_> {
     }
 
     /// The suspects for a counterexample: this read, its writer, the given writes and the `other_op_indexes`.
-    fn counterexample_suspects(&self, writes: &[u32], other_op_indexes: &[u32]) -> CounterexampleSuspects {
+    fn counterexample_suspects(&self, writes: &[u32], other_op_indexes: &[u32]) -> CounterexampleShrinkStart {
         let mut all: SmallVec<[u32; 6]> = smallvec![self.operation.op_index];
         let writes = self.observed_write.into_iter().chain(writes.iter().copied());
         all.extend(writes.map(|write| self.reads_from.write_by_id(write).op_index));
         all.extend_from_slice(other_op_indexes);
-        CounterexampleSuspects::ShrinkFromOperations(all)
+        CounterexampleShrinkStart::ShrinkFromOperations(all)
     }
 }

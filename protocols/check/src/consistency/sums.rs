@@ -2,10 +2,10 @@
 
 use smallvec::smallvec;
 
-use super::{CounterexampleSuspects, FirstViolationByGuarantee};
+use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::history::{History, Outcome};
 use crate::models::{
-    BankCall, BankModel, CounterCall, CounterModel, model_call_as_invoked, model_call_with_outcome,
+    BankCall, BankModel, CounterCall, CounterModel, model_call_ignoring_outcome, model_call_unless_failed,
 };
 use crate::names::Guarantee;
 use crate::value::Value;
@@ -61,7 +61,7 @@ impl CounterBoundsChecker {
     /// Updates the checker for the invocation of the operation at this index of the history.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         if let Some(CounterCall::Add(delta)) =
-            model_call_as_invoked(&CounterModel, &history.operations()[op_index as usize])
+            model_call_ignoring_outcome(&CounterModel, &history.operations()[op_index as usize])
         {
             self.pending_addition_bounds =
                 self.pending_addition_bounds.plus(SumBounds::of_optional_addition(delta.into()));
@@ -80,8 +80,8 @@ impl CounterBoundsChecker {
             return;
         };
         match (
-            model_call_as_invoked(&CounterModel, operation),
-            model_call_with_outcome(&CounterModel, operation),
+            model_call_ignoring_outcome(&CounterModel, operation),
+            model_call_unless_failed(&CounterModel, operation),
         ) {
             (Some(CounterCall::Add(delta)), Some(_)) => {
                 let delta = i128::from(delta);
@@ -139,7 +139,7 @@ impl CounterRead {
             violations.record(
                 Guarantee::CounterWithinBounds,
                 position,
-                CounterexampleSuspects::ExactCounterexample(smallvec![self.op_index]),
+                CounterexampleShrinkStart::ExactCounterexample(smallvec![self.op_index]),
             );
         }
     }
@@ -180,7 +180,7 @@ impl BalanceConservationChecker {
         if operation.outcome != Outcome::Ok {
             return;
         }
-        let Some(BankCall::Read(Some(seen))) = model_call_with_outcome(&BankModel::default(), operation)
+        let Some(BankCall::Read(Some(seen))) = model_call_unless_failed(&BankModel::default(), operation)
         else {
             return;
         };
@@ -192,7 +192,7 @@ impl BalanceConservationChecker {
                 violations.record(
                     Guarantee::BalanceConservation,
                     position,
-                    CounterexampleSuspects::ExactCounterexample(found),
+                    CounterexampleShrinkStart::ExactCounterexample(found),
                 );
             }
             Some(_) => {}

@@ -2,7 +2,7 @@
 
 use super::{FALLBACK_HEADLINE, HeadlineAndReasons, NO_VALID_ORDER_SENTENCE, ViolationExplainer};
 use crate::history::{Operation, Outcome};
-use crate::models::{LockCall, LockModel, model_call_with_outcome};
+use crate::models::{LockCall, LockModel, model_call_unless_failed};
 use crate::names::DataModelName;
 use crate::proof::OrderingConstraintReason;
 use crate::value::{Value, Values};
@@ -75,7 +75,7 @@ impl ViolationExplainer<'_> {
     }
 
     /// An operation's outcome as a clause: "c1's dequeue returned b". `auxiliary` is "had " for the past perfect, or else empty.
-    pub(super) fn outcome_clause(&self, operation: &Operation, auxiliary: &str) -> String {
+    pub(super) fn format_outcome_as_clause(&self, operation: &Operation, auxiliary: &str) -> String {
         let request = self.request_phrase_with_client(operation);
         match (operation.outcome, result_text(operation)) {
             (_, Some(result)) => format!("{request} {auxiliary}returned {result}"),
@@ -90,11 +90,11 @@ impl ViolationExplainer<'_> {
         if self.proof.model != Some(DataModelName::Lock) {
             return None;
         }
-        let granted = |operation: &Operation| match model_call_with_outcome(&LockModel::default(), operation)?
-        {
-            LockCall::Acquire { token, .. } => token,
-            LockCall::Release { .. } => None,
-        };
+        let granted =
+            |operation: &Operation| match model_call_unless_failed(&LockModel::default(), operation)? {
+                LockCall::Acquire { token, .. } => token,
+                LockCall::Release { .. } => None,
+            };
         let earlier = self
             .necessary_operations
             .iter()
@@ -103,7 +103,7 @@ impl ViolationExplainer<'_> {
         let (before, previous) =
             earlier.rev().find_map(|operation| Some((operation, granted(operation)?)))?;
         let (client, other) = (self.client_name(last_operation), self.client_name(before));
-        match model_call_with_outcome(&LockModel::default(), last_operation)? {
+        match model_call_unless_failed(&LockModel::default(), last_operation)? {
             LockCall::Acquire { token: Some(token), .. } if token <= previous => Some(format!(
                 "{client} acquired the lock with fencing token {token}, although {other} had already been given token \
                  {previous}. Each token must be larger than the one before."
@@ -128,7 +128,7 @@ impl ViolationExplainer<'_> {
         if let Some(told) = self.fencing_violation_headline(last) {
             return (told, self.constraint_sentences());
         }
-        let last_result = self.outcome_clause(last, "");
+        let last_result = self.format_outcome_as_clause(last, "");
         if self.necessary_operations.len() == 1 {
             let never =
                 self.proof.whys.iter().any(|why| why.because == OrderingConstraintReason::ValueNeverWritten);
@@ -154,7 +154,7 @@ impl ViolationExplainer<'_> {
             |operation: &Operation| operation.outcome == Outcome::Ok && operation.output.is_empty();
         let earlier_results = match before[..] {
             [] => return (format!("{last_result}. {NO_VALID_ORDER_SENTENCE}"), self.constraint_sentences()),
-            [only] => self.outcome_clause(only, "had "),
+            [only] => self.format_outcome_as_clause(only, "had "),
             [.., first, second] if just_succeeded(first) && just_succeeded(second) => {
                 format!(
                     "{} and {} had both succeeded",
@@ -163,7 +163,11 @@ impl ViolationExplainer<'_> {
                 )
             }
             [.., first, second] => {
-                format!("{} and {}", self.outcome_clause(first, "had "), self.outcome_clause(second, "had "))
+                format!(
+                    "{} and {}",
+                    self.format_outcome_as_clause(first, "had "),
+                    self.format_outcome_as_clause(second, "had ")
+                )
             }
         };
         let headline = format!(

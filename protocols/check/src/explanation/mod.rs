@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::english::{capitalized, describe_part_of_total, format_key_value, value_or_nil_text};
 use crate::history::{Operation, Outcome};
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::proof::{OrderingConstraintReason, ViolationProof};
 use crate::value::Value;
@@ -130,9 +130,9 @@ impl ViolationProof {
         };
         narrator.is_register_history()
             && if narrator.is_linearizability_proof() {
-                narrator.is_lone_thin_air_read()
+                narrator.is_lone_unwritten_value_read()
             } else {
-                narrator.is_unattempted_value_read()
+                narrator.is_read_of_unwritten_value()
             }
     }
 
@@ -164,7 +164,7 @@ fn value_in_prose(value: &Value) -> String {
 }
 
 /// The verb for appending this piece: "add" for a word in a list, otherwise "append".
-fn verb_for_append(piece: &Value) -> &'static str {
+fn prose_verb_for_append(piece: &Value) -> &'static str {
     if is_space_separated_append_list(piece) { "add" } else { "append" }
 }
 
@@ -207,15 +207,17 @@ impl ViolationExplainer<'_> {
                 _ => operation_label(operation),
             };
         }
-        let known = model_call_with_outcome(&KEY_VALUE_MODEL, operation);
+        let known = model_call_unless_failed(&KEY_VALUE_MODEL, operation);
         let failed = if known.is_none() { " (failed)" } else { "" };
         let value = |value: &Value| self.describe_value(operation, value);
-        match known.or_else(|| model_call_as_invoked(&KEY_VALUE_MODEL, operation)) {
+        match known.or_else(|| model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)) {
             Some(RegisterCall::Read(Some(seen))) => format!("read: {}", value(&seen)),
             Some(RegisterCall::Read(None)) => format!("read{failed}"),
             Some(RegisterCall::Write(Value::Nil)) => format!("delete{failed}"),
             Some(RegisterCall::Write(new)) => format!("write {}{failed}", value(&new)),
-            Some(RegisterCall::Append(new)) => format!("{} {}{failed}", verb_for_append(&new), value(&new)),
+            Some(RegisterCall::Append(new)) => {
+                format!("{} {}{failed}", prose_verb_for_append(&new), value(&new))
+            }
             Some(RegisterCall::Cas { from: Value::Nil, to }) => format!("CAS nil to {}{failed}", value(&to)),
             Some(RegisterCall::Cas { from, to }) => format!("CAS {} to {to}{failed}", value(&from)),
             Some(RegisterCall::Mismatch { expected, seen }) => {
@@ -231,7 +233,7 @@ impl ViolationExplainer<'_> {
     }
 
     /// " for key x" or the like, if the history has several keys.
-    fn phrase_naming_key(&self, preposition: &str, operation: &Operation) -> String {
+    fn key_phrase_if_several_keys(&self, preposition: &str, operation: &Operation) -> String {
         let key = operation.key.as_ref().filter(|_| self.proof.several_keys);
         key.map_or_else(String::new, |key| format!(" {preposition} key {key}"))
     }
@@ -239,26 +241,35 @@ impl ViolationExplainer<'_> {
     /// An operation's request as a noun phrase: "write of milk", "dequeue".
     fn request_phrase(&self, operation: &Operation) -> String {
         let value = |value: &Value| self.describe_value(operation, value);
-        match model_call_as_invoked(&KEY_VALUE_MODEL, operation).filter(|_| self.is_register_history()) {
+        match model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation).filter(|_| self.is_register_history())
+        {
             Some(RegisterCall::Write(Value::Nil)) => {
-                format!("delete{}", self.phrase_naming_key("of", operation))
+                format!("delete{}", self.key_phrase_if_several_keys("of", operation))
             }
             Some(RegisterCall::Write(new)) => format!("write of {}", value(&new)),
             Some(RegisterCall::Append(new)) => {
                 let noun = if is_space_separated_append_list(&new) { "addition" } else { "append" };
-                format!("{noun} of {}{}", value_in_prose(&new), self.phrase_naming_key("to", operation))
+                format!(
+                    "{noun} of {}{}",
+                    value_in_prose(&new),
+                    self.key_phrase_if_several_keys("to", operation)
+                )
             }
             Some(RegisterCall::Cas { from, to }) => {
                 format!(
                     "compare-and-set{} from {} to {}",
-                    self.phrase_naming_key("of", operation),
+                    self.key_phrase_if_several_keys("of", operation),
                     value_or_nil_text(&from),
                     value_or_nil_text(&to)
                 )
             }
-            Some(_) => format!("read{}", self.phrase_naming_key("of", operation)),
+            Some(_) => format!("read{}", self.key_phrase_if_several_keys("of", operation)),
             None => {
-                format!("{}{}", self.request_noun_phrase(operation), self.phrase_naming_key("on", operation))
+                format!(
+                    "{}{}",
+                    self.request_noun_phrase(operation),
+                    self.key_phrase_if_several_keys("on", operation)
+                )
             }
         }
     }
@@ -279,7 +290,7 @@ impl ViolationExplainer<'_> {
                 None => self.request_phrase_with_client(operation),
             };
         }
-        match model_call_with_outcome(&KEY_VALUE_MODEL, operation) {
+        match model_call_unless_failed(&KEY_VALUE_MODEL, operation) {
             Some(RegisterCall::Read(Some(Value::Nil))) => {
                 format!("{client}'s empty {}", self.request_phrase(operation))
             }
@@ -313,13 +324,13 @@ impl ViolationExplainer<'_> {
                 OrderingConstraintReason::CasReplacedValue => {
                     format!("{later} replaced the value from {earlier}.")
                 }
-                OrderingConstraintReason::ReadInitialValue if is_lock => {
+                OrderingConstraintReason::LaterOpReadInitialValue if is_lock => {
                     format!("{later} requires the lock to be free.")
                 }
-                OrderingConstraintReason::ReadInitialValue if !self.is_register_history() => {
+                OrderingConstraintReason::LaterOpReadInitialValue if !self.is_register_history() => {
                     format!("{later} requires the object to be empty.")
                 }
-                OrderingConstraintReason::ReadInitialValue => {
+                OrderingConstraintReason::LaterOpReadInitialValue => {
                     format!("{later} must come before the first write or after a delete.")
                 }
                 OrderingConstraintReason::ValueNeverWritten => {

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::english::capitalized;
 use crate::history::{Operation, Outcome};
-use crate::models::{RegisterCall, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::proof::OrderingConstraintReason;
 use crate::value::Value;
 
@@ -18,11 +18,11 @@ impl ViolationExplainer<'_> {
         let needed: Vec<(&Operation, Option<RegisterCall>)> = self
             .necessary_operations
             .iter()
-            .map(|operation| (*operation, model_call_with_outcome(&KEY_VALUE_MODEL, operation)))
+            .map(|operation| (*operation, model_call_unless_failed(&KEY_VALUE_MODEL, operation)))
             .collect();
         self.explain_impossible_operation(&needed)
             .or_else(|| self.explain_observed_failed_write(&needed))
-            .or_else(|| self.explain_double_cas(&needed))
+            .or_else(|| self.explain_cas_succeeding_twice(&needed))
             .or_else(|| self.explain_stale_read(&needed))
             .or_else(|| self.explain_missing_append(&needed))
             .unwrap_or_else(|| self.generic_explanation())
@@ -49,7 +49,7 @@ impl ViolationExplainer<'_> {
         call: &RegisterCall,
         already_named: Option<&Operation>,
     ) -> String {
-        self.describe_call_in_tense(operation, call, already_named, ("", "was"))
+        self.describe_register_call_in_tense(operation, call, already_named, ("", "was"))
     }
 
     /// Like [`Self::describe_call_past_tense`], in the past perfect: "c2 had read milk", "c1's write of salt had been acknowledged".
@@ -59,10 +59,10 @@ impl ViolationExplainer<'_> {
         call: &RegisterCall,
         already_named: Option<&Operation>,
     ) -> String {
-        self.describe_call_in_tense(operation, call, already_named, ("had ", "had been"))
+        self.describe_register_call_in_tense(operation, call, already_named, ("had ", "had been"))
     }
 
-    fn describe_call_in_tense(
+    fn describe_register_call_in_tense(
         &self,
         operation: &Operation,
         call: &RegisterCall,
@@ -77,7 +77,7 @@ impl ViolationExplainer<'_> {
             RegisterCall::Read(Some(Value::Nil)) => {
                 format!(
                     "{client_name} {found} no value{for_key}",
-                    for_key = self.phrase_naming_key("for", operation)
+                    for_key = self.key_phrase_if_several_keys("for", operation)
                 )
             }
             RegisterCall::Read(Some(seen)) => format!("{client_name} {had}read {}", value(seen)),
@@ -97,9 +97,9 @@ impl ViolationExplainer<'_> {
     }
 
     /// Whether the only needed operation saw a value that no client had written.
-    pub(super) fn is_lone_thin_air_read(&self) -> bool {
+    pub(super) fn is_lone_unwritten_value_read(&self) -> bool {
         let [operation] = self.necessary_operations.as_slice() else { return false };
-        let saw = match model_call_with_outcome(&KEY_VALUE_MODEL, operation) {
+        let saw = match model_call_unless_failed(&KEY_VALUE_MODEL, operation) {
             Some(RegisterCall::Mismatch { expected, seen }) => expected != seen,
             call => call.is_some_and(|call| call.observed_value().is_some()),
         };
@@ -109,7 +109,7 @@ impl ViolationExplainer<'_> {
     fn is_value_written(&self, value: &Value) -> bool {
         self.proof.operations.iter().any(|operation| {
             operation.outcome != Outcome::Failed
-                && model_call_as_invoked(&KEY_VALUE_MODEL, operation)
+                && model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)
                     .and_then(|call| call.written_value().cloned())
                     .as_ref()
                     == Some(value)
@@ -136,7 +136,7 @@ impl ViolationExplainer<'_> {
             self.describe_call_past_tense(operation, call, None),
             self.describe_value(operation, call.observed_value()?),
         );
-        let (headline, because) = if self.is_lone_thin_air_read() {
+        let (headline, because) = if self.is_lone_unwritten_value_read() {
             (
                 format!("{observation}, but no client had written {value}."),
                 format!("No write of {value} had begun when {client_name} received its response."),
@@ -157,7 +157,7 @@ impl ViolationExplainer<'_> {
                 || (operation.outcome == Outcome::Failed
                     && matches!(call, Some(RegisterCall::Mismatch { .. } | RegisterCall::Refused { .. })))
         })?;
-        let value = model_call_as_invoked(&KEY_VALUE_MODEL, failed)?.written_value()?.clone();
+        let value = model_call_ignoring_outcome(&KEY_VALUE_MODEL, failed)?.written_value()?.clone();
         let (reader, call) = needed
             .iter()
             .filter_map(|(operation, call)| Some((operation, call.as_ref()?)))
@@ -178,7 +178,7 @@ impl ViolationExplainer<'_> {
     }
 
     /// Explains two successful compare-and-sets from a value that was written only once.
-    fn explain_double_cas(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+    fn explain_cas_succeeding_twice(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
         let swaps: Vec<(&Operation, &Value)> = needed
             .iter()
             .filter_map(|(operation, call)| match call {
@@ -237,7 +237,7 @@ impl ViolationExplainer<'_> {
         let because = if *old == Value::Nil {
             format!("No client deleted {new_value}, so either the write was lost or the read was stale.")
         } else {
-            match self.explain_if_older_value(needed, old, earlier)? {
+            match self.explain_why_value_is_older(needed, old, earlier)? {
                 Some(order_of_values) => format!("{order_of_values}, and no client wrote {old_value} again."),
                 None if new == Value::Nil => {
                     format!("The value {old_value} had been deleted and was not written again.")
@@ -255,7 +255,7 @@ impl ViolationExplainer<'_> {
         let (latest, Some(call @ RegisterCall::Read(Some(seen)))) = needed.last()? else { return None };
         let only_grew = self.proof.operations.iter().all(|operation| {
             matches!(
-                model_call_as_invoked(&KEY_VALUE_MODEL, operation),
+                model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation),
                 Some(RegisterCall::Append(_) | RegisterCall::Read(_))
             )
         });
@@ -289,13 +289,13 @@ impl ViolationExplainer<'_> {
 
     /// Returns `Some` if `value` is known to precede the value that `newer` wrote or read. It contains a sentence
     /// saying why, unless that is obvious because both are writes or `newer` replaced the value.
-    fn explain_if_older_value(
+    fn explain_why_value_is_older(
         &self,
         needed: ProofOpsWithCalls<'_>,
         value: &Value,
         newer: &Operation,
     ) -> Option<Option<String>> {
-        let newer_call = model_call_with_outcome(&KEY_VALUE_MODEL, newer)?;
+        let newer_call = model_call_unless_failed(&KEY_VALUE_MODEL, newer)?;
         if matches!(&newer_call, RegisterCall::Cas { from, .. } if from == value) {
             return Some(None);
         }
@@ -308,7 +308,7 @@ impl ViolationExplainer<'_> {
             .proof
             .operations
             .iter()
-            .filter_map(|one| Some((one, model_call_with_outcome(&KEY_VALUE_MODEL, one)?)));
+            .filter_map(|one| Some((one, model_call_unless_failed(&KEY_VALUE_MODEL, one)?)));
         let (older, older_call) = known.chain(all).find(|(operation, call)| shows(operation, call))?;
         let written = |call: &RegisterCall| call.written_value().is_some();
         let told = (!written(&older_call) || !written(&newer_call)).then(|| {
@@ -326,7 +326,7 @@ impl ViolationExplainer<'_> {
         let answered = self.proof.operations.iter().filter(|operation| has_definite_outcome(operation));
         let last = answered.max_by_key(|operation| operation.completed);
         let headline =
-            match last.and_then(|last| Some((last, model_call_with_outcome(&KEY_VALUE_MODEL, last)?))) {
+            match last.and_then(|last| Some((last, model_call_unless_failed(&KEY_VALUE_MODEL, last)?))) {
                 Some((last, call)) => {
                     format!("{}. {NO_VALID_ORDER_SENTENCE}", self.describe_call_past_tense(last, &call, None))
                 }

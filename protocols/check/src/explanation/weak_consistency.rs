@@ -4,7 +4,7 @@ use super::{KEY_VALUE_MODEL, MAX_LISTED_REASONS, ViolationExplainer, has_definit
 use crate::english::{capitalized, count_with_noun};
 use crate::history::{Operation, Outcome};
 use crate::isolation::lattice::{Model, guarantee_name_in_prose};
-use crate::models::{BankModel, SetCall, SetModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{BankModel, SetCall, SetModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
@@ -37,7 +37,7 @@ impl<'a> ViolationExplainer<'a> {
             return None;
         }
         if self.is_register_history() {
-            return model_call_with_outcome(&KEY_VALUE_MODEL, operation)?.observed_value().cloned();
+            return model_call_unless_failed(&KEY_VALUE_MODEL, operation)?.observed_value().cloned();
         }
         operation.output.first().cloned()
     }
@@ -45,12 +45,12 @@ impl<'a> ViolationExplainer<'a> {
     /// The value that an operation writes, if any.
     fn written_value(&self, operation: &Operation) -> Option<Value> {
         match self.proof.model {
-            Some(DataModelName::Set) => match model_call_as_invoked(&SetModel, operation)? {
+            Some(DataModelName::Set) => match model_call_ignoring_outcome(&SetModel, operation)? {
                 SetCall::Add(value) => Some(value),
                 _ => None,
             },
             _ if operation.function == "append" => operation.input.first().cloned(),
-            _ => model_call_as_invoked(&KEY_VALUE_MODEL, operation)?.written_value().cloned(),
+            _ => model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation)?.written_value().cloned(),
         }
     }
 
@@ -61,10 +61,10 @@ impl<'a> ViolationExplainer<'a> {
     }
 
     /// What an operation observed, without its subject: "read milk".
-    fn observation_phrase(&self, operation: &Operation) -> Option<String> {
+    fn describe_observed_value(&self, operation: &Operation) -> Option<String> {
         Some(match self.observed_value(operation)? {
             _ if operation.function == "contains" => {
-                let found = match model_call_with_outcome(&SetModel, operation) {
+                let found = match model_call_unless_failed(&SetModel, operation) {
                     Some(SetCall::Contains(_, Some(false))) => "did not find",
                     _ => "found",
                 };
@@ -74,7 +74,7 @@ impl<'a> ViolationExplainer<'a> {
             Value::List(items) if items.is_empty() && self.proof.model == Some(DataModelName::Set) => {
                 "read an empty set".to_owned()
             }
-            Value::Nil => format!("found no value{}", self.phrase_naming_key("for", operation)),
+            Value::Nil => format!("found no value{}", self.key_phrase_if_several_keys("for", operation)),
             seen if self.is_register_history() && self.written_value(operation).is_some() => {
                 format!("found {} in a compare-and-set", self.describe_value(operation, &seen))
             }
@@ -84,14 +84,14 @@ impl<'a> ViolationExplainer<'a> {
 
     /// A clause for what an operation observed, such as `c1 read milk`.
     fn observation_clause(&self, operation: &Operation) -> String {
-        match self.observation_phrase(operation) {
+        match self.describe_observed_value(operation) {
             Some(observed) => format!("{} {observed}", self.client_name(operation)),
-            None => self.outcome_clause(operation, ""),
+            None => self.format_outcome_as_clause(operation, ""),
         }
     }
 
     /// Whether the only needed operation saw a value that no client had tried to write.
-    pub(super) fn is_unattempted_value_read(&self) -> bool {
+    pub(super) fn is_read_of_unwritten_value(&self) -> bool {
         let [only] = self.necessary_operations.as_slice() else { return false };
         let is_failed_write = only.outcome == Outcome::Failed && self.written_value(only).is_some();
         !is_failed_write && self.observed_value(only).is_some_and(|seen| seen != Value::Nil)
@@ -124,7 +124,7 @@ impl<'a> ViolationExplainer<'a> {
         if let Some(headline) = self.read_before_add_headline() {
             return Some(headline);
         }
-        self.is_unattempted_value_read().then(|| match self.is_register_history() {
+        self.is_read_of_unwritten_value().then(|| match self.is_register_history() {
             true => {
                 format!("{}, but no client had tried to write that value.", self.observation_clause(last))
             }
@@ -148,7 +148,7 @@ impl<'a> ViolationExplainer<'a> {
         self.necessary_operations.iter().find_map(|read| {
             let is_early =
                 |element: &&Value| first_add(element).is_some_and(|add| read.precedes_in_real_time(add));
-            let element = match model_call_with_outcome(&SetModel, read)? {
+            let element = match model_call_unless_failed(&SetModel, read)? {
                 SetCall::Read(Some(elements)) => elements.iter().find(is_early)?.clone(),
                 SetCall::Contains(element, Some(true)) if is_early(&&element) => element,
                 _ => return None,
@@ -203,7 +203,7 @@ impl<'a> ViolationExplainer<'a> {
             Guarantee::MonotonicReads => {
                 match self
                     .latest_matching_before(last, |one| own(one) && self.observed_value(one).is_some())
-                    .zip(self.observation_phrase(last))
+                    .zip(self.describe_observed_value(last))
                 {
                     Some((before, second_read)) => {
                         format!(
@@ -240,15 +240,17 @@ impl<'a> ViolationExplainer<'a> {
             Guarantee::RegularRegister | Guarantee::BoundedStaleness => self.stale_read_headline(last, &read),
             Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => self.lost_write_headline(last, &read),
             Guarantee::Convergent => self.divergence_headline(),
-            Guarantee::CounterWithinBounds => match self.proof.expected_totals.counter_read_bounds {
-                Some((least, most)) if least == most => {
-                    format!("{read}, but the additions sum to exactly {least}.")
+            Guarantee::CounterWithinBounds => {
+                match self.proof.expected_counter_or_bank_totals.counter_read_bounds {
+                    Some((least, most)) if least == most => {
+                        format!("{read}, but the additions sum to exactly {least}.")
+                    }
+                    Some((least, most)) => {
+                        format!("{read}, but the counter must have been between {least} and {most}.")
+                    }
+                    None => format!("{read}, which does not match the additions."),
                 }
-                Some((least, most)) => {
-                    format!("{read}, but the counter must have been between {least} and {most}.")
-                }
-                None => format!("{read}, which does not match the additions."),
-            },
+            }
             Guarantee::BalanceConservation => self.balance_conservation_headline(last),
             _ => self.generic_violation_headline(&read),
         }
@@ -354,7 +356,7 @@ impl<'a> ViolationExplainer<'a> {
             }
             None => 0_i128,
         };
-        let total = self.proof.expected_totals.bank_total.unwrap_or_default();
+        let total = self.proof.expected_counter_or_bank_totals.bank_total.unwrap_or_default();
         match self.latest_matching_before(last, |one| one.function == "read") {
             Some(first) => format!(
                 "{} read a total balance of {}, but {} read a total of {}. Money was created or destroyed.",

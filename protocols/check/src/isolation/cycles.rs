@@ -26,7 +26,7 @@ use super::lattice::{Anomaly, CycleShape, ExtraOrderingEdges};
 use super::read_write_index::ReadWriteIndex;
 
 /// The anomalies whose search ran out of steps without a result.
-pub(crate) type InconclusiveAnomalies = Vec<Anomaly>;
+pub(crate) type AnomaliesWithUnfinishedSearch = Vec<Anomaly>;
 
 /// A resumable search for dependency cycles.
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ pub(crate) struct CycleSearch {
     subgraph_index_scratch: Vec<u32>,
     are_components_computed: bool,
     next_cycle_query_index: u32,
-    inconclusive_anomalies: InconclusiveAnomalies,
+    inconclusive_anomalies: AnomaliesWithUnfinishedSearch,
     /// The step limit for one query on one SCC.
     step_limit_per_cycle_query: u64,
 }
@@ -63,7 +63,7 @@ impl CycleSearch {
     }
 
     /// The anomalies that could be neither found nor ruled out.
-    pub(crate) fn into_inconclusive_anomalies(self) -> InconclusiveAnomalies {
+    pub(crate) fn into_inconclusive_anomalies(self) -> AnomaliesWithUnfinishedSearch {
         self.inconclusive_anomalies
     }
 
@@ -133,7 +133,7 @@ fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: E
 }
 
 /// The edge kinds for `order`, excluding anti-dependencies.
-fn kinds_without_anti_dependencies(order: ExtraOrderingEdges) -> EdgeKindSet {
+fn edge_kinds_except_anti_dependencies(order: ExtraOrderingEdges) -> EdgeKindSet {
     let data = EdgeKindSet::NONE
         .with(EdgeKind::WriteWrite)
         .with(EdgeKind::WriteRead)
@@ -180,7 +180,7 @@ impl SccSubgraph<'_> {
                 let counts = |node: &u32| {
                     let node = self.full_graph_node_ids[*node as usize];
                     node >= self.explainer.history.len()
-                        || self.explainer.read_write_index.is_acknowledged(node)
+                        || self.explainer.read_write_index.is_commit_acknowledged(node)
                 };
                 for (from, kind, to) in
                     self.graph.all_edges().filter(|(from, _, to)| counts(from) && counts(to))
@@ -195,14 +195,14 @@ impl SccSubgraph<'_> {
                 let seen = self.find_cycle_with_kind(
                     &self.graph,
                     EdgeKind::WriteRead,
-                    kinds_without_anti_dependencies(order),
+                    edge_kinds_except_anti_dependencies(order),
                     steps_left,
                 );
                 let overwritten = |steps_left| {
                     self.find_cycle_with_kind(
                         &self.graph,
                         EdgeKind::WriteWrite,
-                        kinds_without_anti_dependencies(order),
+                        edge_kinds_except_anti_dependencies(order),
                         steps_left,
                     )
                 };
@@ -211,7 +211,7 @@ impl SccSubgraph<'_> {
             CycleShape::GSingleItem => self.find_g_single(order, steps_left),
             CycleShape::GNonadjacentItem => self.find_g_nonadjacent(order, steps_left),
             _ => {
-                let allowed_kinds = kinds_without_anti_dependencies(order).with(EdgeKind::ReadWrite);
+                let allowed_kinds = edge_kinds_except_anti_dependencies(order).with(EdgeKind::ReadWrite);
                 self.find_cycle_with_kind(&self.graph, EdgeKind::ReadWrite, allowed_kinds, steps_left)
             }
         }
@@ -234,7 +234,7 @@ impl SccSubgraph<'_> {
 
     /// Finds a short cycle with exactly one anti-dependency (G-single).
     fn find_g_single(&self, order: ExtraOrderingEdges, steps_left: &mut u64) -> Option<CyclePath> {
-        let allowed_kinds = kinds_without_anti_dependencies(order);
+        let allowed_kinds = edge_kinds_except_anti_dependencies(order);
         let components = self.compute_components(&self.graph, allowed_kinds, steps_left)?;
         // Sort the nodes in topological order of their components.
         let mut nodes: Vec<u32> = (0..self.graph.node_count()).collect();
@@ -280,7 +280,7 @@ impl SccSubgraph<'_> {
 
     /// Finds a short cycle with no two adjacent anti-dependencies (G-nonadjacent).
     fn find_g_nonadjacent(&self, order: ExtraOrderingEdges, steps_left: &mut u64) -> Option<CyclePath> {
-        let allowed_kinds = kinds_without_anti_dependencies(order);
+        let allowed_kinds = edge_kinds_except_anti_dependencies(order);
         let nodes = self.graph.node_count();
         // Node n + nodes is node n when reached by an anti-dependency.
         let mut edges = EdgeList::default();
@@ -326,7 +326,7 @@ impl SccSubgraph<'_> {
     ) {
         let cycle: CyclePath =
             cycle.iter().map(|(kind, node)| (*kind, self.full_graph_node_ids[*node as usize])).collect();
-        let links = self.explainer.explain_cycle(&cycle);
+        let links = self.explainer.explain_cycle_from_edges(&cycle);
         let readers = links
             .iter()
             .filter(|link| self.explainer.read_write_index.final_writes(link.from).is_empty())

@@ -23,7 +23,7 @@ use super::history::{KeyDataType, MicroOp, TransactionHistory};
 use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum GraphBuildPass {
+enum DependencyGraphBuildStage {
     VersionOrderEdges,
     TransactionEdges,
     AntiDependencies,
@@ -34,29 +34,29 @@ enum GraphBuildPass {
 /// A resumable builder of the dependency graph.
 #[derive(Clone, Debug)]
 pub(crate) struct DependencyGraphBuilder {
-    pass: GraphBuildPass,
+    pass: DependencyGraphBuildStage,
     next_item_in_pass: u32,
     edges: EdgeList,
     node_count: u32,
-    /// For lists, each key's offset in `next_writer_after_prefix`.
+    /// For lists, each key's offset in `next_writer_by_list_prefix`.
     next_writer_offsets_by_key: Vec<u32>,
     /// For lists, the writer of the next element after each prefix of a key's agreed version order.
-    next_writer_after_prefix: Vec<u32>,
+    next_writer_by_list_prefix: Vec<u32>,
     /// For lists, each key's last writer and last acknowledged writer.
     last_and_acked_writer_by_key: Vec<(u32, u32)>,
     /// The sources of the anti-dependencies still to be added. For lists, (key, reader of the whole agreed list). For
     /// registers, (version, reader).
-    anti_dependency_sources: Vec<(u32, u32)>,
+    pending_anti_dependency_sources: Vec<(u32, u32)>,
     /// The targets of the anti-dependencies still to be added. For lists, (key, writer of an element beyond the
     /// agreed list). For registers, (version, overwriter).
-    anti_dependency_targets: Vec<(u32, u32)>,
+    pending_anti_dependency_targets: Vec<(u32, u32)>,
     /// The last committed transaction of each process.
     last_committed_by_process: Vec<u32>,
     /// Invocations (`true`) and completions (`false`), each with its position and transaction.
     begin_and_end_events: Vec<(u64, bool, u32)>,
     first_real_time_helper_node: u32,
     /// The latest auxiliary node in the chain that encodes real-time order.
-    latest_real_time_helper_node: u32,
+    real_time_chain_tail: u32,
     /// The completed transactions that will get an edge to the next real-time auxiliary node.
     txns_awaiting_real_time_edge: Vec<u32>,
 }
@@ -65,19 +65,23 @@ impl DependencyGraphBuilder {
     pub(crate) fn new(history: &TransactionHistory) -> Self {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
-            pass: if is_list { GraphBuildPass::VersionOrderEdges } else { GraphBuildPass::TransactionEdges },
+            pass: if is_list {
+                DependencyGraphBuildStage::VersionOrderEdges
+            } else {
+                DependencyGraphBuildStage::TransactionEdges
+            },
             next_item_in_pass: 0,
             edges: EdgeList::default(),
             node_count: history.len(),
             next_writer_offsets_by_key: Vec::new(),
-            next_writer_after_prefix: Vec::new(),
+            next_writer_by_list_prefix: Vec::new(),
             last_and_acked_writer_by_key: Vec::new(),
-            anti_dependency_sources: Vec::new(),
-            anti_dependency_targets: Vec::new(),
+            pending_anti_dependency_sources: Vec::new(),
+            pending_anti_dependency_targets: Vec::new(),
             last_committed_by_process: vec![NO_INDEX; history.process_count() as usize],
             begin_and_end_events: Vec::new(),
             first_real_time_helper_node: history.len(),
-            latest_real_time_helper_node: NO_INDEX,
+            real_time_chain_tail: NO_INDEX,
             txns_awaiting_real_time_edge: Vec::new(),
         }
     }
@@ -89,44 +93,50 @@ impl DependencyGraphBuilder {
     }
 
     /// Runs for about `steps_left` steps. Returns true once the graph is complete.
-    pub(crate) fn advance(
+    pub(crate) fn advance_and_check_done(
         &mut self,
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.pass != GraphBuildPass::Done {
+        while *steps_left > 0 && self.pass != DependencyGraphBuildStage::Done {
             let end = match self.pass {
-                GraphBuildPass::VersionOrderEdges => history.key_count(),
-                GraphBuildPass::TransactionEdges => history.len(),
-                GraphBuildPass::AntiDependencies => 1,
-                GraphBuildPass::RealTimeEdges | GraphBuildPass::Done => {
+                DependencyGraphBuildStage::VersionOrderEdges => history.key_count(),
+                DependencyGraphBuildStage::TransactionEdges => history.len(),
+                DependencyGraphBuildStage::AntiDependencies => 1,
+                DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
                     self.begin_and_end_events.len() as u32
                 }
             };
             if self.next_item_in_pass == end {
                 self.next_item_in_pass = 0;
                 self.pass = match self.pass {
-                    GraphBuildPass::VersionOrderEdges => GraphBuildPass::TransactionEdges,
-                    GraphBuildPass::TransactionEdges => GraphBuildPass::AntiDependencies,
-                    GraphBuildPass::AntiDependencies => {
+                    DependencyGraphBuildStage::VersionOrderEdges => {
+                        DependencyGraphBuildStage::TransactionEdges
+                    }
+                    DependencyGraphBuildStage::TransactionEdges => {
+                        DependencyGraphBuildStage::AntiDependencies
+                    }
+                    DependencyGraphBuildStage::AntiDependencies => {
                         self.first_real_time_helper_node = self.node_count;
                         // At equal positions an invocation sorts first, so that it counts as concurrent with the
                         // completion.
                         self.begin_and_end_events
                             .sort_unstable_by_key(|(at, begins, txn)| (*at, !begins, *txn));
-                        GraphBuildPass::RealTimeEdges
+                        DependencyGraphBuildStage::RealTimeEdges
                     }
-                    GraphBuildPass::RealTimeEdges | GraphBuildPass::Done => GraphBuildPass::Done,
+                    DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
+                        DependencyGraphBuildStage::Done
+                    }
                 };
                 continue;
             }
             let cost = match self.pass {
-                GraphBuildPass::VersionOrderEdges => {
+                DependencyGraphBuildStage::VersionOrderEdges => {
                     self.add_version_order_edges(history, facts);
                     facts.agreed_prefix_len(self.next_item_in_pass)
                 }
-                GraphBuildPass::TransactionEdges => {
+                DependencyGraphBuildStage::TransactionEdges => {
                     match history.data_type() {
                         KeyDataType::Lists => self.add_list_edges(history, facts),
                         KeyDataType::Registers => self.add_register_edges(history, facts),
@@ -134,8 +144,8 @@ impl DependencyGraphBuilder {
                     self.add_session_order_edge(history, facts);
                     history.micro_op_range(self.next_item_in_pass).len() as u32
                 }
-                GraphBuildPass::AntiDependencies => self.add_anti_dependencies(history, facts),
-                GraphBuildPass::RealTimeEdges | GraphBuildPass::Done => {
+                DependencyGraphBuildStage::AntiDependencies => self.add_anti_dependencies(history, facts),
+                DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
                     self.add_real_time_edges();
                     1
                 }
@@ -143,32 +153,32 @@ impl DependencyGraphBuilder {
             *steps_left = steps_left.saturating_sub(u64::from(cost) + 1);
             self.next_item_in_pass += 1;
         }
-        self.pass == GraphBuildPass::Done
+        self.pass == DependencyGraphBuildStage::Done
     }
 
     /// Adds the write-write edges along the current key's agreed version order.
     fn add_version_order_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
         let key = self.next_item_in_pass;
-        let start = self.next_writer_after_prefix.len();
+        let start = self.next_writer_by_list_prefix.len();
         self.next_writer_offsets_by_key.push(start as u32);
         let (mut previous, mut previous_ok) = (NO_INDEX, NO_INDEX);
         for version in &history.longest_read_list(key)[..facts.agreed_prefix_len(key) as usize] {
             let VersionSource::WrittenBy(writer) = facts.version_source(key, *version) else {
-                self.next_writer_after_prefix.push(NO_INDEX);
+                self.next_writer_by_list_prefix.push(NO_INDEX);
                 continue;
             };
-            self.next_writer_after_prefix.push(writer);
+            self.next_writer_by_list_prefix.push(writer);
             self.add_write_write_edges(facts, (previous, previous_ok), writer);
             previous = writer;
-            if facts.is_acknowledged(writer) {
+            if facts.is_commit_acknowledged(writer) {
                 previous_ok = writer;
             }
         }
-        self.next_writer_after_prefix.push(NO_INDEX);
+        self.next_writer_by_list_prefix.push(NO_INDEX);
         self.last_and_acked_writer_by_key.push((previous, previous_ok));
         // Where a writer is unknown, use the next known one.
         let mut follower = NO_INDEX;
-        for slot in self.next_writer_after_prefix[start..].iter_mut().rev() {
+        for slot in self.next_writer_by_list_prefix[start..].iter_mut().rev() {
             if *slot == NO_INDEX {
                 *slot = follower;
             }
@@ -188,7 +198,7 @@ impl DependencyGraphBuilder {
             self.edges.push(previous, EdgeKind::WriteWrite, writer);
         }
         let between = previous_ok != previous && previous_ok != writer && previous_ok != NO_INDEX;
-        if between && facts.is_acknowledged(writer) {
+        if between && facts.is_commit_acknowledged(writer) {
             self.edges.push(previous_ok, EdgeKind::WriteWrite, writer);
         }
     }
@@ -207,10 +217,10 @@ impl DependencyGraphBuilder {
             if read.observed_list_len == NO_INDEX {
                 continue;
             }
-            let follower = self.next_writer_after_prefix
+            let follower = self.next_writer_by_list_prefix
                 [(self.next_writer_offsets_by_key[read.key_id as usize] + read.observed_list_len) as usize];
             if follower == NO_INDEX {
-                self.anti_dependency_sources.push((read.key_id, txn));
+                self.pending_anti_dependency_sources.push((read.key_id, txn));
             } else if follower != txn {
                 self.edges.push(txn, EdgeKind::ReadWrite, follower);
             }
@@ -218,9 +228,9 @@ impl DependencyGraphBuilder {
         for mop in history.micro_ops(txn) {
             if let MicroOp::Append { key, version } = mop
                 && facts.version_index_in_list(key, version).is_none()
-                && self.anti_dependency_targets.last() != Some(&(key, txn))
+                && self.pending_anti_dependency_targets.last() != Some(&(key, txn))
             {
-                self.anti_dependency_targets.push((key, txn));
+                self.pending_anti_dependency_targets.push((key, txn));
             }
         }
     }
@@ -233,16 +243,16 @@ impl DependencyGraphBuilder {
                 VersionSource::WrittenBy(writer) => {
                     self.edges.push(writer, EdgeKind::WriteRead, txn);
                     if facts.version_written_to(txn, read.key_id).is_some() {
-                        self.anti_dependency_targets.push((read.version_id, txn));
+                        self.pending_anti_dependency_targets.push((read.version_id, txn));
                     }
                 }
                 VersionSource::Initial => {}
             }
-            self.anti_dependency_sources.push((read.version_id, txn));
+            self.pending_anti_dependency_sources.push((read.version_id, txn));
         }
         for write in facts.final_writes(txn) {
             // Every write overwrites the initial version, whatever its value.
-            self.anti_dependency_targets.push((facts.initial_version(history, write.key_id), txn));
+            self.pending_anti_dependency_targets.push((facts.initial_version(history, write.key_id), txn));
         }
     }
 
@@ -252,7 +262,7 @@ impl DependencyGraphBuilder {
         if !facts.is_committed(txn) {
             return;
         }
-        let is_ok = facts.is_acknowledged(txn);
+        let is_ok = facts.is_commit_acknowledged(txn);
         let previous = &mut self.last_committed_by_process[history.process_of(txn) as usize];
         if *previous != NO_INDEX {
             self.edges.push(*previous, EdgeKind::SessionOrder, txn);
@@ -269,12 +279,12 @@ impl DependencyGraphBuilder {
 
     /// Adds anti-dependencies from the readers of each agreed list or version to the writers that come after it.
     fn add_anti_dependencies(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) -> u32 {
-        self.anti_dependency_sources.sort_unstable();
-        self.anti_dependency_sources.dedup();
-        self.anti_dependency_targets.sort_unstable();
-        self.anti_dependency_targets.dedup();
-        let readers = std::mem::take(&mut self.anti_dependency_sources);
-        let writers = std::mem::take(&mut self.anti_dependency_targets);
+        self.pending_anti_dependency_sources.sort_unstable();
+        self.pending_anti_dependency_sources.dedup();
+        self.pending_anti_dependency_targets.sort_unstable();
+        self.pending_anti_dependency_targets.dedup();
+        let readers = std::mem::take(&mut self.pending_anti_dependency_sources);
+        let writers = std::mem::take(&mut self.pending_anti_dependency_targets);
         let mut from = 0;
         for group in writers.chunk_by(|a, b| a.0 == b.0) {
             let of = group[0].0;
@@ -286,14 +296,14 @@ impl DependencyGraphBuilder {
             }
             from += readers[from..].partition_point(|(other, _)| *other < of);
             let count = readers[from..].partition_point(|(other, _)| *other == of);
-            self.connect_readers_to_writers(&readers[from..from + count], group);
+            self.add_reader_writer_anti_dependencies(&readers[from..from + count], group);
         }
         debug_assert!(facts.total_read_count() >= readers.len());
         (readers.len() + writers.len()) as u32
     }
 
     /// Adds an anti-dependency from every reader to every writer other than itself.
-    fn connect_readers_to_writers(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
+    fn add_reader_writer_anti_dependencies(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) + 8 {
             for (_, reader) in readers {
                 for (_, writer) in writers.iter().filter(|(_, writer)| writer != reader) {
@@ -343,17 +353,13 @@ impl DependencyGraphBuilder {
             for ended in self.txns_awaiting_real_time_edge.drain(..) {
                 self.edges.push(ended, EdgeKind::RealTime, auxiliary);
             }
-            if self.latest_real_time_helper_node != NO_INDEX {
-                self.edges.push(
-                    self.latest_real_time_helper_node,
-                    EdgeKind::ContinuesFromAuxiliaryNode,
-                    auxiliary,
-                );
+            if self.real_time_chain_tail != NO_INDEX {
+                self.edges.push(self.real_time_chain_tail, EdgeKind::ContinuesFromAuxiliaryNode, auxiliary);
             }
-            self.latest_real_time_helper_node = auxiliary;
+            self.real_time_chain_tail = auxiliary;
         }
-        if self.latest_real_time_helper_node != NO_INDEX {
-            self.edges.push(self.latest_real_time_helper_node, EdgeKind::ContinuesFromAuxiliaryNode, txn);
+        if self.real_time_chain_tail != NO_INDEX {
+            self.edges.push(self.real_time_chain_tail, EdgeKind::ContinuesFromAuxiliaryNode, txn);
         }
     }
 }

@@ -55,7 +55,7 @@ pub struct Dependency {
 
 /// What a read should have returned, given its transaction's earlier reads and writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ExpectedReadResult {
+pub enum ReadExpectedWithinTransaction {
     /// This version of a register.
     Version(u32),
     /// Exactly this list.
@@ -119,7 +119,7 @@ pub enum AnomalyProof {
         transaction: u32,
         /// The index of the read among the transaction's steps.
         step: u32,
-        expected: ExpectedReadResult,
+        expected: ReadExpectedWithinTransaction,
     },
     /// `transaction` read versions `first` and `second` of one key without writing it in between.
     NotRepeated { transaction: u32, first: u32, second: u32 },
@@ -144,7 +144,7 @@ impl AnomalyProof {
     pub fn transactions(&self) -> Vec<u32> {
         let mut txns = Vec::new();
         match self {
-            AnomalyProof::Cycle(links) => collect_dependency_txns(links, &mut txns),
+            AnomalyProof::Cycle(links) => collect_txns_in_dependencies(links, &mut txns),
             AnomalyProof::Aborted { reader, writer, .. }
             | AnomalyProof::Intermediate { reader, writer, .. }
             | AnomalyProof::OutOfOrder { reader, writer, .. } => {
@@ -173,19 +173,19 @@ impl AnomalyProof {
     }
 }
 
-fn collect_dependency_txns(links: &[Dependency], txns: &mut Vec<u32>) {
+fn collect_txns_in_dependencies(links: &[Dependency], txns: &mut Vec<u32>) {
     for link in links {
         txns.extend([link.from, link.to]);
         if let DependencyReason::Must { reader, via, .. } = &link.because {
             txns.push(*reader);
-            collect_dependency_txns(via, txns);
+            collect_txns_in_dependencies(via, txns);
         }
     }
 }
 
 fn collect_case_txns(cases: &VersionOrderCaseAnalysis, txns: &mut Vec<u32>) {
     match cases {
-        VersionOrderCaseAnalysis::Circle(links) => collect_dependency_txns(links, txns),
+        VersionOrderCaseAnalysis::Circle(links) => collect_txns_in_dependencies(links, txns),
         VersionOrderCaseAnalysis::Either { first, second, if_first, if_second, .. } => {
             txns.extend([*first, *second]);
             collect_case_txns(if_first, txns);

@@ -1,7 +1,7 @@
 //! Checks a transaction history against one model or all of them, in bounded steps.
 //!
 //! The examination first gathers facts and finds the non-cycle anomalies, then builds the dependency graph and
-//! searches it for cycles. Each model that is still undecided then gets its own [`ModelCheckTask`]: [`super::weak`] for the
+//! searches it for cycles. Each model that is still undecided then gets its own [`DedicatedModelCheck`]: [`super::weak`] for the
 //! weak levels, and [`super::search`] for the strong ones. The strongest go first, because a model that holds decides
 //! all weaker ones. A task that uses up its share of the budget leaves its model undecided.
 
@@ -11,7 +11,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use super::cycles::{CycleSearch, InconclusiveAnomalies};
+use super::cycles::{AnomaliesWithUnfinishedSearch, CycleSearch};
 use super::dependency_graph::DependencyGraphBuilder;
 use super::evidence::{AnomalyFinding, AnomalyFindings, AnomalyProof};
 use super::explain::EdgeExplainer;
@@ -96,7 +96,7 @@ pub struct IsolationReport {
     /// The anomalies found, one of each kind.
     pub findings: Vec<AnomalyFinding>,
     /// For each finding, the models that it rules out.
-    models_ruled_out_by_finding: Vec<ModelSet>,
+    ruled_out_models_per_finding: Vec<ModelSet>,
     /// Which models hold and which are violated.
     pub statuses: ModelStatuses,
     /// The reason for each model that was checked but left undecided.
@@ -123,7 +123,7 @@ impl IsolationReport {
     pub fn verdict_for(&self, model: Model) -> ModelVerdict {
         match self.statuses.get(model) {
             ModelStatus::Violated => {
-                let shows = self.findings.iter().zip(&self.models_ruled_out_by_finding);
+                let shows = self.findings.iter().zip(&self.ruled_out_models_per_finding);
                 // Prefer the shortest proof, and then the anomaly that rules out the fewest models.
                 let best = shows.filter(|(_, ruled_out)| ruled_out.contains(model)).min_by_key(
                     |(finding, ruled_out)| {
@@ -153,63 +153,69 @@ impl IsolationReport {
 
 /// A dedicated check for one model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ModelCheckTask {
+enum DedicatedModelCheck {
     WeakLevelCheck(WeakIsolationLevel, ExtraOrderingEdges),
     VersionOrderSearch(TargetIsolationLevel, ExtraOrderingEdges),
 }
 
-impl ModelCheckTask {
+impl DedicatedModelCheck {
     /// All tasks, strongest model first.
-    const ALL: [ModelCheckTask; 16] = [
-        ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, ExtraOrderingEdges::RealTime),
-        ModelCheckTask::VersionOrderSearch(
+    const ALL: [DedicatedModelCheck; 16] = [
+        DedicatedModelCheck::VersionOrderSearch(
+            TargetIsolationLevel::Serializable,
+            ExtraOrderingEdges::RealTime,
+        ),
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::SessionOrder,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::RealTime,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::SessionOrder,
         ),
-        ModelCheckTask::VersionOrderSearch(
+        DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
-        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::DataDependenciesOnly),
-        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
-        ModelCheckTask::WeakLevelCheck(
+        DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
+        DedicatedModelCheck::WeakLevelCheck(
+            WeakIsolationLevel::Causal,
+            ExtraOrderingEdges::DataDependenciesOnly,
+        ),
+        DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
+        DedicatedModelCheck::WeakLevelCheck(
             WeakIsolationLevel::ReadAtomic,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        ModelCheckTask::WeakLevelCheck(
+        DedicatedModelCheck::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::SessionOrder,
         ),
-        ModelCheckTask::WeakLevelCheck(
+        DedicatedModelCheck::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
@@ -217,44 +223,46 @@ impl ModelCheckTask {
 
     fn checked_model(self) -> Model {
         match self {
-            ModelCheckTask::WeakLevelCheck(level, order) => level.to_lattice_model(order),
-            ModelCheckTask::VersionOrderSearch(target, order) => target.to_lattice_model(order),
+            DedicatedModelCheck::WeakLevelCheck(level, order) => level.to_lattice_model(order),
+            DedicatedModelCheck::VersionOrderSearch(target, order) => target.to_lattice_model(order),
         }
     }
 
     fn additional_order_edges(self) -> ExtraOrderingEdges {
         match self {
-            ModelCheckTask::WeakLevelCheck(_, order) | ModelCheckTask::VersionOrderSearch(_, order) => order,
+            DedicatedModelCheck::WeakLevelCheck(_, order)
+            | DedicatedModelCheck::VersionOrderSearch(_, order) => order,
         }
     }
 
     /// The models that hold if the task succeeds, beyond those that its own model implies. Those that allow internal
     /// anomalies may hold even if its own model does not.
-    fn extra_provable_models(self) -> &'static [Model] {
+    fn extra_models_proved_by_success(self) -> &'static [Model] {
         use Model::*;
         match self {
-            ModelCheckTask::VersionOrderSearch(
+            DedicatedModelCheck::VersionOrderSearch(
                 TargetIsolationLevel::Serializable,
                 ExtraOrderingEdges::DataDependenciesOnly,
             ) => &[OneCopySerializable, RepeatableRead, UpdateSerializable],
-            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
+            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
                 &[SessionSerializable, RepeatableRead, UpdateSerializable]
             }
-            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
+            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
                 &[ForwardConsistentView, MonotonicSnapshotRead]
             }
             // Adya's PL-2+ only forbids cycles with at most one anti-dependency.
-            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
+            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
                 &[ConsistentView]
             }
-            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
-            | ModelCheckTask::WeakLevelCheck(..) => &[],
+            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
+            | DedicatedModelCheck::WeakLevelCheck(..) => &[],
         }
     }
 
     /// Whether this task can show that `model` holds.
     fn can_prove_model_holds(self, model: Model) -> bool {
-        let shown = [self.checked_model()].into_iter().chain(self.extra_provable_models().iter().copied());
+        let shown =
+            [self.checked_model()].into_iter().chain(self.extra_models_proved_by_success().iter().copied());
         shown.into_iter().any(|shown| shown.is_at_least_as_strong_as(model))
     }
 }
@@ -265,8 +273,8 @@ enum IsolationCheckStage {
     BuildingGraph(Box<DependencyGraphBuilder>),
     SearchingCycles(Box<CycleSearch>),
     ChoosingNextTask,
-    CheckingWeakLevel(Box<WeakIsolationCheck>, ModelCheckTask),
-    SearchingVersionOrder(Box<VersionOrderSearch>, ModelCheckTask),
+    CheckingWeakLevel(Box<WeakIsolationCheck>, DedicatedModelCheck),
+    SearchingVersionOrder(Box<VersionOrderSearch>, DedicatedModelCheck),
     Done,
 }
 
@@ -278,7 +286,7 @@ pub struct IsolationCheck {
     /// The steps left for the whole check.
     total_steps_left: u64,
     /// The steps left for the current task.
-    task_steps_left: u64,
+    steps_left_in_current_task: u64,
     /// The memory limit of one task, in bytes.
     max_task_bytes: u64,
     /// Whether a search was abandoned because it exceeded the memory limit.
@@ -288,8 +296,8 @@ pub struct IsolationCheck {
     graph: Graph,
     first_real_time_helper_node: u32,
     findings: AnomalyFindings,
-    inconclusive_anomalies: InconclusiveAnomalies,
-    pending_tasks: std::collections::VecDeque<ModelCheckTask>,
+    inconclusive_anomalies: AnomaliesWithUnfinishedSearch,
+    pending_tasks: std::collections::VecDeque<DedicatedModelCheck>,
     satisfied_models: Vec<Model>,
     undecided_reasons: LiteMap<Model, UndecidedReason>,
     witnesses: LiteMap<Model, WitnessOrder>,
@@ -305,7 +313,7 @@ impl IsolationCheck {
             history,
             models_to_decide,
             total_steps_left: step_budget,
-            task_steps_left: 0,
+            steps_left_in_current_task: 0,
             max_task_bytes: u64::MAX,
             has_exceeded_memory: false,
             stage,
@@ -313,7 +321,7 @@ impl IsolationCheck {
             graph: Graph::default(),
             first_real_time_helper_node: 0,
             findings: AnomalyFindings::default(),
-            inconclusive_anomalies: InconclusiveAnomalies::new(),
+            inconclusive_anomalies: AnomaliesWithUnfinishedSearch::new(),
             pending_tasks: Default::default(),
             satisfied_models: Vec::new(),
             undecided_reasons: LiteMap::default(),
@@ -337,7 +345,7 @@ impl IsolationCheck {
     pub(crate) fn report_so_far(&self) -> IsolationReport {
         let findings: Vec<AnomalyFinding> = self.findings.iter().cloned().collect();
         IsolationReport {
-            models_ruled_out_by_finding: findings
+            ruled_out_models_per_finding: findings
                 .iter()
                 .map(|finding| finding.anomaly.ruled_out_models())
                 .collect(),
@@ -386,7 +394,7 @@ impl IsolationCheck {
             self.advance_stage(steps_left);
             let used = before - *steps_left;
             self.total_steps_left = self.total_steps_left.saturating_sub(used);
-            self.task_steps_left = self.task_steps_left.saturating_sub(used);
+            self.steps_left_in_current_task = self.steps_left_in_current_task.saturating_sub(used);
             if matches!(self.stage, IsolationCheckStage::Done) {
                 self.report = Some(self.build_report());
             }
@@ -398,7 +406,7 @@ impl IsolationCheck {
         let history = Arc::clone(&self.history);
         match &mut self.stage {
             IsolationCheckStage::IndexingHistory(gather) => {
-                if gather.advance(&history, &mut self.findings, steps_left)
+                if gather.advance_and_check_complete(&history, &mut self.findings, steps_left)
                     && let IsolationCheckStage::IndexingHistory(gather) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
@@ -409,7 +417,7 @@ impl IsolationCheck {
             }
             IsolationCheckStage::BuildingGraph(depend) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
-                if depend.advance(&history, read_write_index, steps_left)
+                if depend.advance_and_check_done(&history, read_write_index, steps_left)
                     && let IsolationCheckStage::BuildingGraph(depend) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
@@ -428,7 +436,7 @@ impl IsolationCheck {
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
                     self.inconclusive_anomalies = cycles.into_inconclusive_anomalies();
-                    self.decide_read_committed_levels();
+                    self.decide_read_uncommitted_and_committed();
                     self.plan_tasks();
                     self.stage = IsolationCheckStage::ChoosingNextTask;
                 }
@@ -440,7 +448,7 @@ impl IsolationCheck {
             IsolationCheckStage::CheckingWeakLevel(weak, task) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
                 let task = *task;
-                let mut slice = (*steps_left).min(self.task_steps_left.max(1));
+                let mut slice = (*steps_left).min(self.steps_left_in_current_task.max(1));
                 let before = slice;
                 let done = weak.advance(read_write_index, &mut slice);
                 *steps_left -= before - slice;
@@ -448,18 +456,19 @@ impl IsolationCheck {
                     match weak.commit_order_or_cycle(EdgeExplainer { history: &history, read_write_index }) {
                         Ok(order) => self.record_task_success(task, WitnessOrder::Order(order)),
                         Err(links) => {
-                            self.findings.record(weak.violation_anomaly(), || AnomalyProof::Cycle(links));
+                            self.findings
+                                .record(weak.anomaly_reported_if_violated(), || AnomalyProof::Cycle(links));
                             self.stage = IsolationCheckStage::ChoosingNextTask;
                         }
                     }
-                } else if self.task_steps_left <= before - slice {
+                } else if self.steps_left_in_current_task <= before - slice {
                     self.record_budget_exhausted(task);
                 }
             }
             IsolationCheckStage::SearchingVersionOrder(search, task) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
                 let task = *task;
-                let mut slice = (*steps_left).min(self.task_steps_left.max(1));
+                let mut slice = (*steps_left).min(self.steps_left_in_current_task.max(1));
                 let before = slice;
                 search.advance(&history, read_write_index, &mut slice);
                 *steps_left -= before - slice;
@@ -468,7 +477,7 @@ impl IsolationCheck {
                         let events =
                             found.iter().copied().filter(|place| read_write_index.is_committed(*place));
                         let witness = match task {
-                            ModelCheckTask::VersionOrderSearch(
+                            DedicatedModelCheck::VersionOrderSearch(
                                 TargetIsolationLevel::SnapshotIsolation
                                 | TargetIsolationLevel::PrefixConsistency,
                                 _,
@@ -481,13 +490,15 @@ impl IsolationCheck {
                         let proof = search
                             .start_refutation()
                             .build_proof(EdgeExplainer { history: &history, read_write_index });
-                        self.record_task_failure(task, proof);
+                        self.record_no_valid_version_order(task, proof);
                     }
                     None if search.memory_bytes() > self.max_task_bytes => {
                         self.has_exceeded_memory = true;
                         self.record_budget_exhausted(task);
                     }
-                    None if self.task_steps_left <= before - slice => self.record_budget_exhausted(task),
+                    None if self.steps_left_in_current_task <= before - slice => {
+                        self.record_budget_exhausted(task)
+                    }
                     None => {}
                 }
             }
@@ -496,10 +507,11 @@ impl IsolationCheck {
     }
 
     /// Decides read uncommitted and read committed, which need only the cycle search.
-    fn decide_read_committed_levels(&mut self) {
+    fn decide_read_uncommitted_and_committed(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
-        let ambiguous = facts.ambiguous_read_version.map(|version| UndecidedReason::Unclear { version });
+        let ambiguous =
+            facts.read_version_with_multiple_writers.map(|version| UndecidedReason::Unclear { version });
         for order in ExtraOrderingEdges::ALL {
             let timeless = (order == ExtraOrderingEdges::RealTime && !self.history.has_real_time())
                 .then_some(UndecidedReason::NoTimingInformation);
@@ -527,13 +539,13 @@ impl IsolationCheck {
     fn plan_tasks(&mut self) {
         let model = match self.models_to_decide {
             ModelsToDecide::All => {
-                self.pending_tasks = ModelCheckTask::ALL.into();
+                self.pending_tasks = DedicatedModelCheck::ALL.into();
                 return;
             }
             ModelsToDecide::One(model) => model,
         };
-        let mut tasks: Vec<ModelCheckTask> =
-            ModelCheckTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
+        let mut tasks: Vec<DedicatedModelCheck> =
+            DedicatedModelCheck::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
         tasks.sort_by_key(|task| task.checked_model().all_implied_models().count());
         self.pending_tasks = tasks.into();
     }
@@ -555,8 +567,8 @@ impl IsolationCheck {
             let Some(task) = self.pending_tasks.pop_front() else { return IsolationCheckStage::Done };
             let model = task.checked_model();
             let is_open = |model: &Model| statuses.get(*model) == ModelStatus::Undecided;
-            let is_settled = !is_open(&model) && !task.extra_provable_models().iter().any(is_open);
-            if is_settled || self.is_task_certain_to_fail(task) {
+            let is_settled = !is_open(&model) && !task.extra_models_proved_by_success().iter().any(is_open);
+            if is_settled || self.known_anomaly_refutes_task(task) {
                 continue;
             }
             if task.additional_order_edges() == ExtraOrderingEdges::RealTime && !self.history.has_real_time()
@@ -564,7 +576,7 @@ impl IsolationCheck {
                 self.undecided_reasons.insert(model, UndecidedReason::NoTimingInformation);
                 continue;
             }
-            self.task_steps_left = self.total_steps_left / 4;
+            self.steps_left_in_current_task = self.total_steps_left / 4;
             // The tasks assume that there is no G0 or G1c cycle.
             let inconclusive = |one: &Anomaly| matches!(one, Anomaly::DependencyCycle(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
             if self.inconclusive_anomalies.iter().any(inconclusive) {
@@ -572,14 +584,14 @@ impl IsolationCheck {
                 continue;
             }
             // If a list element has several possible writers, its anti-dependencies are unknown.
-            if let (ModelCheckTask::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
-                (task, self.history.data_type(), read_write_index.ambiguous_read_version)
+            if let (DedicatedModelCheck::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
+                (task, self.history.data_type(), read_write_index.read_version_with_multiple_writers)
             {
                 self.undecided_reasons.insert(model, UndecidedReason::Unclear { version });
                 continue;
             }
             match task {
-                ModelCheckTask::WeakLevelCheck(level, order) => {
+                DedicatedModelCheck::WeakLevelCheck(level, order) => {
                     let weak = WeakIsolationCheck::new(
                         &self.history,
                         read_write_index,
@@ -592,10 +604,10 @@ impl IsolationCheck {
                         self.undecided_reasons.insert(model, UndecidedReason::BudgetExhausted);
                         continue;
                     }
-                    self.task_steps_left = self.total_steps_left;
+                    self.steps_left_in_current_task = self.total_steps_left;
                     return IsolationCheckStage::CheckingWeakLevel(Box::new(weak), task);
                 }
-                ModelCheckTask::VersionOrderSearch(target, order) => {
+                DedicatedModelCheck::VersionOrderSearch(target, order) => {
                     match VersionOrderSearch::new(
                         &self.history,
                         read_write_index,
@@ -620,22 +632,22 @@ impl IsolationCheck {
     }
 
     /// Whether an anomaly that was already found means that the task must fail.
-    fn is_task_certain_to_fail(&self, task: ModelCheckTask) -> bool {
+    fn known_anomaly_refutes_task(&self, task: DedicatedModelCheck) -> bool {
         let order = task.additional_order_edges();
         let shows = |shape| self.findings.implies_anomaly(Anomaly::DependencyCycle(shape, order));
         let level = match task {
-            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
+            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
                 return shows(CycleShape::G1)
                     || self.findings.implies_anomaly(Anomaly::ObservedTxnVanishes(order));
             }
-            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
+            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
                 return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::FracturedRead(order));
             }
-            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
+            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
                 return shows(CycleShape::G1)
                     || self.findings.implies_anomaly(Anomaly::CausalityViolation(order));
             }
-            ModelCheckTask::VersionOrderSearch(target, _) => target,
+            DedicatedModelCheck::VersionOrderSearch(target, _) => target,
         };
         let forbidden = match level {
             TargetIsolationLevel::Serializable => CycleShape::G2,
@@ -651,25 +663,26 @@ impl IsolationCheck {
             || self.findings.implies_anomaly(Anomaly::NoValidVersionOrder(task.checked_model()))
     }
 
-    fn record_task_success(&mut self, task: ModelCheckTask, witness: WitnessOrder) {
+    fn record_task_success(&mut self, task: DedicatedModelCheck, witness: WitnessOrder) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        let ambiguous = self.read_write_index.as_ref().and_then(|facts| facts.ambiguous_read_version);
+        let ambiguous =
+            self.read_write_index.as_ref().and_then(|facts| facts.read_version_with_multiple_writers);
         if let Some(version) = ambiguous {
             self.undecided_reasons.insert(task.checked_model(), UndecidedReason::Unclear { version });
             return;
         }
-        for model in [task.checked_model()].iter().chain(task.extra_provable_models()) {
+        for model in [task.checked_model()].iter().chain(task.extra_models_proved_by_success()) {
             self.satisfied_models.push(*model);
             self.witnesses.insert(*model, witness.clone());
         }
     }
 
-    fn record_task_failure(&mut self, task: ModelCheckTask, proof: AnomalyProof) {
+    fn record_no_valid_version_order(&mut self, task: DedicatedModelCheck, proof: AnomalyProof) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
         self.findings.record(Anomaly::NoValidVersionOrder(task.checked_model()), || proof);
     }
 
-    fn record_budget_exhausted(&mut self, task: ModelCheckTask) {
+    fn record_budget_exhausted(&mut self, task: DedicatedModelCheck) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
         self.undecided_reasons.insert(task.checked_model(), UndecidedReason::BudgetExhausted);
     }
@@ -681,14 +694,14 @@ impl IsolationCheck {
             for model in [uncommitted, committed] {
                 let has_witness = self.witnesses.keys().any(|shown| shown.is_at_least_as_strong_as(model));
                 if statuses.get(model) == ModelStatus::Holds && !has_witness {
-                    let order = self.weak_level_witness(model == committed, order);
+                    let order = self.read_committed_or_uncommitted_witness(model == committed, order);
                     self.witnesses.insert(model, WitnessOrder::Order(order));
                 }
             }
         }
         let findings: Vec<AnomalyFinding> = self.findings.iter().cloned().collect();
         IsolationReport {
-            models_ruled_out_by_finding: findings
+            ruled_out_models_per_finding: findings
                 .iter()
                 .map(|finding| finding.anomaly.ruled_out_models())
                 .collect(),
@@ -699,7 +712,7 @@ impl IsolationCheck {
             default_undecided_reason: match self
                 .read_write_index
                 .as_ref()
-                .and_then(|facts| facts.ambiguous_read_version)
+                .and_then(|facts| facts.read_version_with_multiple_writers)
             {
                 Some(version) => UndecidedReason::Unclear { version },
                 None => UndecidedReason::NotDecidableFromReadsAndWrites,
@@ -709,11 +722,19 @@ impl IsolationCheck {
 
     /// A witness order for read committed or, if `for_read_committed` is false, for read uncommitted over the acknowledged
     /// transactions.
-    fn weak_level_witness(&self, for_read_committed: bool, order: ExtraOrderingEdges) -> Vec<u32> {
+    fn read_committed_or_uncommitted_witness(
+        &self,
+        for_read_committed: bool,
+        order: ExtraOrderingEdges,
+    ) -> Vec<u32> {
         let Some(facts) = &self.read_write_index else { return Vec::new() };
         let counts = |node: u32| {
             node >= self.history.len()
-                || if for_read_committed { facts.is_committed(node) } else { facts.is_acknowledged(node) }
+                || if for_read_committed {
+                    facts.is_committed(node)
+                } else {
+                    facts.is_commit_acknowledged(node)
+                }
         };
         let keeps = |kind: EdgeKind| match kind {
             EdgeKind::WriteWrite => true,

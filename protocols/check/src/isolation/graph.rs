@@ -261,7 +261,7 @@ pub(crate) struct StronglyConnectedComponents {
     stack: Vec<u32>,
     /// The depth-first path: each node and how many of its edges have been followed.
     dfs_nodes_and_edge_cursors: Vec<(u32, u32)>,
-    next_root: u32,
+    next_dfs_root: u32,
     visited_count: u32,
     /// The components with more than one node.
     multi_node_components: Vec<Vec<u32>>,
@@ -282,7 +282,7 @@ impl StronglyConnectedComponents {
             low_link: vec![0; node_count],
             stack: Vec::new(),
             dfs_nodes_and_edge_cursors: Vec::new(),
-            next_root: 0,
+            next_dfs_root: 0,
             visited_count: 0,
             multi_node_components: Vec::new(),
         }
@@ -327,17 +327,17 @@ impl StronglyConnectedComponents {
             }
         }
         self.dfs_nodes_and_edge_cursors.is_empty()
-            && self.next_root as usize >= self.component_by_node.len()
+            && self.next_dfs_root as usize >= self.component_by_node.len()
             && self.low_link.is_empty()
     }
 
     fn visit_next_root(&mut self) -> bool {
-        while let Some(seen) = self.component_by_node.get(self.next_root as usize) {
+        while let Some(seen) = self.component_by_node.get(self.next_dfs_root as usize) {
             if *seen == UNVISITED {
-                self.visit(self.next_root);
+                self.visit(self.next_dfs_root);
                 return true;
             }
-            self.next_root += 1;
+            self.next_dfs_root += 1;
         }
         false
     }

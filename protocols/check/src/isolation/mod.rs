@@ -17,15 +17,16 @@ mod search;
 mod weak;
 
 pub use evidence::{
-    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ExpectedReadResult, VersionOrderCaseAnalysis,
+    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ReadExpectedWithinTransaction,
+    VersionOrderCaseAnalysis,
 };
 pub use full_check::{
     IsolationCheck, IsolationReport, ModelVerdict, ModelsToDecide, UndecidedReason, WitnessOrder,
 };
 pub use history::{
-    EventPosition, FormatConventions, InitialValue, KeyDataType, MicroOp, MicroOpInput, ReadListHandle,
-    ReadResult, SessionOrderScope, Transaction, TransactionDraft, TransactionHistory,
-    TransactionHistoryBuilder, TransactionHistoryError,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType,
+    LevelsRequiringSessionOrder, MicroOp, ObservedListHandle, ReadResult, Transaction, TransactionDraft,
+    TransactionHistory, TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
 };
 pub use lattice::{Anomaly, CycleShape, ExtraOrderingEdges, Model, ModelSet, ModelStatus, ModelStatuses};
 pub use narrator::explain_finding;

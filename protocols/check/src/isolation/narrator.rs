@@ -2,7 +2,8 @@
 //! them.
 
 use super::evidence::{
-    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ExpectedReadResult, VersionOrderCaseAnalysis,
+    AnomalyFinding, AnomalyProof, Dependency, DependencyReason, ReadExpectedWithinTransaction,
+    VersionOrderCaseAnalysis,
 };
 use super::history::{KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::english::{
@@ -24,7 +25,7 @@ pub fn explain_finding(history: &TransactionHistory, finding: &AnomalyFinding) -
     };
     narrator.explain(&finding.proof);
     let headline = narrator
-        .named_anomaly_headline(&finding.proof)
+        .well_known_anomaly_headline(&finding.proof)
         .map_or_else(|| finding.anomaly.description(), str::to_owned);
     let part = |txn: &u32| {
         let transaction = history.get(*txn);
@@ -153,7 +154,7 @@ impl AnomalyNarrator<'_> {
     }
 
     /// The headline for a two-transaction pattern with a well-known name, whichever model it violates.
-    fn named_anomaly_headline(&self, proof: &AnomalyProof) -> Option<&'static str> {
+    fn well_known_anomaly_headline(&self, proof: &AnomalyProof) -> Option<&'static str> {
         match proof {
             AnomalyProof::Cycle(links) => {
                 let [one, other] = links.as_slice() else { return None };
@@ -394,9 +395,9 @@ impl AnomalyNarrator<'_> {
             }
             AnomalyProof::Internal { transaction, step, expected } => {
                 let expected = match expected {
-                    ExpectedReadResult::Version(version) => self.describe_version(*version),
-                    ExpectedReadResult::List(list) => self.format_list(list),
-                    ExpectedReadResult::Ending(list) => {
+                    ReadExpectedWithinTransaction::Version(version) => self.describe_version(*version),
+                    ReadExpectedWithinTransaction::List(list) => self.format_list(list),
+                    ReadExpectedWithinTransaction::Ending(list) => {
                         format!("a list that ends in {}", self.format_list(list))
                     }
                 };

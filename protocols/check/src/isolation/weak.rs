@@ -12,7 +12,7 @@
 //!
 //! Each level is therefore decided by adding the edges that its axiom requires and looking for a cycle. Causal
 //! consistency uses vector clocks, because only each session's last visible writer of x matters. Clocks are computed
-//! for one block of sessions at a time, so they never take more than [`MAX_VECTOR_CLOCK_WORDS`] words.
+//! for one block of sessions at a time, so they never take more than [`MAX_TOTAL_VECTOR_CLOCK_WORDS`] words.
 //!
 //! If the version order is known (for lists), the commit order must extend it too.
 
@@ -26,7 +26,7 @@ use super::lattice::{Anomaly, ExtraOrderingEdges, Model};
 use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
 /// The most 32-bit words that the vector clocks may use at once.
-const MAX_VECTOR_CLOCK_WORDS: usize = 1 << 26;
+const MAX_TOTAL_VECTOR_CLOCK_WORDS: usize = 1 << 26;
 
 /// Monotonic atomic view, read atomic or causal consistency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +91,7 @@ impl SessionChains {
         for transaction in (0..history.len()).filter(|index| facts.is_committed(*index)) {
             let process = history.process_of(transaction) as usize;
             let alone = order == ExtraOrderingEdges::DataDependenciesOnly
-                || !(facts.is_acknowledged(transaction) || last[process] == transaction);
+                || !(facts.is_commit_acknowledged(transaction) || last[process] == transaction);
             if alone || current[process].0 == NO_INDEX {
                 chains.chain_by_txn[transaction as usize] = chains.chain_count;
                 if !alone {
@@ -117,7 +117,7 @@ impl SessionChains {
     }
 
     /// The last of `writers` that is in `chain` before index `index`.
-    fn last_writer_before(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
+    fn last_chain_writer_before_index(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
         let count = writers.partition_point(|writer| self.chain_position(*writer) < (chain, index));
         let last = *writers[..count].last()?;
         (self.chain_by_txn[last as usize] == chain).then_some(last)
@@ -138,11 +138,11 @@ pub(crate) struct WeakIsolationCheck {
     additional_order_edges: ExtraOrderingEdges,
     chains: SessionChains,
     /// The known edges, which the commit order must extend.
-    required_order_graph: Graph,
+    known_commit_order_edges: Graph,
     /// The edges inferred from the level's axiom so far.
     inferred_edges: EdgeList,
     /// A read of an initial version despite a visible write, as (reader, key, writer).
-    stale_initial_read: Option<(u32, u32, u32)>,
+    initial_read_despite_visible_write: Option<(u32, u32, u32)>,
     pass: WeakIsolationCheckPass,
     next_txn_index: u32,
     // The following fields are only for causal consistency.
@@ -151,11 +151,11 @@ pub(crate) struct WeakIsolationCheck {
     /// The direct causal predecessors of each transaction.
     causal_predecessors: Graph,
     /// The first chain of the block for which vector clocks are being computed.
-    clock_block_first_chain: u32,
+    first_chain_in_current_block: u32,
     /// How many chains one block covers.
     chains_per_clock_block: u32,
     /// Each transaction's vector clock over the chains of the current block.
-    vector_clocks: Vec<u32>,
+    vector_clocks_by_txn: Vec<u32>,
     /// For read atomic: the last reader of each key and the version that it read.
     last_reader_and_version_by_key: Vec<(u32, u32)>,
     combined_graph_and_components: Option<(Graph, StronglyConnectedComponents)>,
@@ -173,13 +173,17 @@ impl WeakIsolationCheck {
         max_bytes: u64,
     ) -> Self {
         let chains = SessionChains::new(history, facts, additional_order_edges);
-        let causes =
-            with_session_edge_kind(EdgeKindSet::NONE.with(EdgeKind::WriteRead), additional_order_edges);
-        let required_order_graph = graph.filtered_subgraph(history.len(), causes.with(EdgeKind::WriteWrite));
+        let causes = add_session_edges_if_required(
+            EdgeKindSet::NONE.with(EdgeKind::WriteRead),
+            additional_order_edges,
+        );
+        let known_commit_order_edges =
+            graph.filtered_subgraph(history.len(), causes.with(EdgeKind::WriteWrite));
         let (txns_in_causal_order, causal_predecessors, chains_per_clock_block) =
             if level == WeakIsolationLevel::Causal {
                 let causes = graph.filtered_subgraph(history.len(), causes);
-                let words = (max_bytes / size_of::<u32>() as u64).min(MAX_VECTOR_CLOCK_WORDS as u64) as usize;
+                let words =
+                    (max_bytes / size_of::<u32>() as u64).min(MAX_TOTAL_VECTOR_CLOCK_WORDS as u64) as usize;
                 let chains_per_clock_block = (words / history.len().max(1) as usize).max(1) as u32;
                 (
                     causes.topological_order().unwrap_or_default(),
@@ -198,16 +202,16 @@ impl WeakIsolationCheck {
             level,
             additional_order_edges,
             chains,
-            required_order_graph,
+            known_commit_order_edges,
             inferred_edges: EdgeList::default(),
-            stale_initial_read: None,
+            initial_read_despite_visible_write: None,
             pass: WeakIsolationCheckPass::InferEdges,
             next_txn_index: 0,
             txns_in_causal_order,
             causal_predecessors,
-            clock_block_first_chain: 0,
+            first_chain_in_current_block: 0,
             chains_per_clock_block,
-            vector_clocks: vec![0; clocks],
+            vector_clocks_by_txn: vec![0; clocks],
             last_reader_and_version_by_key: vec![
                 (NO_INDEX, NO_INDEX);
                 if level == WeakIsolationLevel::ReadAtomic {
@@ -232,22 +236,22 @@ impl WeakIsolationCheck {
     /// Runs for about `steps_left` steps. Returns true once decided.
     pub(crate) fn advance(&mut self, facts: &ReadWriteIndex, steps_left: &mut u64) -> bool {
         while *steps_left > 0 && self.pass == WeakIsolationCheckPass::InferEdges {
-            if self.stale_initial_read.is_some() {
+            if self.initial_read_despite_visible_write.is_some() {
                 self.pass = WeakIsolationCheckPass::Done;
                 break;
             }
             if self.next_txn_index as usize == self.txns_in_causal_order.len() {
                 self.next_txn_index = 0;
-                self.clock_block_first_chain += self.chains_per_clock_block;
+                self.first_chain_in_current_block += self.chains_per_clock_block;
                 if self.level == WeakIsolationLevel::Causal
-                    && self.clock_block_first_chain < self.chains.chain_count
+                    && self.first_chain_in_current_block < self.chains.chain_count
                 {
                     continue;
                 }
                 self.pass = WeakIsolationCheckPass::SearchForCycle;
-                self.vector_clocks = Vec::new();
+                self.vector_clocks_by_txn = Vec::new();
                 let inferred = std::mem::take(&mut self.inferred_edges);
-                let graph = self.required_order_graph.with_edges(inferred);
+                let graph = self.known_commit_order_edges.with_edges(inferred);
                 let components = StronglyConnectedComponents::new(&graph, EdgeKindSet::ALL);
                 self.combined_graph_and_components = Some((graph, components));
                 break;
@@ -288,7 +292,9 @@ impl WeakIsolationCheck {
             VersionSource::WrittenBy(writer) if writer != visible_writer => {
                 self.inferred_edges.push(visible_writer, EdgeKind::InferredCommitOrder, writer)
             }
-            VersionSource::Initial => self.stale_initial_read = Some((reader, key, visible_writer)),
+            VersionSource::Initial => {
+                self.initial_read_despite_visible_write = Some((reader, key, visible_writer))
+            }
             VersionSource::WrittenBy(_) | VersionSource::Ambiguous => {}
         }
     }
@@ -350,7 +356,7 @@ impl WeakIsolationCheck {
                 sources.push(seen);
             }
             let writers = self.chains.writers_by_key.row(read.key_id);
-            if let Some(last) = self.chains.last_writer_before(writers, chain, index) {
+            if let Some(last) = self.chains.last_chain_writer_before_index(writers, chain, index) {
                 self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, last);
             }
         }
@@ -379,21 +385,21 @@ impl WeakIsolationCheck {
     /// Infers the edges of causal consistency, for the last visible writer in each session of the current block.
     fn infer_causal_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let width = self.chains_per_clock_block as usize;
-        let block = self.clock_block_first_chain
-            ..(self.clock_block_first_chain + self.chains_per_clock_block).min(self.chains.chain_count);
+        let block = self.first_chain_in_current_block
+            ..(self.first_chain_in_current_block + self.chains_per_clock_block).min(self.chains.chain_count);
         let row = reader as usize * width;
-        self.vector_clocks[row..row + width].fill(0);
+        self.vector_clocks_by_txn[row..row + width].fill(0);
         let mut cost = width as u64;
         for (_, cause) in self.causal_predecessors.outgoing_edges(reader) {
             cost += width as u64;
             let other = cause as usize * width;
             for column in 0..block.len() {
-                self.vector_clocks[row + column] =
-                    self.vector_clocks[row + column].max(self.vector_clocks[other + column]);
+                self.vector_clocks_by_txn[row + column] =
+                    self.vector_clocks_by_txn[row + column].max(self.vector_clocks_by_txn[other + column]);
             }
             let (chain, index) = self.chains.chain_position(cause);
             if block.contains(&chain) {
-                let slot = &mut self.vector_clocks[row + (chain - block.start) as usize];
+                let slot = &mut self.vector_clocks_by_txn[row + (chain - block.start) as usize];
                 *slot = (*slot).max(index + 1);
             }
         }
@@ -411,11 +417,11 @@ impl WeakIsolationCheck {
                 cost += 1;
                 let column = (chain - block.start) as usize;
                 let rest = &writers[from..];
-                let seen = self.vector_clocks[row + column];
-                if let Some(last) = self.chains.last_writer_before(rest, chain, seen) {
+                let seen = self.vector_clocks_by_txn[row + column];
+                if let Some(last) = self.chains.last_chain_writer_before_index(rest, chain, seen) {
                     // No edge is needed if it already precedes the writer.
                     let known = matches!(source, VersionSource::WrittenBy(writer)
-                        if self.vector_clocks[writer as usize * width + column] > self.chains.chain_position(last).1);
+                        if self.vector_clocks_by_txn[writer as usize * width + column] > self.chains.chain_position(last).1);
                     if !known {
                         found.push(last);
                     }
@@ -430,7 +436,7 @@ impl WeakIsolationCheck {
     }
 
     /// The anomaly to report if the level is violated.
-    pub(crate) fn violation_anomaly(&self) -> Anomaly {
+    pub(crate) fn anomaly_reported_if_violated(&self) -> Anomaly {
         self.level.violation_anomaly(self.additional_order_edges)
     }
 
@@ -439,14 +445,14 @@ impl WeakIsolationCheck {
         &self,
         explainer: EdgeExplainer<'_>,
     ) -> Result<Vec<u32>, Vec<Dependency>> {
-        if let Some((reader, key, other)) = self.stale_initial_read {
+        if let Some((reader, key, other)) = self.initial_read_despite_visible_write {
             let facts = explainer.read_write_index;
             let seen = facts.initial_version(explainer.history, key);
             let written = facts.version_written_to(other, key).unwrap_or(NO_INDEX);
             let missed =
                 Dependency { from: reader, to: other, because: DependencyReason::Missed { seen, written } };
             let mut links = vec![missed];
-            links.extend(self.explain_visibility_path(explainer, other, reader));
+            links.extend(self.causal_path_to_reader(explainer, other, reader));
             return Err(links);
         }
         let Some((graph, components)) = &self.combined_graph_and_components else { return Ok(Vec::new()) };
@@ -497,7 +503,7 @@ impl WeakIsolationCheck {
                     continue;
                 }
                 let Some(other) = facts.version_written_to(from, read.key_id) else { continue };
-                if self.is_visible(explainer, from, reader, at) {
+                if self.is_writer_visible_to_read(explainer, from, reader, at) {
                     found = Some((reader, read.version_id, other));
                     break 'search;
                 }
@@ -508,7 +514,7 @@ impl WeakIsolationCheck {
                 reader,
                 seen,
                 other,
-                via: self.explain_visibility_path(explainer, from, reader),
+                via: self.causal_path_to_reader(explainer, from, reader),
             },
             None => DependencyReason::AssumedWriteOrder,
         };
@@ -516,7 +522,13 @@ impl WeakIsolationCheck {
     }
 
     /// Whether `writer` is visible at this level to read number `read_index` of `reader`.
-    fn is_visible(&self, explainer: EdgeExplainer<'_>, writer: u32, reader: u32, read_index: usize) -> bool {
+    fn is_writer_visible_to_read(
+        &self,
+        explainer: EdgeExplainer<'_>,
+        writer: u32,
+        reader: u32,
+        read_index: usize,
+    ) -> bool {
         let reads = explainer.read_write_index.external_reads(reader);
         let limit =
             if self.level == WeakIsolationLevel::MonotonicAtomicView { read_index } else { reads.len() };
@@ -533,11 +545,11 @@ impl WeakIsolationCheck {
             return true;
         }
         self.level == WeakIsolationLevel::Causal
-            && !self.explain_visibility_path(explainer, writer, reader).is_empty()
+            && !self.causal_path_to_reader(explainer, writer, reader).is_empty()
     }
 
     /// The path from `earlier` to `reader` over reads-from and, if it applies, session order.
-    fn explain_visibility_path(
+    fn causal_path_to_reader(
         &self,
         explainer: EdgeExplainer<'_>,
         earlier: u32,
@@ -555,10 +567,12 @@ impl WeakIsolationCheck {
         if chain == other.0 && index < other.1 {
             return vec![explainer.explain_edge(earlier, EdgeKind::SessionOrder, reader)];
         }
-        let kinds =
-            with_session_edge_kind(EdgeKindSet::NONE.with(EdgeKind::WriteRead), self.additional_order_edges);
-        let path = PathFinder::new(&self.required_order_graph).shortest_path(
-            &self.required_order_graph,
+        let kinds = add_session_edges_if_required(
+            EdgeKindSet::NONE.with(EdgeKind::WriteRead),
+            self.additional_order_edges,
+        );
+        let path = PathFinder::new(&self.known_commit_order_edges).shortest_path(
+            &self.known_commit_order_edges,
             kinds,
             earlier,
             reader,
@@ -568,6 +582,6 @@ impl WeakIsolationCheck {
     }
 }
 
-fn with_session_edge_kind(kinds: EdgeKindSet, order: ExtraOrderingEdges) -> EdgeKindSet {
+fn add_session_edges_if_required(kinds: EdgeKindSet, order: ExtraOrderingEdges) -> EdgeKindSet {
     if order == ExtraOrderingEdges::DataDependenciesOnly { kinds } else { kinds.with(EdgeKind::SessionOrder) }
 }

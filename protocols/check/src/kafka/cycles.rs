@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{KafkaChecker, MessageOccurrence, SendOrPollOperation};
+use super::{KafkaChecker, ReportedLogMessage, SendOrPollOperation};
 use crate::english::{capitalized, join_with_and};
 use crate::isolation::{
-    Anomaly, AnomalyProof, CycleShape, DependencyReason, EventPosition, FormatConventions, IsolationCheck,
-    KeyDataType, MicroOpInput as Mop, Model, ModelsToDecide, TransactionDraft, TransactionHistoryBuilder,
+    Anomaly, AnomalyProof, CycleShape, DependencyReason, EventPositionAndTimestamp, HistoryFormatAssumptions,
+    IsolationCheck, KeyDataType, Model, ModelsToDecide, TransactionDraft, TransactionHistoryBuilder,
+    TransactionStepInput as Mop,
 };
 use crate::names::Guarantee as G;
 use crate::value::Value;
@@ -15,12 +16,13 @@ impl KafkaChecker<'_> {
     /// Looks for a cycle of operations in which each polled a message from the previous one or began after it
     /// completed. This is G1c for register transactions, with each message as a register that its send writes.
     pub(super) fn check_g1c_cycles(&mut self, steps: &[SendOrPollOperation]) {
-        let mut builder = TransactionHistoryBuilder::new(KeyDataType::Registers, FormatConventions::jepsen());
+        let mut builder =
+            TransactionHistoryBuilder::new(KeyDataType::Registers, HistoryFormatAssumptions::jepsen());
         for SendOrPollOperation { op_index, sends, polls, .. } in steps {
             let operation = &self.history.operations()[*op_index as usize];
-            let key = |occurrence: &MessageOccurrence| Value::Int(occurrence.message_index as i64);
+            let key = |occurrence: &ReportedLogMessage| Value::Int(occurrence.message_index as i64);
             // The writer is known only if the message has exactly one possible sender.
-            let of_others = |occurrence: &&MessageOccurrence| matches!(self.messages[occurrence.message_index].attempted_send_ops[..], [one] if one != *op_index);
+            let of_others = |occurrence: &&ReportedLogMessage| matches!(self.messages[occurrence.message_index].attempted_send_ops[..], [one] if one != *op_index);
             let sent = sends.iter().map(|occurrence| Mop::Write { key: key(occurrence), value: 1.into() });
             let polled = polls
                 .iter()
@@ -29,8 +31,8 @@ impl KafkaChecker<'_> {
             let draft = TransactionDraft {
                 label: u64::from(*op_index),
                 process: u64::from(*op_index),
-                began: Some(EventPosition::at_position(operation.invoked)),
-                ended: operation.completed.map(EventPosition::at_position),
+                began: Some(EventPositionAndTimestamp::at_position(operation.invoked)),
+                ended: operation.completed.map(EventPositionAndTimestamp::at_position),
                 outcome: operation.outcome,
                 steps: sent.chain(polled).collect(),
             };
@@ -59,7 +61,7 @@ impl KafkaChecker<'_> {
             };
             match message {
                 Value::Int(message) => {
-                    let message = self.describe_message(MessageOccurrence {
+                    let message = self.describe_message(ReportedLogMessage {
                         message_index: *message as usize,
                         offset: None,
                     });

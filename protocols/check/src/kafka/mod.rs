@@ -80,7 +80,7 @@ pub(crate) struct KafkaReport {
     /// Whether any poll returned a message.
     pub has_polled_message: bool,
     /// Whether any offset is known.
-    pub has_known_offset: bool,
+    pub history_records_any_offset: bool,
     /// How many acknowledged messages no poll returned, because nobody polled their log afterwards.
     pub unpolled_message_count: u64,
 }
@@ -101,7 +101,7 @@ struct LogMessage {
 
 /// A message as one operation reported it, with its offset if known.
 #[derive(Clone, Copy)]
-struct MessageOccurrence {
+struct ReportedLogMessage {
     message_index: usize,
     offset: Option<i64>,
 }
@@ -109,8 +109,8 @@ struct MessageOccurrence {
 /// An operation that sends or polls.
 struct SendOrPollOperation {
     op_index: u32,
-    sends: Vec<MessageOccurrence>,
-    polls: Vec<MessageOccurrence>,
+    sends: Vec<ReportedLogMessage>,
+    polls: Vec<ReportedLogMessage>,
     rebalanced_logs: Vec<usize>,
     requested_start_offsets: Vec<(usize, i64)>,
 }
@@ -162,9 +162,9 @@ pub(crate) fn check_kafka_history(
                 requested_start_offsets,
                 rebalanced_logs,
             }) => {
-                let sends: Vec<MessageOccurrence> =
+                let sends: Vec<ReportedLogMessage> =
                     sends.into_iter().map(|entry| checker.intern_entry(entry)).collect();
-                let polls: Vec<MessageOccurrence> =
+                let polls: Vec<ReportedLogMessage> =
                     polls.into_iter().map(|entry| checker.intern_entry(entry)).collect();
                 for sent in &sends {
                     checker.messages[sent.message_index].attempted_send_ops.push(op_index);
@@ -199,10 +199,13 @@ pub(crate) fn check_kafka_history(
                 });
                 KafkaSessionAction::SendOrPoll(steps.len() - 1)
             }
-            Some(KafkaOperation::AssignLogs { logs, from_beginning })
+            Some(KafkaOperation::AssignLogs { newly_assigned_logs, from_beginning })
                 if operation.outcome != Outcome::Failed =>
             {
-                let kept = logs.into_iter().filter(|_| !from_beginning).map(|log| checker.intern_log(log));
+                let kept = newly_assigned_logs
+                    .into_iter()
+                    .filter(|_| !from_beginning)
+                    .map(|log| checker.intern_log(log));
                 KafkaSessionAction::AssignLogs(kept.collect())
             }
             _ => continue,
@@ -210,7 +213,7 @@ pub(crate) fn check_kafka_history(
         clients.entry(operation.process).or_default().push(turn);
     }
     checker.record_observed_offsets(&mut steps);
-    checker.check_message_anomalies(&steps);
+    checker.check_session_independent_anomalies(&steps);
     steps.iter().for_each(|step| checker.check_order_within_operation(step));
     clients.values().for_each(|turns| checker.check_client_session_order(&steps, turns));
     checker.check_g1c_cycles(&steps);
@@ -237,8 +240,8 @@ impl KafkaChecker<'_> {
 
     fn intern_entry(
         &mut self,
-        LogEntry { log: log_index, offset, message: value }: LogEntry,
-    ) -> MessageOccurrence {
+        LogEntry { log_name: log_index, offset, message: value }: LogEntry,
+    ) -> ReportedLogMessage {
         let log_index = self.intern_log(log_index);
         let new = self.messages.len();
         let message_index = *self.message_index_by_value.entry((log_index, value.clone())).or_insert(new);
@@ -253,11 +256,11 @@ impl KafkaChecker<'_> {
                 first_poll_op: None,
             });
         }
-        MessageOccurrence { message_index, offset }
+        ReportedLogMessage { message_index, offset }
     }
 
     /// Whether an operation's sends definitely took effect.
-    fn sends_took_effect(&self, step: &SendOrPollOperation) -> bool {
+    fn sends_definitely_took_effect(&self, step: &SendOrPollOperation) -> bool {
         match self.history.operations()[step.op_index as usize].outcome {
             Outcome::Ok => true,
             Outcome::Failed => false,
@@ -270,13 +273,13 @@ impl KafkaChecker<'_> {
     /// Records each message at its observed offsets, and discards sends that may not have taken effect.
     fn record_observed_offsets(&mut self, steps: &mut [SendOrPollOperation]) {
         for step in steps {
-            if !self.sends_took_effect(step) {
+            if !self.sends_definitely_took_effect(step) {
                 step.sends.clear();
             }
             for sent in &step.sends {
                 self.messages[sent.message_index].first_definite_send_op.get_or_insert(step.op_index);
             }
-            for MessageOccurrence { message_index, offset } in step.sends.iter().chain(&step.polls) {
+            for ReportedLogMessage { message_index, offset } in step.sends.iter().chain(&step.polls) {
                 let Some(offset) = offset else { continue };
                 let known = &mut self.messages[*message_index];
                 if known.offsets.insert(*offset) {
@@ -290,7 +293,7 @@ impl KafkaChecker<'_> {
         }
         self.known_offsets_by_log =
             self.messages_by_log_and_offset.iter().map(|log| log.keys().copied().collect()).collect();
-        self.report.has_known_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
+        self.report.history_records_any_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
     }
 
     fn report_anomaly(&mut self, violated: G, op_indexes: &[u32], description: impl FnOnce(&Self) -> String) {
@@ -315,7 +318,7 @@ impl KafkaChecker<'_> {
     }
 
     /// Describes a message, as in `message 2 (log 7, offset 1)`.
-    fn describe_message(&self, occurrence: MessageOccurrence) -> String {
+    fn describe_message(&self, occurrence: ReportedLogMessage) -> String {
         let message = &self.messages[occurrence.message_index];
         let log = &self.log_names[message.log_index];
         match self.known_offset(occurrence) {
@@ -324,14 +327,14 @@ impl KafkaChecker<'_> {
         }
     }
 
-    fn known_offset(&self, occurrence: MessageOccurrence) -> Option<i64> {
+    fn known_offset(&self, occurrence: ReportedLogMessage) -> Option<i64> {
         occurrence.offset.or_else(|| self.messages[occurrence.message_index].offsets.first().copied())
     }
 
     /// How far `to` is after `from` in their log, counting only offsets that are known to hold a message.
-    fn message_distance(&self, from: MessageOccurrence, to: MessageOccurrence) -> Option<i64> {
+    fn count_known_offsets_between(&self, from: ReportedLogMessage, to: ReportedLogMessage) -> Option<i64> {
         let order = &self.known_offsets_by_log[self.messages[from.message_index].log_index];
-        let rank = |occurrence: MessageOccurrence| {
+        let rank = |occurrence: ReportedLogMessage| {
             self.known_offset(occurrence).map(|offset| order.partition_point(|other| *other < offset) as i64)
         };
         Some(rank(to)? - rank(from)?)
@@ -339,7 +342,7 @@ impl KafkaChecker<'_> {
 
     /// Finds the anomalies that do not depend on session order: lost, unseen, duplicate and aborted messages, and
     /// inconsistent offsets.
-    fn check_message_anomalies(&mut self, steps: &[SendOrPollOperation]) {
+    fn check_session_independent_anomalies(&mut self, steps: &[SendOrPollOperation]) {
         // For each log, the highest offset that was polled and by whom, and the polls that name a starting offset.
         let mut highest: Vec<Option<(i64, u32)>> = vec![None; self.messages_by_log_and_offset.len()];
         for message_index in &self.messages {
@@ -391,7 +394,7 @@ impl KafkaChecker<'_> {
         }
         for message_index in 0..self.messages.len() {
             let LogMessage { attempted_send_ops, offsets, first_poll_op, .. } = &self.messages[message_index];
-            let occurrence = MessageOccurrence { message_index, offset: None };
+            let occurrence = ReportedLogMessage { message_index, offset: None };
             let outcome = |op_index: &u32| self.history.operations()[*op_index as usize].outcome;
             let may_be =
                 attempted_send_ops.iter().filter(|op_index| outcome(op_index) != Outcome::Failed).count();
@@ -472,7 +475,7 @@ impl KafkaChecker<'_> {
         let is_lost = first_poll_op.is_none() && offsets.last() == Some(&offset);
         if is_lost {
             self.report_anomaly(G::NoLostWrite, &[sender, by], |checker| {
-                let (client, what) = (checker.client_name(sender), checker.describe_message(MessageOccurrence { message_index, offset: Some(offset) }));
+                let (client, what) = (checker.client_name(sender), checker.describe_message(ReportedLogMessage { message_index, offset: Some(offset) }));
                 let by = checker.client_name(by);
                 format!("{client} sent {what}, but no poll ever returned that message, although {by} polled the later \
                      offset {end}.")

@@ -23,7 +23,7 @@ use crate::value::{Value, as_pair};
 /// A message in a log, with its offset if known.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LogEntry {
-    pub log: Arc<str>,
+    pub log_name: Arc<str>,
     pub offset: Option<i64>,
     pub message: Value,
 }
@@ -45,12 +45,12 @@ pub(super) enum KafkaOperation {
     /// It changes which logs the client polls.
     AssignLogs {
         /// The newly assigned logs.
-        logs: Vec<Arc<str>>,
+        newly_assigned_logs: Vec<Arc<str>>,
         /// Whether the client seeks to the beginning of each log.
         from_beginning: bool,
     },
     /// It has no observable effect.
-    NoEffect,
+    NoObservableEffect,
 }
 
 /// The functions that a Kafka history may contain.
@@ -115,8 +115,9 @@ pub(crate) fn validate_operation(
     let Some(KafkaOperation::SendsAndPolls { sends: request, .. }) = parse_kafka_operation(&open) else {
         return Ok(());
     };
-    let same =
-        |(one, other): (&LogEntry, &LogEntry)| (&one.log, &one.message) == (&other.log, &other.message);
+    let same = |(one, other): (&LogEntry, &LogEntry)| {
+        (&one.log_name, &one.message) == (&other.log_name, &other.message)
+    };
     let fits = request.len() == response.len() && request.iter().zip(&response).all(same);
     if operation.outcome != Outcome::Ok || operation.input.is_empty() || fits {
         return Ok(());
@@ -125,7 +126,7 @@ pub(crate) fn validate_operation(
         [] => "nothing".to_owned(),
         some => some
             .iter()
-            .map(|one| format!("message {} to log {}", one.message, one.log))
+            .map(|one| format!("message {} to log {}", one.message, one.log_name))
             .collect::<Vec<_>>()
             .join(", "),
     };
@@ -183,14 +184,15 @@ pub(super) fn parse_kafka_operation(operation: &Operation) -> Option<KafkaOperat
             Some(KafkaOperation::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs })
         }
         "assign" | "subscribe" => {
-            let logs = response.and_then(parse_log_names).or_else(|| request.and_then(parse_log_names))?;
+            let newly_assigned_logs =
+                response.and_then(parse_log_names).or_else(|| request.and_then(parse_log_names))?;
             Some(KafkaOperation::AssignLogs {
-                logs,
+                newly_assigned_logs,
                 from_beginning: beside
                     .is_some_and(|from_beginning| normalized_log_name(from_beginning).as_ref() == "true"),
             })
         }
-        _ => Some(KafkaOperation::NoEffect),
+        _ => Some(KafkaOperation::NoObservableEffect),
     }
 }
 
@@ -224,7 +226,7 @@ fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<K
     let (mut sends, mut polls) = (Vec::new(), Vec::new());
     let (request, response) = (operation.input.first(), &operation.output[..]);
     let entry = |offset: Option<&Value>, message: &Value| LogEntry {
-        log: Arc::clone(log),
+        log_name: Arc::clone(log),
         offset: offset.and_then(as_int),
         message: message.clone(),
     };
@@ -269,7 +271,7 @@ fn parse_micro_ops(
             let of = |name: &str| get_map_field(value, name).or_else(|| get_map_field(call?, name));
             let message = of("msg")?.clone();
             sends.push(LogEntry {
-                log: normalized_log_name(of("key")?),
+                log_name: normalized_log_name(of("key")?),
                 offset: get_map_field(value, "offset").and_then(as_int),
                 message,
             });
@@ -298,7 +300,7 @@ fn parse_micro_op(
                 Some((offset @ (Value::Int(_) | Value::Nil), message)) => (as_int(offset), message),
                 _ => (None, sent),
             };
-            sends.push(LogEntry { log: normalized_log_name(log), offset, message: message.clone() });
+            sends.push(LogEntry { log_name: normalized_log_name(log), offset, message: message.clone() });
         }
         _ => return None,
     }
@@ -313,7 +315,7 @@ fn parse_poll_result(logs: &Value, polls: &mut Vec<LogEntry>) -> Option<()> {
         for message in messages.iter() {
             let (offset, message) = as_pair(message)?;
             polls.push(LogEntry {
-                log: normalized_log_name(log),
+                log_name: normalized_log_name(log),
                 offset: as_int(offset),
                 message: message.clone(),
             });

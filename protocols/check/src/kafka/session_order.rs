@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{KafkaChecker, KafkaSessionAction, MessageOccurrence, SendOrPollOperation};
+use super::{KafkaChecker, KafkaSessionAction, ReportedLogMessage, SendOrPollOperation};
 use crate::history::Outcome;
 use crate::names::Guarantee as G;
 
@@ -11,8 +11,9 @@ impl KafkaChecker<'_> {
     /// Finds the anomalies within a single operation.
     pub(super) fn check_order_within_operation(&mut self, step: &SendOrPollOperation) {
         let SendOrPollOperation { op_index, sends, polls, rebalanced_logs, .. } = step;
-        let log =
-            |judge: &Self, occurrence: &MessageOccurrence| judge.messages[occurrence.message_index].log_index;
+        let log = |judge: &Self, occurrence: &ReportedLogMessage| {
+            judge.messages[occurrence.message_index].log_index
+        };
         for polled in polls {
             let own = self.messages[polled.message_index].attempted_send_ops == [*op_index];
             if own {
@@ -23,7 +24,7 @@ impl KafkaChecker<'_> {
             }
         }
         for (all, polls) in [(polls, true), (sends, false)] {
-            let mut last: BTreeMap<usize, MessageOccurrence> = BTreeMap::new();
+            let mut last: BTreeMap<usize, ReportedLogMessage> = BTreeMap::new();
             for occurrence in all {
                 let log = log(self, occurrence);
                 let before =
@@ -45,10 +46,10 @@ impl KafkaChecker<'_> {
         &mut self,
         skip_guarantee: Option<G>,
         monotonic_guarantee: G,
-        (earlier, from): (u32, MessageOccurrence),
-        (later, to): (u32, MessageOccurrence),
+        (earlier, from): (u32, ReportedLogMessage),
+        (later, to): (u32, ReportedLogMessage),
     ) {
-        let Some(distance) = self.message_distance(from, to) else { return };
+        let Some(distance) = self.count_known_offsets_between(from, to) else { return };
         let sent_or_polled =
             if matches!(monotonic_guarantee, G::NoNonmonotonicSend | G::NoInternalNonmonotonicSend) {
                 "sent"
@@ -87,8 +88,8 @@ impl KafkaChecker<'_> {
         actions: &[KafkaSessionAction],
     ) {
         // For each log, the last message and the operation that handled it.
-        let mut polled: BTreeMap<usize, (u32, MessageOccurrence)> = BTreeMap::new();
-        let mut sent: BTreeMap<usize, (u32, MessageOccurrence)> = BTreeMap::new();
+        let mut polled: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
+        let mut sent: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
         for action in actions {
             let step = match action {
                 KafkaSessionAction::SendOrPoll(step) => &steps[*step],
@@ -114,7 +115,7 @@ impl KafkaChecker<'_> {
                     self.check_poll_start_offset(
                         step.op_index,
                         *offset,
-                        MessageOccurrence { message_index, offset: None },
+                        ReportedLogMessage { message_index, offset: None },
                         first,
                     );
                 }
@@ -123,7 +124,7 @@ impl KafkaChecker<'_> {
                 (&step.polls, &mut polled, Some(G::NoPollSkip), G::NoNonmonotonicPoll),
                 (&step.sends, &mut sent, None, G::NoNonmonotonicSend),
             ] {
-                let mut ends: BTreeMap<usize, (u32, MessageOccurrence)> = BTreeMap::new();
+                let mut ends: BTreeMap<usize, (u32, ReportedLogMessage)> = BTreeMap::new();
                 for occurrence in all {
                     let log = self.messages[occurrence.message_index].log_index;
                     let is_first = ends.insert(log, (step.op_index, *occurrence)).is_none();
@@ -144,10 +145,12 @@ impl KafkaChecker<'_> {
         &mut self,
         op_index: u32,
         requested_offset: i64,
-        expected: MessageOccurrence,
-        first: MessageOccurrence,
+        expected: ReportedLogMessage,
+        first: ReportedLogMessage,
     ) {
-        let Some(distance) = self.message_distance(expected, first).filter(|distance| *distance != 0) else {
+        let Some(distance) =
+            self.count_known_offsets_between(expected, first).filter(|distance| *distance != 0)
+        else {
             return;
         };
         let broken = if distance < 0 { G::NoNonmonotonicPoll } else { G::NoPollSkip };

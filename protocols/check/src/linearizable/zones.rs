@@ -52,7 +52,7 @@ struct ZoneCheckedOperation {
     /// The cluster of the value it writes, or `NO_INDEX`.
     written_value_cluster: u32,
     /// The cluster of the value it read, or `NO_INDEX`.
-    read_value_cluster: u32,
+    cluster_of_value_read: u32,
 }
 
 /// The operations on one value: its write and a summary of its reads.
@@ -83,10 +83,10 @@ struct CasChainZone {
     /// The block's rank by earliest completion, or `NO_INDEX` while none of its operations has completed.
     rank_by_earliest_completion: u32,
     /// Its clusters, in chain order.
-    clusters: SmallVec<[u32; 1]>,
+    cluster_ids_in_chain_order: SmallVec<[u32; 1]>,
     /// The clusters at which the suffix minima of the earliest completions lie, in chain order. The earliest
     /// completion after a cluster is in the first entry beyond that cluster.
-    suffix_min_clusters: SmallVec<[u32; 1]>,
+    clusters_with_earliest_remaining_completion: SmallVec<[u32; 1]>,
 }
 
 /// The incremental zone checker for one register. Operations are numbered from 0 in invocation order.
@@ -122,10 +122,10 @@ impl RegisterZoneChecker {
             has_uncheckable_result: false,
         };
         // Treat the initial value as a write that completed before everything else.
-        let initial = zones.ensure_cluster(&Value::Nil);
+        let initial = zones.find_or_create_value_cluster(&Value::Nil);
         zones.start_cas_chain_zone(initial, NO_INDEX, 0);
         zones.clusters_by_value[initial as usize].earliest_completion = 0;
-        zones.record_first_completion(0, NO_INDEX, 0);
+        zones.record_zone_first_completion(0, NO_INDEX, 0);
         zones
     }
 
@@ -157,7 +157,7 @@ impl RegisterZoneChecker {
             if *value == Value::Nil {
                 return Err(ZoneCheckUnsupported);
             }
-            written_value_cluster = self.ensure_cluster(value);
+            written_value_cluster = self.find_or_create_value_cluster(value);
             let cluster = &mut self.clusters_by_value[written_value_cluster as usize];
             if cluster.writer_op != NO_INDEX {
                 return Err(ZoneCheckUnsupported);
@@ -169,7 +169,7 @@ impl RegisterZoneChecker {
             invoked_at,
             completed_at: NEVER_COMPLETED,
             written_value_cluster,
-            read_value_cluster: NO_INDEX,
+            cluster_of_value_read: NO_INDEX,
         });
         Ok(op_number)
     }
@@ -220,7 +220,7 @@ impl RegisterZoneChecker {
                 shown.filter(|op| op.completed_at == NEVER_COMPLETED && op.written_value_cluster != NO_INDEX);
             let proofs: SmallVec<[u32; 4]> =
                 shown.map(|op| self.op_proving_value_written(op.written_value_cluster)).collect();
-            let mut all = sorted_suspect_ops([op_number]);
+            let mut all = sorted_present_op_numbers([op_number]);
             all.extend(found.into_iter().chain(proofs).filter(|op_number| *op_number != NO_INDEX));
             all.sort_unstable();
             all.dedup();
@@ -238,7 +238,8 @@ impl RegisterZoneChecker {
             ((*earliest_completion).min(*latest_invocation), *block)
         });
         let mut chain_position = vec![NO_INDEX; self.clusters_by_value.len()];
-        let chains = blocks.iter().flat_map(|block| &self.cas_chain_zones[*block as usize].clusters);
+        let chains =
+            blocks.iter().flat_map(|block| &self.cas_chain_zones[*block as usize].cluster_ids_in_chain_order);
         for (chain_index, cluster) in chains.enumerate() {
             chain_position[*cluster as usize] = chain_index as u32;
         }
@@ -246,15 +247,15 @@ impl RegisterZoneChecker {
         for (op_number, op) in self.ops.iter().enumerate() {
             let op_number = op_number as u32;
             // The write comes first, then its reads in invocation order.
-            let (cluster, within) = if op.read_value_cluster == NO_INDEX {
+            let (cluster, within) = if op.cluster_of_value_read == NO_INDEX {
                 (op.written_value_cluster, 0)
             } else {
-                (op.read_value_cluster, op.invoked_at + 1)
+                (op.cluster_of_value_read, op.invoked_at + 1)
             };
             if cluster == NO_INDEX || chain_position[cluster as usize] == NO_INDEX {
                 continue;
             }
-            if op.read_value_cluster != NO_INDEX
+            if op.cluster_of_value_read != NO_INDEX
                 || self.clusters_by_value[cluster as usize].writer_op == op_number
             {
                 order.push((chain_position[cluster as usize], within, op_number));
@@ -268,7 +269,7 @@ impl RegisterZoneChecker {
         self.clusters_by_value.get_index_of(value).map(|cluster| cluster as u32)
     }
 
-    fn ensure_cluster(&mut self, value: &Value) -> u32 {
+    fn find_or_create_value_cluster(&mut self, value: &Value) -> u32 {
         if let Some(cluster) = self.find_cluster(value) {
             return cluster;
         }
@@ -293,7 +294,10 @@ impl RegisterZoneChecker {
         op_number: u32,
     ) -> Result<(), SmallVec<[u32; 4]>> {
         if self.clusters_by_value[written_cluster as usize].cas_chain_zone_index != NO_INDEX {
-            return Err(sorted_suspect_ops([op_number, self.op_proving_value_written(written_cluster)]));
+            return Err(sorted_present_op_numbers([
+                op_number,
+                self.op_proving_value_written(written_cluster),
+            ]));
         }
         let cluster = &mut self.clusters_by_value[written_cluster as usize];
         cluster.writer_op = NO_INDEX;
@@ -314,15 +318,15 @@ impl RegisterZoneChecker {
     /// Handles the completion of operation `op_number`, which read `value`.
     fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
         let Some(cluster) = self.find_cluster(value) else {
-            return Err(sorted_suspect_ops([op_number, NO_INDEX]));
+            return Err(sorted_present_op_numbers([op_number, NO_INDEX]));
         };
-        self.ops[op_number as usize].read_value_cluster = cluster;
+        self.ops[op_number as usize].cluster_of_value_read = cluster;
         self.add_to_cluster(cluster, op_number, now)
     }
 
     /// Adds the completed operation `op_number` to a cluster and checks for a violation.
     fn add_to_cluster(&mut self, cluster: u32, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
-        let mut grown = self.confirm_value_written(cluster, op_number)?;
+        let mut grown = self.mark_value_and_sources_written(cluster, op_number)?;
         let invoked = self.ops[op_number as usize].invoked_at;
         let SameValueOpCluster {
             cas_chain_zone_index,
@@ -335,7 +339,7 @@ impl RegisterZoneChecker {
             let cluster = &mut self.clusters_by_value[cluster as usize];
             cluster.latest_invocation = invoked;
             cluster.latest_invoked_op = op_number;
-            grown |= self.raise_latest_invocation(cas_chain_zone_index, op_number, invoked);
+            grown |= self.extend_zone_to_invocation(cas_chain_zone_index, op_number, invoked);
         }
         if earliest_completion == NEVER_COMPLETED {
             let at = &mut self.clusters_by_value[cluster as usize];
@@ -343,7 +347,8 @@ impl RegisterZoneChecker {
             at.earliest_completed_op = op_number;
             // This is the latest completion so far, so it is a suffix minimum only if no later cluster has a
             // completion.
-            let minima = &mut self.cas_chain_zones[cas_chain_zone_index as usize].suffix_min_clusters;
+            let minima = &mut self.cas_chain_zones[cas_chain_zone_index as usize]
+                .clusters_with_earliest_remaining_completion;
             if minima.last().is_none_or(|latest_invocation| {
                 self.clusters_by_value[*latest_invocation as usize].index_in_cas_chain < index_in_cas_chain
             }) {
@@ -351,7 +356,7 @@ impl RegisterZoneChecker {
             }
         }
         if self.cas_chain_zones[cas_chain_zone_index as usize].earliest_completion == NEVER_COMPLETED {
-            self.record_first_completion(cas_chain_zone_index, op_number, now);
+            self.record_zone_first_completion(cas_chain_zone_index, op_number, now);
         } else if grown {
             self.check_zone_conflicts(cas_chain_zone_index)?;
         }
@@ -360,7 +365,11 @@ impl RegisterZoneChecker {
 
     /// Marks a value as certain, along with all the values it was derived from. Returns true if its block's `latest_invocation`
     /// grew.
-    fn confirm_value_written(&mut self, cluster: u32, op_number: u32) -> Result<bool, SmallVec<[u32; 4]>> {
+    fn mark_value_and_sources_written(
+        &mut self,
+        cluster: u32,
+        op_number: u32,
+    ) -> Result<bool, SmallVec<[u32; 4]>> {
         if self.clusters_by_value[cluster as usize].cas_chain_zone_index != NO_INDEX {
             return Ok(false);
         }
@@ -370,7 +379,7 @@ impl RegisterZoneChecker {
             let at = &self.clusters_by_value[above as usize];
             // No write of the value remains, or the chain of compare-and-sets is cyclic.
             if at.writer_op == NO_INDEX || chain.len() > self.clusters_by_value.len() {
-                return Err(sorted_suspect_ops([op_number, NO_INDEX]));
+                return Err(sorted_present_op_numbers([op_number, NO_INDEX]));
             }
             chain.push(above);
             match &at.cas_expected_value {
@@ -378,7 +387,7 @@ impl RegisterZoneChecker {
                 Some(cas_expected_value) => {
                     above = self
                         .find_cluster(cas_expected_value)
-                        .ok_or_else(|| sorted_suspect_ops([op_number, NO_INDEX]))?
+                        .ok_or_else(|| sorted_present_op_numbers([op_number, NO_INDEX]))?
                 }
             }
         }
@@ -408,8 +417,8 @@ impl RegisterZoneChecker {
             latest_invocation: invoked,
             latest_invoked_op: writer,
             rank_by_earliest_completion: NO_INDEX,
-            clusters: SmallVec::from_elem(cluster, 1),
-            suffix_min_clusters: SmallVec::new(),
+            cluster_ids_in_chain_order: SmallVec::from_elem(cluster, 1),
+            clusters_with_earliest_remaining_completion: SmallVec::new(),
         });
     }
 
@@ -423,7 +432,7 @@ impl RegisterZoneChecker {
         let SameValueOpCluster { cas_successor_cluster, cas_chain_zone_index, index_in_cas_chain, .. } =
             self.clusters_by_value[from as usize];
         if cas_successor_cluster != NO_INDEX {
-            return Err(sorted_suspect_ops([
+            return Err(sorted_present_op_numbers([
                 self.op_proving_value_written(cas_successor_cluster),
                 op_number,
             ]));
@@ -436,11 +445,11 @@ impl RegisterZoneChecker {
         at.index_in_cas_chain = index_in_cas_chain + 1;
         at.latest_invocation = invoked;
         at.latest_invoked_op = writer;
-        self.cas_chain_zones[cas_chain_zone_index as usize].clusters.push(cluster);
-        Ok(self.raise_latest_invocation(cas_chain_zone_index, writer, invoked))
+        self.cas_chain_zones[cas_chain_zone_index as usize].cluster_ids_in_chain_order.push(cluster);
+        Ok(self.extend_zone_to_invocation(cas_chain_zone_index, writer, invoked))
     }
 
-    fn raise_latest_invocation(&mut self, block: u32, op_number: u32, invoked: u64) -> bool {
+    fn extend_zone_to_invocation(&mut self, block: u32, op_number: u32, invoked: u64) -> bool {
         let at = &mut self.cas_chain_zones[block as usize];
         if invoked <= at.latest_invocation {
             return false;
@@ -454,7 +463,7 @@ impl RegisterZoneChecker {
     }
 
     /// Records a block's first completion, which ranks it after all blocks that already have one.
-    fn record_first_completion(&mut self, block: u32, op_number: u32, now: u64) {
+    fn record_zone_first_completion(&mut self, block: u32, op_number: u32, now: u64) {
         let at = &mut self.cas_chain_zones[block as usize];
         at.earliest_completion = now;
         at.earliest_completed_op = op_number;
@@ -478,7 +487,7 @@ impl RegisterZoneChecker {
                     .first_index_above(from, to, earliest_completion)
                     .unwrap_or(from);
                 return Err(
-                    self.conflicting_operations(block, self.zones_by_earliest_completion[other as usize].1)
+                    self.ops_proving_zone_overlap(block, self.zones_by_earliest_completion[other as usize].1)
                 );
             }
         }
@@ -494,22 +503,25 @@ impl RegisterZoneChecker {
             latest_invoked_op,
             ..
         } = self.clusters_by_value[cluster as usize];
-        let CasChainZone { ref clusters, ref suffix_min_clusters, .. } =
-            self.cas_chain_zones[cas_chain_zone_index as usize];
-        let beyond = suffix_min_clusters.partition_point(|later| {
+        let CasChainZone {
+            ref cluster_ids_in_chain_order,
+            ref clusters_with_earliest_remaining_completion,
+            ..
+        } = self.cas_chain_zones[cas_chain_zone_index as usize];
+        let beyond = clusters_with_earliest_remaining_completion.partition_point(|later| {
             self.clusters_by_value[*later as usize].index_in_cas_chain <= index_in_cas_chain
         });
-        let smallest = suffix_min_clusters
+        let smallest = clusters_with_earliest_remaining_completion
             .get(beyond)
             .map(|later| self.clusters_by_value[*later as usize].earliest_completion);
         if smallest.is_none_or(|smallest| smallest > latest_invocation) {
             return Ok(());
         }
-        let later = clusters[index_in_cas_chain as usize + 1..]
+        let later = cluster_ids_in_chain_order[index_in_cas_chain as usize + 1..]
             .iter()
             .map(|later| &self.clusters_by_value[*later as usize]);
         let nearest = later.into_iter().find(|later| later.earliest_completion < latest_invocation);
-        Err(sorted_suspect_ops([
+        Err(sorted_present_op_numbers([
             nearest.map_or(NO_INDEX, |nearest| nearest.earliest_completed_op),
             latest_invoked_op,
         ]))
@@ -517,15 +529,15 @@ impl RegisterZoneChecker {
 
     /// Picks operations showing that `old` must come both before and after `new`: one of `old` precedes one of `new`,
     /// and vice versa. Prefers writes, which make the explanation simpler.
-    fn conflicting_operations(&self, old: u32, new: u32) -> SmallVec<[u32; 4]> {
+    fn ops_proving_zone_overlap(&self, old: u32, new: u32) -> SmallVec<[u32; 4]> {
         let (old, new) = (&self.cas_chain_zones[old as usize], &self.cas_chain_zones[new as usize]);
         let begins = |op_number: u32| self.ops[op_number as usize].invoked_at;
         let writer_near = |op_number: u32| match self.ops.get(op_number as usize) {
             Some(op) => {
-                self.clusters_by_value[if op.read_value_cluster == NO_INDEX {
+                self.clusters_by_value[if op.cluster_of_value_read == NO_INDEX {
                     op.written_value_cluster
                 } else {
-                    op.read_value_cluster
+                    op.cluster_of_value_read
                 } as usize]
                     .writer_op
             }
@@ -550,11 +562,11 @@ impl RegisterZoneChecker {
             &[writer_near(latest), writer_near(old.earliest_completed_op), old.earliest_completed_op],
             bound,
         );
-        sorted_suspect_ops([origin, replaced, replacing, latest])
+        sorted_present_op_numbers([origin, replaced, replacing, latest])
     }
 }
 
-fn sorted_suspect_ops<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
+fn sorted_present_op_numbers<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
     let mut found: SmallVec<[u32; 4]> =
         op_numbers.into_iter().filter(|op_number| *op_number != NO_INDEX).collect();
     found.sort_unstable();

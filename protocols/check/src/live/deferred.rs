@@ -8,18 +8,18 @@ use std::sync::Arc;
 use crate::consistency::{self, ConsistencyOptions, ConsistencyResult};
 use crate::explanation::ViolationExplanation;
 use crate::history::{History, Operation};
-use crate::isolation::{self, FormatConventions, Model as Level, ModelVerdict, ModelsToDecide};
+use crate::isolation::{self, HistoryFormatAssumptions, Model as Level, ModelVerdict, ModelsToDecide};
 use crate::linearizability_monitor::LinearizabilityVerdict;
 use crate::names::{DataModelName, Guarantee};
 use crate::txn;
 
 /// A history with at most this many events is re-examined after every event.
-const MAX_EAGER_CHECK_EVENTS: usize = 100;
+const MAX_EVENTS_FOR_EAGER_RECHECKING: usize = 100;
 /// The step budget of one examination of isolation levels.
 const ISOLATION_STEP_BUDGET: u64 = 200_000_000;
 
 /// A running examination of a prefix of the history.
-enum RunningPrefixCheck {
+enum HistoryPrefixCheckInProgress {
     /// Checks sequential consistency.
     Sequential(Box<consistency::ConsistencyCheck>, History),
     Isolation(Box<isolation::IsolationCheck>, Level, History),
@@ -37,12 +37,12 @@ pub(super) struct DeferredGuaranteeCheck {
     pub(super) guarantee: Guarantee,
     model: DataModelName,
     /// The length of the longest prefix known to satisfy the guarantee.
-    satisfied_prefix_len: usize,
+    longest_satisfying_prefix_len: usize,
     /// The length of the shortest prefix known to violate it, and the explanation.
     violating_prefix_len_and_explanation: Option<(usize, Option<ViolationExplanation>)>,
     /// The length of a prefix that could not be decided, and the reason.
-    undecided_prefix: Option<(usize, String)>,
-    running_prefix_check: Option<(usize, RunningPrefixCheck)>,
+    undecided_prefix_len_and_reason: Option<(usize, String)>,
+    running_prefix_check: Option<(usize, HistoryPrefixCheckInProgress)>,
 }
 
 impl DeferredGuaranteeCheck {
@@ -59,17 +59,17 @@ impl DeferredGuaranteeCheck {
             _ => guarantee == Guarantee::Sequential,
         };
         let (
-            satisfied_prefix_len,
+            longest_satisfying_prefix_len,
             violating_prefix_len_and_explanation,
-            undecided_prefix,
+            undecided_prefix_len_and_reason,
             running_prefix_check,
         ) = (0, None, None, None);
         is_known.then_some(Self {
             guarantee,
             model,
-            satisfied_prefix_len,
+            longest_satisfying_prefix_len,
             violating_prefix_len_and_explanation,
-            undecided_prefix,
+            undecided_prefix_len_and_reason,
             running_prefix_check,
         })
     }
@@ -87,21 +87,24 @@ impl DeferredGuaranteeCheck {
         while left > 0 {
             let Some((events, mut running)) = self.running_prefix_check.take() else {
                 let tried = self
-                    .undecided_prefix
+                    .undecided_prefix_len_and_reason
                     .as_ref()
-                    .map_or(self.satisfied_prefix_len, |(events, _)| self.satisfied_prefix_len.max(*events));
+                    .map_or(self.longest_satisfying_prefix_len, |(events, _)| {
+                        self.longest_satisfying_prefix_len.max(*events)
+                    });
                 let next = match &self.violating_prefix_len_and_explanation {
                     Some((broken, _))
-                        if broken - self.satisfied_prefix_len <= 1 || tried > self.satisfied_prefix_len =>
+                        if broken - self.longest_satisfying_prefix_len <= 1
+                            || tried > self.longest_satisfying_prefix_len =>
                     {
                         return left;
                     }
-                    Some((broken, _)) => (self.satisfied_prefix_len + broken) / 2,
+                    Some((broken, _)) => (self.longest_satisfying_prefix_len + broken) / 2,
                     None if tried == event_positions.len() => return left,
                     // Restarting means re-examining everything, so wait until the run is idle or the history has
                     // doubled.
                     None if !is_idle
-                        && event_positions.len() > MAX_EAGER_CHECK_EVENTS
+                        && event_positions.len() > MAX_EVENTS_FOR_EAGER_RECHECKING
                         && tried * 2 >= event_positions.len() =>
                     {
                         return 0;
@@ -110,7 +113,7 @@ impl DeferredGuaranteeCheck {
                 };
                 match self.start_prefix_check(history, event_positions[next - 1]) {
                     Ok(running) => self.running_prefix_check = Some((next, running)),
-                    Err(why) => self.undecided_prefix = Some((next, why)),
+                    Err(why) => self.undecided_prefix_len_and_reason = Some((next, why)),
                 }
                 left -= 1;
                 continue;
@@ -120,18 +123,24 @@ impl DeferredGuaranteeCheck {
                     self.running_prefix_check = Some((events, running));
                     return 0;
                 }
-                Some(PrefixCheckResult::Holds) => self.satisfied_prefix_len = events,
+                Some(PrefixCheckResult::Holds) => self.longest_satisfying_prefix_len = events,
                 Some(PrefixCheckResult::Violated(story)) => {
                     self.violating_prefix_len_and_explanation = Some((events, story))
                 }
-                Some(PrefixCheckResult::Undecided(why)) => self.undecided_prefix = Some((events, why)),
+                Some(PrefixCheckResult::Undecided(why)) => {
+                    self.undecided_prefix_len_and_reason = Some((events, why))
+                }
             }
             left -= 1;
         }
         0
     }
 
-    fn start_prefix_check(&self, history: &History, position: u64) -> Result<RunningPrefixCheck, String> {
+    fn start_prefix_check(
+        &self,
+        history: &History,
+        position: u64,
+    ) -> Result<HistoryPrefixCheckInProgress, String> {
         let mut then = history.as_of_position(position).with_rejected_txns_as_reads();
         if !self.guarantee.depends_on_session_order() {
             // If session order is irrelevant, give each operation its own process.
@@ -146,31 +155,31 @@ impl DeferredGuaranteeCheck {
             let transactions =
                 Arc::new(txn::to_transaction_history(&then, self.model).map_err(|wrong| wrong.to_string())?);
             let examination = isolation::IsolationCheck::new(transactions, goal, ISOLATION_STEP_BUDGET);
-            return Ok(RunningPrefixCheck::Isolation(Box::new(examination), level, then));
+            return Ok(HistoryPrefixCheckInProgress::Isolation(Box::new(examination), level, then));
         }
         let asked = [Guarantee::Sequential];
         let examination =
             consistency::ConsistencyCheck::new(&then, self.model, &asked, &ConsistencyOptions::default());
-        Ok(RunningPrefixCheck::Sequential(Box::new(examination), then))
+        Ok(HistoryPrefixCheckInProgress::Sequential(Box::new(examination), then))
     }
 
     /// The verdict just after the event at `position`.
     pub(super) fn verdict_at(&self, event_positions: &[u64], position: u64) -> LinearizabilityVerdict {
         let events = event_positions.partition_point(|other| *other <= position);
         match &self.violating_prefix_len_and_explanation {
-            Some((broken, _)) if broken - self.satisfied_prefix_len <= 1 && events >= *broken => {
+            Some((broken, _)) if broken - self.longest_satisfying_prefix_len <= 1 && events >= *broken => {
                 LinearizabilityVerdict::Broken { at: event_positions[broken - 1], key: None }
             }
-            _ if events <= self.satisfied_prefix_len => LinearizabilityVerdict::Holds,
+            _ if events <= self.longest_satisfying_prefix_len => LinearizabilityVerdict::Holds,
             _ => LinearizabilityVerdict::NotDecided,
         }
     }
 
     /// The reason why the guarantee is undecided, if an examination gave up.
     pub(super) fn undecided_reason(&self) -> Option<&str> {
-        self.undecided_prefix
+        self.undecided_prefix_len_and_reason
             .as_ref()
-            .filter(|(events, _)| *events > self.satisfied_prefix_len)
+            .filter(|(events, _)| *events > self.longest_satisfying_prefix_len)
             .map(|(_, why)| &**why)
     }
 
@@ -180,11 +189,11 @@ impl DeferredGuaranteeCheck {
     }
 }
 
-impl RunningPrefixCheck {
+impl HistoryPrefixCheckInProgress {
     /// Runs for about `steps` steps, and returns the result once there is one.
     fn advance(&mut self, steps: u64) -> Option<PrefixCheckResult> {
         match self {
-            RunningPrefixCheck::Sequential(examination, history) => {
+            HistoryPrefixCheckInProgress::Sequential(examination, history) => {
                 let done = examination.advance(history, steps);
                 done.then(|| match examination.result_for(Guarantee::Sequential) {
                     ConsistencyResult::Holds(_) => PrefixCheckResult::Holds,
@@ -194,7 +203,7 @@ impl RunningPrefixCheck {
                     ConsistencyResult::Undecided(why) => PrefixCheckResult::Undecided(why),
                 })
             }
-            RunningPrefixCheck::Isolation(examination, level, history) => {
+            HistoryPrefixCheckInProgress::Isolation(examination, level, history) => {
                 examination.advance(steps);
                 Some(match examination.report()?.verdict_for(*level) {
                     ModelVerdict::Holds(_) => PrefixCheckResult::Holds,
@@ -217,5 +226,5 @@ impl RunningPrefixCheck {
 }
 
 fn isolation_level_for(guarantee: Guarantee) -> Option<Level> {
-    Level::from_guarantee_name(guarantee.name(), &FormatConventions::jepsen())
+    Level::from_guarantee_name(guarantee.name(), &HistoryFormatAssumptions::jepsen())
 }

@@ -52,7 +52,7 @@ fn uses_linearizability_search(model: DataModelName, guarantee: Guarantee) -> bo
 }
 
 /// Whether [`LiveCheckers`] can check `guarantee` for `model`.
-pub fn can_check_live(model: DataModelName, guarantee: Guarantee) -> bool {
+pub fn can_check_incrementally(model: DataModelName, guarantee: Guarantee) -> bool {
     let is_of_transactions = model.is_transactional() || model == DataModelName::Bank;
     guarantee == Guarantee::Linearizable
         || guarantee == Guarantee::StrictSerializable && is_of_transactions
@@ -66,7 +66,7 @@ pub struct LiveCheckers {
     requested_guarantees: Vec<Guarantee>,
     linearizability_monitor: LinearizabilityMonitor,
     weak_consistency_checker: Option<IncrementalConsistencyChecker>,
-    deferred_checks: Vec<DeferredGuaranteeCheck>,
+    deferred_guarantee_checks: Vec<DeferredGuaranteeCheck>,
     /// The positions of the events so far.
     history_event_positions: Vec<u64>,
     /// The number of events at the last call to `work`.
@@ -93,11 +93,11 @@ impl LiveCheckers {
             (!watched.is_empty()).then(|| IncrementalConsistencyChecker::new(model, &watched, options));
         let is_searched = |one: &&Guarantee| uses_linearizability_search(model, **one);
         let examined = requested.iter().filter(|one| !is_searched(one));
-        let deferred_checks: Vec<DeferredGuaranteeCheck> =
+        let deferred_guarantee_checks: Vec<DeferredGuaranteeCheck> =
             examined.filter_map(|one| DeferredGuaranteeCheck::new(model, *one)).collect();
         // For a bank, linearizability implies most of the requested guarantees.
         let is_checking = requested.iter().any(|one| is_searched(&one))
-            || model == DataModelName::Bank && !deferred_checks.is_empty();
+            || model == DataModelName::Bank && !deferred_guarantee_checks.is_empty();
         Some(Self {
             model,
             requested_guarantees: requested.to_vec(),
@@ -106,7 +106,7 @@ impl LiveCheckers {
                 is_checking,
             ),
             weak_consistency_checker,
-            deferred_checks,
+            deferred_guarantee_checks,
             history_event_positions: Vec::new(),
             event_count_at_last_advance: 0,
             uses_timestamps: options.times.has_timestamps(),
@@ -180,8 +180,8 @@ impl LiveCheckers {
         if self.linearizability_monitor.verdict() == LinearizabilityVerdict::Holds {
             return left;
         }
-        let Self { deferred_checks, linearizability_monitor, history_event_positions, .. } = self;
-        deferred_checks.iter_mut().fold(left, |left, later| {
+        let Self { deferred_guarantee_checks, linearizability_monitor, history_event_positions, .. } = self;
+        deferred_guarantee_checks.iter_mut().fold(left, |left, later| {
             if left == 0 {
                 0
             } else {
@@ -214,7 +214,7 @@ impl LiveCheckers {
     }
 
     fn deferred_check(&self, guarantee: Guarantee) -> Option<&DeferredGuaranteeCheck> {
-        self.deferred_checks.iter().find(|later| later.guarantee == guarantee)
+        self.deferred_guarantee_checks.iter().find(|later| later.guarantee == guarantee)
     }
 
     /// The reason why a guarantee cannot be decided, if there is one.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::{
     BankModel, CounterModel, LockModel, LogModel, Model, ModelError, MultiRegisterModel,
-    MultiValueRegisterModel, ProvidedDependencyToken, QueueModel, SetModel, SingleValueModel, UniqueIdsModel,
+    MultiValueRegisterModel, QueueModel, SetModel, SingleValueModel, UniqueIdsModel, WhatCallEnables,
 };
 use crate::history::Operation;
 use crate::names::DataModelName;

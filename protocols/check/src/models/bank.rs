@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, expect_arguments};
+use super::{Model, ModelError, WhatCallEnables, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
@@ -174,11 +174,11 @@ impl Model for BankModel {
         (size_of_val(&*state.net_transfers) + size_of_val(&*state.initial_balances)) as u64
     }
 
-    fn offers(&self, call: &BankCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &BankCall) -> WhatCallEnables {
         if matches!(call, BankCall::Read(_)) {
-            ProvidedDependencyToken::EnablesNoCall
+            WhatCallEnables::EnablesNoCall
         } else {
-            ProvidedDependencyToken::MayEnableAnyCall
+            WhatCallEnables::MayEnableAnyCall
         }
     }
 }

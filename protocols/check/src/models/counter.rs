@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, expect_arguments};
+use super::{Model, ModelError, WhatCallEnables, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
@@ -88,12 +88,8 @@ impl Model for CounterModel {
         matches!((one, other), (CounterCall::Add(_), CounterCall::Add(_)))
     }
 
-    fn offers(&self, call: &CounterCall) -> ProvidedDependencyToken {
-        if self.is_pure(call) {
-            ProvidedDependencyToken::EnablesNoCall
-        } else {
-            ProvidedDependencyToken::MayEnableAnyCall
-        }
+    fn offers(&self, call: &CounterCall) -> WhatCallEnables {
+        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
     }
 
     fn only_adds(&self, call: &CounterCall) -> bool {

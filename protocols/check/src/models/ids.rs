@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken};
+use super::{Model, ModelError, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 
 /// An ID generator with one function, `generate`. Each ID is a separate object, keyed by the ID, that may be issued
@@ -42,7 +42,7 @@ impl Model for UniqueIdsModel {
         !call.0
     }
 
-    fn offers(&self, _call: &GenerateIdCall) -> ProvidedDependencyToken {
-        ProvidedDependencyToken::EnablesNoCall
+    fn offers(&self, _call: &GenerateIdCall) -> WhatCallEnables {
+        WhatCallEnables::EnablesNoCall
     }
 }

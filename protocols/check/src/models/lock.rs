@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken};
+use super::{Model, ModelError, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -101,12 +101,10 @@ impl Model for LockModel {
         true
     }
 
-    fn offers(&self, call: &LockCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &LockCall) -> WhatCallEnables {
         match call {
-            LockCall::Acquire { process, .. } => {
-                ProvidedDependencyToken::Token(intern::hash_of(&(1, process)))
-            }
-            LockCall::Release { .. } => ProvidedDependencyToken::Token(0),
+            LockCall::Acquire { process, .. } => WhatCallEnables::Token(intern::hash_of(&(1, process))),
+            LockCall::Release { .. } => WhatCallEnables::Token(0),
         }
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, ProvidedDependencyToken};
+use super::{Model, ModelError, PersistentSeq, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -17,7 +17,7 @@ pub struct LogModel;
 
 /// The longest read that [`Model::feeds`] searches for a value. That hint is called very often and may give false
 /// positives.
-const MAX_HINT_SCAN_ENTRIES: usize = 256;
+const MAX_ENTRIES_SCANNED_FOR_HINT: usize = 256;
 
 /// A call on a [`LogModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -59,7 +59,12 @@ impl LogState {
     }
 
     /// Whether `entry_count` entries fit strictly between the offsets `previous_offset` and `offset`.
-    fn entries_fit_between(&self, previous_offset: Option<i64>, offset: i64, entry_count: usize) -> bool {
+    fn entries_fit_between_offsets(
+        &self,
+        previous_offset: Option<i64>,
+        offset: i64,
+        entry_count: usize,
+    ) -> bool {
         let (previous_offset, offset) =
             (previous_offset.map_or(i128::from(i64::MIN) - 1, i128::from), i128::from(offset));
         let taken = self
@@ -78,7 +83,7 @@ impl LogState {
                 return true;
             };
             let (before, entries) = (last.replace(offset), std::mem::take(&mut waiting));
-            self.entries_fit_between(before, offset, entries)
+            self.entries_fit_between_offsets(before, offset, entries)
         })
     }
 
@@ -89,7 +94,7 @@ impl LogState {
         let last = (0..length).rev().find(known);
         let before = last.and_then(|at| self.entries.get(at)?.0);
         self.skipped_offsets.binary_search(&offset).is_err()
-            && self.entries_fit_between(before, offset, length - last.map_or(0, |at| at + 1))
+            && self.entries_fit_between_offsets(before, offset, length - last.map_or(0, |at| at + 1))
     }
 
     fn states_after_read(&self, offset: i64, observed: &Value) -> Vec<LogState> {
@@ -195,7 +200,7 @@ impl Model for LogModel {
     }
 
     fn size(&self, state: &LogState) -> u64 {
-        state.entries.bytes_per_version() + size_of_val(&*state.skipped_offsets) as u64
+        state.entries.bytes_per_additional_version() + size_of_val(&*state.skipped_offsets) as u64
     }
 
     fn needs(&self, call: &LogCall) -> Option<u64> {
@@ -205,10 +210,10 @@ impl Model for LogModel {
         }
     }
 
-    fn offers(&self, call: &LogCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &LogCall) -> WhatCallEnables {
         match call {
-            LogCall::Append { value, .. } => ProvidedDependencyToken::Token(intern::hash_of(value)),
-            LogCall::ReadAt(..) | LogCall::ReadAll(_) => ProvidedDependencyToken::EnablesNoCall,
+            LogCall::Append { value, .. } => WhatCallEnables::Token(intern::hash_of(value)),
+            LogCall::ReadAt(..) | LogCall::ReadAll(_) => WhatCallEnables::EnablesNoCall,
         }
     }
 
@@ -219,7 +224,7 @@ impl Model for LogModel {
                 observed == value && offset.is_none_or(|offset| offset == *at)
             }
             LogCall::ReadAll(Some(observed)) => {
-                observed.len() > MAX_HINT_SCAN_ENTRIES || observed.contains(value)
+                observed.len() > MAX_ENTRIES_SCANNED_FOR_HINT || observed.contains(value)
             }
             _ => false,
         }

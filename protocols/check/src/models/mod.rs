@@ -137,7 +137,7 @@ impl ModelError {
 
 /// What a call provides that other calls may need: see [`Model::needs`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ProvidedDependencyToken {
+pub enum WhatCallEnables {
     /// The call enables no other call.
     EnablesNoCall,
     /// The call may enable those that need this token. A token collision only slows checkers down.
@@ -199,28 +199,22 @@ pub trait Model: Clone + Send + 'static {
 
     /// The token that the call provides. A pending call must offer at least what it will offer once its outcome is
     /// known.
-    fn offers(&self, call: &Self::Call) -> ProvidedDependencyToken {
-        if self.is_pure(call) {
-            ProvidedDependencyToken::EnablesNoCall
-        } else {
-            ProvidedDependencyToken::MayEnableAnyCall
-        }
+    fn offers(&self, call: &Self::Call) -> WhatCallEnables {
+        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
     }
 
     /// For FIFO objects, the element that the call dequeues, as the token that its enqueue [offers](Self::offers).
-    fn takes(&self, _call: &Self::Call) -> ProvidedDependencyToken {
-        ProvidedDependencyToken::EnablesNoCall
+    fn takes(&self, _call: &Self::Call) -> WhatCallEnables {
+        WhatCallEnables::EnablesNoCall
     }
 
     /// Whether `writer` could ever help make `reader` legal. False positives are allowed, but false negatives are
     /// not.
     fn feeds(&self, writer: &Self::Call, reader: &Self::Call) -> bool {
         match (self.offers(writer), self.needs(reader)) {
-            (ProvidedDependencyToken::EnablesNoCall, _) => false,
-            (ProvidedDependencyToken::Token(offered), Some(needed)) => offered == needed,
-            (ProvidedDependencyToken::MayEnableAnyCall, _) | (ProvidedDependencyToken::Token(_), None) => {
-                true
-            }
+            (WhatCallEnables::EnablesNoCall, _) => false,
+            (WhatCallEnables::Token(offered), Some(needed)) => offered == needed,
+            (WhatCallEnables::MayEnableAnyCall, _) | (WhatCallEnables::Token(_), None) => true,
         }
     }
 
@@ -239,7 +233,7 @@ pub trait Model: Clone + Send + 'static {
     /// verdict.
     fn wrote(&self, writer: &Self::Call, reader: &Self::Call) -> bool {
         match (self.offers(writer), self.needs(reader)) {
-            (ProvidedDependencyToken::Token(offered), Some(needed)) => offered == needed,
+            (WhatCallEnables::Token(offered), Some(needed)) => offered == needed,
             _ => false,
         }
     }
@@ -282,17 +276,17 @@ fn expect_arguments<const N: usize>(operation: &Operation) -> Result<&[Value; N]
 }
 
 /// The model's call for an operation, including its result if known. `None` if it definitely did not take effect.
-pub(crate) fn model_call_with_outcome<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
+pub(crate) fn model_call_unless_failed<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
     // The operation was validated at invocation and at completion.
     model.call(operation).ok().flatten()
 }
 
 /// The model's call for an operation as it was invoked, ignoring its outcome.
-pub(crate) fn model_call_as_invoked<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
+pub(crate) fn model_call_ignoring_outcome<M: Model>(model: &M, operation: &Operation) -> Option<M::Call> {
     let mut open = operation.clone();
     open.outcome = Outcome::Pending;
     open.output = Values::new();
-    model_call_with_outcome(model, &open)
+    model_call_unless_failed(model, &open)
 }
 
 crate::deprecated::aliases!(models);

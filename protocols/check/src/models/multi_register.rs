@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, RegisterCall, SingleValueModel};
+use super::{Model, ModelError, RegisterCall, SingleValueModel, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 use crate::isolation::history::InitialValue;
 use crate::value::Value;
@@ -132,12 +132,8 @@ impl Model for MultiRegisterModel {
         size_of_val(&**state) as u64
     }
 
-    fn offers(&self, call: &MultiRegisterCall) -> ProvidedDependencyToken {
-        if self.is_pure(call) {
-            ProvidedDependencyToken::EnablesNoCall
-        } else {
-            ProvidedDependencyToken::MayEnableAnyCall
-        }
+    fn offers(&self, call: &MultiRegisterCall) -> WhatCallEnables {
+        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
     }
 
     fn feeds(&self, writer: &MultiRegisterCall, reader: &MultiRegisterCall) -> bool {

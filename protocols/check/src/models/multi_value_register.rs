@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, SetModel};
+use super::{Model, ModelError, SetModel, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -155,14 +155,14 @@ impl Model for MultiValueRegisterModel {
         }
     }
 
-    fn offers(&self, call: &MultiValueCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &MultiValueCall) -> WhatCallEnables {
         match call {
-            MultiValueCall::Read(_) => ProvidedDependencyToken::EnablesNoCall,
+            MultiValueCall::Read(_) => WhatCallEnables::EnablesNoCall,
             MultiValueCall::Write { value: Some(value), .. } => {
-                ProvidedDependencyToken::Token(intern::hash_of(value))
+                WhatCallEnables::Token(intern::hash_of(value))
             }
             // A delete may expose any of the remaining siblings.
-            MultiValueCall::Write { value: None, .. } => ProvidedDependencyToken::MayEnableAnyCall,
+            MultiValueCall::Write { value: None, .. } => WhatCallEnables::MayEnableAnyCall,
         }
     }
 

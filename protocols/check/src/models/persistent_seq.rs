@@ -52,7 +52,7 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
     }
 
     /// The bytes that one more version needs: one path of the tree.
-    pub fn bytes_per_version(&self) -> u64 {
+    pub fn bytes_per_additional_version(&self) -> u64 {
         (size_of::<TreeNode<T>>() as u64 + 16) * u64::from(1 + self.len().checked_ilog2().unwrap_or(0))
     }
 
@@ -238,10 +238,13 @@ impl<T: Clone + Ord + Hash> PartialEq for PersistentSeq<T> {
             match (one, two) {
                 (EqualityStackItem::Subtree(one), EqualityStackItem::Subtree(two))
                     if one.is_same_allocation(two) => {}
-                (EqualityStackItem::Value(one), EqualityStackItem::Value(two)) if one == two => {}
-                (EqualityStackItem::Value(_), EqualityStackItem::Value(_)) => return false,
+                (EqualityStackItem::Element(one), EqualityStackItem::Element(two)) if one == two => {}
+                (EqualityStackItem::Element(_), EqualityStackItem::Element(_)) => return false,
                 // Split the longer one.
-                (one, two) if one.len() >= two.len() && !matches!(one, EqualityStackItem::Value(_)) => {
+                (one, two)
+                    if one.value_count() >= two.value_count()
+                        && !matches!(one, EqualityStackItem::Element(_)) =>
+                {
                     one.push_children_onto(&mut mine);
                     its.push(two);
                 }
@@ -257,14 +260,14 @@ impl<T: Clone + Ord + Hash> PartialEq for PersistentSeq<T> {
 
 enum EqualityStackItem<'a, T> {
     Subtree(&'a PersistentSeq<T>),
-    Value(&'a T),
+    Element(&'a T),
 }
 
 impl<'a, T: Clone + Ord + Hash> EqualityStackItem<'a, T> {
-    fn len(&self) -> usize {
+    fn value_count(&self) -> usize {
         match self {
             EqualityStackItem::Subtree(row) => row.len(),
-            EqualityStackItem::Value(_) => 1,
+            EqualityStackItem::Element(_) => 1,
         }
     }
 
@@ -272,10 +275,10 @@ impl<'a, T: Clone + Ord + Hash> EqualityStackItem<'a, T> {
         if let EqualityStackItem::Subtree(PersistentSeq(Some(node))) = self {
             let all = [
                 EqualityStackItem::Subtree(&node.right),
-                EqualityStackItem::Value(&node.value),
+                EqualityStackItem::Element(&node.value),
                 EqualityStackItem::Subtree(&node.left),
             ];
-            parts.extend(all.into_iter().filter(|part| part.len() > 0));
+            parts.extend(all.into_iter().filter(|part| part.value_count() > 0));
         }
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, ProvidedDependencyToken, expect_arguments};
+use super::{Model, ModelError, PersistentSeq, WhatCallEnables, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -44,7 +44,7 @@ pub struct QueueState {
     /// How many of `values` were removed by dequeues with unknown results. Used only for unordered queues.
     unknown_element_dequeue_count: u32,
     /// The ID of each drain in progress, and how many values it has removed.
-    drains_in_progress: Arc<[(i64, i64)]>,
+    removed_counts_by_open_drain: Arc<[(i64, i64)]>,
 }
 
 impl QueueModel {
@@ -70,7 +70,7 @@ impl QueueModel {
     fn state_after_empty_dequeue(state: &QueueState) -> Option<QueueState> {
         let is_empty = state.values.len() == state.unknown_element_dequeue_count as usize;
         is_empty.then(|| QueueState {
-            drains_in_progress: Arc::clone(&state.drains_in_progress),
+            removed_counts_by_open_drain: Arc::clone(&state.removed_counts_by_open_drain),
             ..QueueState::default()
         })
     }
@@ -122,20 +122,21 @@ impl Model for QueueModel {
             QueueCall::Dequeue(seen) => self.state_after_dequeue(state, seen.as_ref()),
             QueueCall::DequeueEmpty => Self::state_after_empty_dequeue(state),
             QueueCall::Drain { drain, taken, seen } => {
-                let at = state.drains_in_progress.binary_search_by_key(drain, |(drain, _)| *drain);
-                if at.map_or(0, |at| state.drains_in_progress[at].1) != *taken {
+                let at = state.removed_counts_by_open_drain.binary_search_by_key(drain, |(drain, _)| *drain);
+                if at.map_or(0, |at| state.removed_counts_by_open_drain[at].1) != *taken {
                     return None;
                 }
                 let mut after = match seen {
                     Some(Value::Nil) => Self::state_after_empty_dequeue(state)?,
                     seen => self.state_after_dequeue(state, seen.as_ref())?,
                 };
-                let others = after.drains_in_progress.iter().copied().filter(|(other, _)| other != drain);
+                let others =
+                    after.removed_counts_by_open_drain.iter().copied().filter(|(other, _)| other != drain);
                 let mut drains: Vec<(i64, i64)> = others.collect();
                 if *seen != Some(Value::Nil) {
                     drains.insert(at.unwrap_or_else(|at| at), (*drain, taken + 1));
                 }
-                after.drains_in_progress = drains.into();
+                after.removed_counts_by_open_drain = drains.into();
                 Some(after)
             }
         }
@@ -145,11 +146,11 @@ impl Model for QueueModel {
         matches!(call, QueueCall::DequeueEmpty) && !self.unordered
     }
 
-    fn offers(&self, call: &QueueCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &QueueCall) -> WhatCallEnables {
         match call {
-            QueueCall::DequeueEmpty => ProvidedDependencyToken::EnablesNoCall,
-            QueueCall::Enqueue(value) => ProvidedDependencyToken::Token(intern::hash_of(value)),
-            QueueCall::Dequeue(_) | QueueCall::Drain { .. } => ProvidedDependencyToken::MayEnableAnyCall,
+            QueueCall::DequeueEmpty => WhatCallEnables::EnablesNoCall,
+            QueueCall::Enqueue(value) => WhatCallEnables::Token(intern::hash_of(value)),
+            QueueCall::Dequeue(_) | QueueCall::Drain { .. } => WhatCallEnables::MayEnableAnyCall,
         }
     }
 
@@ -158,20 +159,20 @@ impl Model for QueueModel {
     }
 
     fn size(&self, state: &QueueState) -> u64 {
-        state.values.bytes_per_version() + size_of_val(&*state.drains_in_progress) as u64
+        state.values.bytes_per_additional_version() + size_of_val(&*state.removed_counts_by_open_drain) as u64
     }
 
-    fn takes(&self, call: &QueueCall) -> ProvidedDependencyToken {
+    fn takes(&self, call: &QueueCall) -> WhatCallEnables {
         match call {
-            _ if self.unordered => ProvidedDependencyToken::EnablesNoCall,
+            _ if self.unordered => WhatCallEnables::EnablesNoCall,
             QueueCall::Enqueue(_)
             | QueueCall::DequeueEmpty
-            | QueueCall::Drain { seen: Some(Value::Nil), .. } => ProvidedDependencyToken::EnablesNoCall,
+            | QueueCall::Drain { seen: Some(Value::Nil), .. } => WhatCallEnables::EnablesNoCall,
             QueueCall::Dequeue(Some(seen)) | QueueCall::Drain { seen: Some(seen), .. } => {
-                ProvidedDependencyToken::Token(intern::hash_of(seen))
+                WhatCallEnables::Token(intern::hash_of(seen))
             }
             QueueCall::Dequeue(None) | QueueCall::Drain { seen: None, .. } => {
-                ProvidedDependencyToken::MayEnableAnyCall
+                WhatCallEnables::MayEnableAnyCall
             }
         }
     }

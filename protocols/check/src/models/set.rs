@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, PersistentSeq, ProvidedDependencyToken, expect_arguments};
+use super::{Model, ModelError, PersistentSeq, WhatCallEnables, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
@@ -116,7 +116,7 @@ impl Model for SetModel {
     }
 
     fn size(&self, state: &PersistentSeq) -> u64 {
-        state.bytes_per_version()
+        state.bytes_per_additional_version()
     }
 
     fn needs(&self, call: &SetCall) -> Option<u64> {
@@ -126,12 +126,12 @@ impl Model for SetModel {
         }
     }
 
-    fn offers(&self, call: &SetCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &SetCall) -> WhatCallEnables {
         match call {
             SetCall::Add(element) | SetCall::Remove(element) => {
-                ProvidedDependencyToken::Token(intern::hash_of(element))
+                WhatCallEnables::Token(intern::hash_of(element))
             }
-            SetCall::Contains(..) | SetCall::Read(_) => ProvidedDependencyToken::EnablesNoCall,
+            SetCall::Contains(..) | SetCall::Read(_) => WhatCallEnables::EnablesNoCall,
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Model, ModelError, ProvidedDependencyToken, expect_arguments};
+use super::{Model, ModelError, WhatCallEnables, expect_arguments};
 use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::names::DataModelName;
@@ -163,15 +163,15 @@ impl Model for SingleValueModel {
         matches!(call, RegisterCall::Cas { from, to } if from != to)
     }
 
-    fn offers(&self, call: &RegisterCall) -> ProvidedDependencyToken {
+    fn offers(&self, call: &RegisterCall) -> WhatCallEnables {
         match call {
             RegisterCall::Read(_) | RegisterCall::Mismatch { .. } | RegisterCall::Refused { .. } => {
-                ProvidedDependencyToken::EnablesNoCall
+                WhatCallEnables::EnablesNoCall
             }
             RegisterCall::Write(value) | RegisterCall::Cas { to: value, .. } => {
-                ProvidedDependencyToken::Token(intern::hash_of(value))
+                WhatCallEnables::Token(intern::hash_of(value))
             }
-            RegisterCall::Append(_) => ProvidedDependencyToken::MayEnableAnyCall,
+            RegisterCall::Append(_) => WhatCallEnables::MayEnableAnyCall,
         }
     }
 

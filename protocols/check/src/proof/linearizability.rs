@@ -11,19 +11,19 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{
-    ExpectedTotals, Explains, OrderingConstraintReason, ProofCandidateOperations, ProofOrderingConstraint,
-    ProofShrinker, ViolationProof,
+    CounterBoundsAndBankTotal, Explains, OrderingConstraintReason, ProofCandidateOperations,
+    ProofOrderingConstraint, ProofShrinker, ViolationProof,
 };
-use crate::history::{Operation, Outcome, ordered_events};
+use crate::history::{Operation, Outcome, ordered_invocations_and_completions};
 use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchStatus};
-use crate::models::{Model, ProvidedDependencyToken};
+use crate::models::{Model, WhatCallEnables};
 use crate::names::Guarantee;
 
 /// A proof with at most this many operations is simple enough.
-const SMALL_ENOUGH_PROOF_OPS: usize = 3;
+const PROOF_SHRINK_TARGET_OPS: usize = 3;
 
 /// A history with at most this many operations is shrunk without first looking for a suffix.
-const SUFFIX_SEARCH_THRESHOLD: usize = 32;
+const MAX_OPS_WITHOUT_SUFFIX_SEARCH: usize = 32;
 
 /// The candidate budget for all trials together; candidates cost more in larger histories. A trial that uses an
 /// eighth of the remainder is abandoned, so that hard trials neither keep the user waiting nor starve the easy ones.
@@ -44,15 +44,15 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     shrinker: ProofShrinker,
     /// While the shortest violating suffix is being sought: a start index that gives a violation, a start index that
     /// does not, and how far the next trial steps back.
-    suffix_search_bounds_and_step: Option<(usize, usize, usize)>,
-    running_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
+    violating_start_passing_start_stride: Option<(usize, usize, usize)>,
+    running_shrink_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
     /// The remaining candidate budget.
     steps_left: u64,
     /// The memory limit of one trial, in bytes.
     max_trial_memory_bytes: u64,
     /// The first proof found, kept while a longer suffix is tried.
-    first_proof: Option<ViolationProof>,
-    has_tried_longer_suffix: bool,
+    fallback_proof: Option<ViolationProof>,
+    has_retried_longer_history_suffix: bool,
     final_proof: Option<ViolationProof>,
 }
 
@@ -65,8 +65,8 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
         let mut left = steps;
         while self.final_proof.is_none() && left > 0 {
             left -= 1;
-            let Some((mut search, spent)) = self.running_trial.take() else {
-                if let Some(since) = self.suffix_search_bounds_and_step {
+            let Some((mut search, spent)) = self.running_shrink_trial.take() else {
+                if let Some(since) = self.violating_start_passing_start_stride {
                     self.start_suffix_trial(since);
                     continue;
                 }
@@ -74,7 +74,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                     None => self.finish_shrinking(),
                     Some(keep) => {
                         left = left.saturating_sub(self.candidate_operations.operations.len() as u64);
-                        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
+                        self.running_shrink_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
                     }
                 }
                 continue;
@@ -83,14 +83,14 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
             search.advance_with_budget(&mut left);
             let spent = spent
                 + (before - left)
-                    * (1 + self.candidate_operations.operations.len().min(SUFFIX_SEARCH_THRESHOLD * 4)
+                    * (1 + self.candidate_operations.operations.len().min(MAX_OPS_WITHOUT_SUFFIX_SEARCH * 4)
                         as u64
                         / 8);
             let broken = match search.status() {
                 LinearizabilitySearchStatus::NotDecided
                     if spent < self.steps_left / 8 && !search.is_over_memory_limit() =>
                 {
-                    self.running_trial = Some((search, spent));
+                    self.running_shrink_trial = Some((search, spent));
                     continue;
                 }
                 LinearizabilitySearchStatus::NotDecided => None,
@@ -98,9 +98,9 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                 LinearizabilitySearchStatus::Broken { .. } => Some(true),
             };
             self.steps_left = self.steps_left.saturating_sub(spent);
-            match self.suffix_search_bounds_and_step {
-                Some(since) => self.finish_suffix_trial(since, broken == Some(true)),
-                None => self.shrinker.record_trial_result(broken),
+            match self.violating_start_passing_start_stride {
+                Some(since) => self.record_suffix_trial_result(since, broken == Some(true)),
+                None => self.shrinker.record_removal_trial_result(broken),
             }
         }
         self.final_proof.is_some()
@@ -123,7 +123,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         // Also keep the possible writers of the values that the suspects observed. A failed write of such a value
         // becomes a suspect too, because it could take effect if it were forgotten.
         let helps = loop {
-            let helps = candidate_operations.enabling_ops_mask(&keep, true);
+            let helps = candidate_operations.mark_ops_enabling_kept_ops(&keep, true);
             let failed = |position: &usize| {
                 helps[*position] && candidate_operations.operations[*position].outcome == Outcome::Failed
             };
@@ -145,19 +145,19 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             total_operation_count,
             candidate_operations,
             shrinker,
-            suffix_search_bounds_and_step: None,
-            running_trial: None,
+            violating_start_passing_start_stride: None,
+            running_shrink_trial: None,
             steps_left: SHRINK_STEP_BUDGET,
             max_trial_memory_bytes: MAX_SHRINK_TRIAL_BYTES,
-            first_proof: None,
-            has_tried_longer_suffix: false,
+            fallback_proof: None,
+            has_retried_longer_history_suffix: false,
             final_proof: None,
         };
-        if length > SUFFIX_SEARCH_THRESHOLD
+        if length > MAX_OPS_WITHOUT_SUFFIX_SEARCH
             && explain.shrinker.is_operation_kept.iter().all(|keep| *keep)
             && explain.possible_states_before(length).is_some()
         {
-            explain.suffix_search_bounds_and_step = Some((0, length, 1));
+            explain.violating_start_passing_start_stride = Some((0, length, 1));
         }
         explain
     }
@@ -170,10 +170,10 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     /// The states that the register could be in when operation `op_index` is invoked, or `None` if they cannot be
     /// enumerated. One representative stands for all values that no later operation needs.
     fn possible_states_before(&self, op_index: usize) -> Option<Vec<M::State>> {
-        let ProofCandidateOperations { model, operations, calls_with_outcome, calls_as_invoked, .. } =
+        let ProofCandidateOperations { model, operations, calls_as_completed, calls_as_invoked, .. } =
             &self.candidate_operations;
         let wanted: BTreeSet<u64> =
-            calls_with_outcome.iter().skip(op_index).flatten().filter_map(|call| model.needs(call)).collect();
+            calls_as_completed.iter().skip(op_index).flatten().filter_map(|call| model.needs(call)).collect();
         let (mut states, mut seen) = (vec![model.initial()], BTreeSet::new());
         let began = (0..op_index).filter(|at| {
             !self.candidate_operations.is_read_only(*at) && operations[*at].outcome != Outcome::Failed
@@ -181,7 +181,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         for call in began.filter_map(|at| calls_as_invoked[at].as_ref()) {
             let state = model.left_by(call)?;
             let token = match model.offers(call) {
-                ProvidedDependencyToken::Token(token) if wanted.contains(&token) => Some(token),
+                WhatCallEnables::Token(token) if wanted.contains(&token) => Some(token),
                 _ => None,
             };
             if seen.insert(token) {
@@ -195,7 +195,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     fn restrict_to_suffix(&mut self, start_index: usize) {
         let begun =
             self.candidate_operations.operations.get(start_index).map_or(u64::MAX, |first| first.invoked);
-        self.candidate_operations.set_proof_start(begun);
+        self.candidate_operations.start_proof_at_position(begun);
         let keep = (0..self.candidate_operations.operations.len()).map(|at| at >= start_index).collect();
         self.shrinker = ProofShrinker::new(keep, |at| self.candidate_operations.is_read_only(at));
     }
@@ -203,24 +203,24 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     /// Starts the next trial of the suffix search, or moves on to shrinking once the suffix is known.
     fn start_suffix_trial(&mut self, (violating_start, linearizable_start, step): (usize, usize, usize)) {
         if linearizable_start - violating_start <= 1 {
-            self.suffix_search_bounds_and_step = None;
+            self.violating_start_passing_start_stride = None;
             self.restrict_to_suffix(violating_start);
             return;
         }
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
         self.restrict_to_suffix(since);
         let keep = self.shrinker.is_operation_kept.clone();
-        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
+        self.running_shrink_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
     }
 
     /// Records the result of a suffix trial.
-    fn finish_suffix_trial(
+    fn record_suffix_trial_result(
         &mut self,
         (violating_start, linearizable_start, step): (usize, usize, usize),
         is_violated: bool,
     ) {
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
-        self.suffix_search_bounds_and_step = Some(if is_violated {
+        self.violating_start_passing_start_stride = Some(if is_violated {
             (since, linearizable_start, step)
         } else {
             (violating_start, since, step * 2)
@@ -229,21 +229,23 @@ impl<M: Model> LinearizabilityProofSearch<M> {
 
     /// Creates a search in which all operations outside `is_kept` are forgotten.
     fn build_trial_search(&self, is_kept: &[bool]) -> LinearizabilitySearch<M> {
-        let ProofCandidateOperations { operations, calls_with_outcome, calls_as_invoked, .. } =
+        let ProofCandidateOperations { operations, calls_as_completed, calls_as_invoked, .. } =
             &self.candidate_operations;
         let mut search = LinearizabilitySearch::new_offline(self.candidate_operations.model.clone())
             .with_memory_limit(self.max_trial_memory_bytes);
-        if let Some(since) = self.candidate_operations.suffix_start_index() {
+        if let Some(since) = self.candidate_operations.invocation_count_before_proof() {
             search = search.with_initial_states(self.possible_states_before(since).unwrap_or_default());
         }
-        let helps = self.candidate_operations.enabling_ops_mask(is_kept, false);
+        let helps = self.candidate_operations.mark_ops_enabling_kept_ops(is_kept, false);
         for at in (0..is_kept.len()).filter(|at| helps[*at]) {
             let forgotten = search.record_invocation(calls_as_invoked[at].clone());
             search.record_completion(forgotten, 0, Outcome::Unknown, None);
         }
         let kept: Vec<usize> = (0..is_kept.len()).filter(|at| is_kept[*at]).collect();
         let mut numbers = vec![0; kept.len()];
-        for (at, number, completes) in ordered_events(kept.iter().map(|at| &operations[*at])) {
+        for (at, number, completes) in
+            ordered_invocations_and_completions(kept.iter().map(|at| &operations[*at]))
+        {
             let op_index = kept[number as usize];
             if completes {
                 let outcome = operations[op_index].outcome;
@@ -251,7 +253,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
                     numbers[number as usize],
                     at,
                     outcome,
-                    calls_with_outcome[op_index].clone(),
+                    calls_as_completed[op_index].clone(),
                 );
             } else {
                 numbers[number as usize] = search.record_invocation(calls_as_invoked[op_index].clone());
@@ -265,16 +267,16 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     fn finish_shrinking(&mut self) {
         let proof = self.proof_from_kept_operations();
         let shorter =
-            self.first_proof.take().filter(|first| first.operations.len() <= proof.operations.len());
-        match self.candidate_operations.suffix_start_index() {
+            self.fallback_proof.take().filter(|first| first.operations.len() <= proof.operations.len());
+        match self.candidate_operations.invocation_count_before_proof() {
             Some(begun)
                 if shorter.is_none()
-                    && proof.operations.len() > SMALL_ENOUGH_PROOF_OPS
-                    && !self.has_tried_longer_suffix =>
+                    && proof.operations.len() > PROOF_SHRINK_TARGET_OPS
+                    && !self.has_retried_longer_history_suffix =>
             {
-                self.has_tried_longer_suffix = true;
-                self.first_proof = Some(proof);
-                self.restrict_to_suffix(begun.saturating_sub(SUFFIX_SEARCH_THRESHOLD / 2));
+                self.has_retried_longer_history_suffix = true;
+                self.fallback_proof = Some(proof);
+                self.restrict_to_suffix(begun.saturating_sub(MAX_OPS_WITHOUT_SUFFIX_SEARCH / 2));
             }
             _ => self.final_proof = Some(shorter.unwrap_or(proof)),
         }
@@ -284,7 +286,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         let Self { candidate_operations, shrinker, .. } = self;
         let needed: Vec<usize> =
             (0..shrinker.is_operation_kept.len()).filter(|at| shrinker.is_operation_kept[*at]).collect();
-        let sources = candidate_operations.source_writes(&needed);
+        let sources = candidate_operations.writers_of_observed_values(&needed);
         let op_indexes: BTreeSet<usize> = needed.into_iter().chain(sources.iter().copied()).collect();
         let op_indexes: Vec<usize> = op_indexes.into_iter().collect();
         ViolationProof {
@@ -297,7 +299,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             of: self.total_operation_count,
             minimal: shrinker.is_minimal,
             whys: self.ordering_constraints(&op_indexes),
-            expected_totals: ExpectedTotals::default(),
+            expected_counter_or_bank_totals: CounterBoundsAndBankTotal::default(),
             model: candidate_operations.model.known_as(),
         }
     }
@@ -318,19 +320,23 @@ impl<M: Model> LinearizabilityProofSearch<M> {
                     });
                 }
             }
-            whys.extend(self.read_source_constraint(op_indexes, *later));
+            whys.extend(self.explain_source_of_observed_value(op_indexes, *later));
         }
         whys
     }
 
     /// Explains where the value that an operation observed came from.
-    fn read_source_constraint(&self, op_indexes: &[usize], reader: usize) -> Option<ProofOrderingConstraint> {
-        let ProofCandidateOperations { model, operations, calls_with_outcome, calls_as_invoked, .. } =
+    fn explain_source_of_observed_value(
+        &self,
+        op_indexes: &[usize],
+        reader: usize,
+    ) -> Option<ProofOrderingConstraint> {
+        let ProofCandidateOperations { model, operations, calls_as_completed, calls_as_invoked, .. } =
             &self.candidate_operations;
         let because = |because, earlier| {
             Some(ProofOrderingConstraint { earlier, later: operations[reader].id, because })
         };
-        let Some(call) = &calls_with_outcome[reader] else {
+        let Some(call) = &calls_as_completed[reader] else {
             return because(OrderingConstraintReason::OperationFailed, None);
         };
         model.needs(call)?;
@@ -345,7 +351,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             return because(replaced, Some(operations[*writer].id));
         }
         if model.step(&model.initial(), call).is_some() {
-            return because(OrderingConstraintReason::ReadInitialValue, None);
+            return because(OrderingConstraintReason::LaterOpReadInitialValue, None);
         }
         let feeds = |writer: usize| {
             let happened = writer != reader && operations[writer].outcome != Outcome::Failed;

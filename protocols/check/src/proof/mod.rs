@@ -28,7 +28,7 @@ pub(crate) use linearizability::LinearizabilityProofSearch;
 
 use crate::history::{Operation, Outcome};
 use crate::intern;
-use crate::models::{Model, ProvidedDependencyToken, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{Model, WhatCallEnables, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
 
 /// The reason for an ordering constraint in a proof, or for an operation being impossible.
@@ -41,7 +41,7 @@ pub enum OrderingConstraintReason {
     /// The later operation is a compare-and-set that replaced the earlier one's write.
     CasReplacedValue,
     /// The later operation read the initial value.
-    ReadInitialValue,
+    LaterOpReadInitialValue,
     /// The later operation read a value that was never written.
     ValueNeverWritten,
     /// The later operation failed, so it had no effect.
@@ -82,14 +82,14 @@ pub struct ViolationProof {
     /// The ordering constraints between the operations, for guarantees that require a total order.
     pub whys: Vec<ProofOrderingConstraint>,
     /// The expected totals that the explanation of a counter or bank violation quotes.
-    pub(crate) expected_totals: ExpectedTotals,
+    pub(crate) expected_counter_or_bank_totals: CounterBoundsAndBankTotal,
     /// The model, if it is a built-in one.
     pub model: Option<DataModelName>,
 }
 
 /// Numbers for an explanation: the range that a counter read was allowed to return, or a bank's total balance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ExpectedTotals {
+pub(crate) struct CounterBoundsAndBankTotal {
     pub counter_read_bounds: Option<(i128, i128)>,
     pub bank_total: Option<i128>,
 }
@@ -110,11 +110,11 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// How many pairs of operations [`ProofCandidateOperations::enabling_ops_mask`] compares at most, so that one step stays short on a long history.
-const MAX_DEPENDENCY_COMPARISONS: usize = 10_000_000;
+/// How many pairs of operations [`ProofCandidateOperations::mark_ops_enabling_kept_ops`] compares at most, so that one step stays short on a long history.
+const MAX_OPERATION_PAIRS_COMPARED: usize = 10_000_000;
 
 /// The largest number of suspects for which a second pass is made.
-const MAX_OPS_TO_RESHRINK: usize = 200;
+const MAX_SUSPECTS_FOR_SECOND_PASS: usize = 200;
 
 /// Shrinks a counterexample by trying to forget its operations in chunks, whose size adapts to success (as in delta
 /// debugging).
@@ -125,13 +125,13 @@ pub(crate) struct ProofShrinker {
     removal_order: Vec<u32>,
     /// The index in that order at which the current chunk starts.
     chunk_start: usize,
-    chunk_len: usize,
+    ops_removed_per_trial: usize,
     /// Whether every trial was conclusive.
     pub(crate) is_minimal: bool,
     /// The original suspects, saved for the second pass.
-    original_suspect_mask: Option<Vec<bool>>,
+    suspect_mask_for_second_pass: Option<Vec<bool>>,
     /// The operations that the first pass kept, and whether that set is minimal.
-    first_shrink_result: Option<(Vec<bool>, bool)>,
+    first_pass_mask_and_minimality: Option<(Vec<bool>, bool)>,
 }
 
 impl ProofShrinker {
@@ -141,22 +141,22 @@ impl ProofShrinker {
         let mut removal_order: Vec<u32> =
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
         removal_order.sort_by_cached_key(|op_index| (!is_read_only(*op_index as usize), *op_index));
-        let original_suspect_mask =
-            (3..=MAX_OPS_TO_RESHRINK).contains(&removal_order.len()).then(|| is_kept.clone());
-        let chunk_len = removal_order.len().div_ceil(2);
+        let suspect_mask_for_second_pass =
+            (3..=MAX_SUSPECTS_FOR_SECOND_PASS).contains(&removal_order.len()).then(|| is_kept.clone());
+        let ops_removed_per_trial = removal_order.len().div_ceil(2);
         Self {
             is_operation_kept: is_kept,
             removal_order,
             chunk_start: 0,
-            chunk_len,
+            ops_removed_per_trial,
             is_minimal: true,
-            original_suspect_mask,
-            first_shrink_result: None,
+            suspect_mask_for_second_pass,
+            first_pass_mask_and_minimality: None,
         }
     }
 
     fn current_chunk(&self) -> Range<usize> {
-        self.chunk_start..(self.chunk_start + self.chunk_len).min(self.removal_order.len())
+        self.chunk_start..(self.chunk_start + self.ops_removed_per_trial).min(self.removal_order.len())
     }
 
     /// Returns the operations to keep in the next trial, or `None` when shrinking is finished. `proof_size` gives the
@@ -164,11 +164,11 @@ impl ProofShrinker {
     pub(crate) fn next_subset_to_try(&mut self, proof_size: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
         if self.chunk_start >= self.removal_order.len() {
             let again = self
-                .original_suspect_mask
+                .suspect_mask_for_second_pass
                 .take()
                 .filter(|_| self.is_minimal && proof_size(&self.is_operation_kept) > 2);
             let Some(all) = again else {
-                let first = self.first_shrink_result.take();
+                let first = self.first_pass_mask_and_minimality.take();
                 let better = first.filter(|(is_kept, _)| {
                     !(self.is_minimal && proof_size(&self.is_operation_kept) < proof_size(is_kept))
                 });
@@ -180,9 +180,9 @@ impl ProofShrinker {
             // The second pass goes newest first, regardless of kind.
             self.removal_order =
                 (0..all.len() as u32).rev().filter(|op_index| all[*op_index as usize]).collect();
-            self.first_shrink_result =
+            self.first_pass_mask_and_minimality =
                 Some((std::mem::replace(&mut self.is_operation_kept, all), self.is_minimal));
-            (self.chunk_start, self.chunk_len) = (0, self.removal_order.len().div_ceil(2));
+            (self.chunk_start, self.ops_removed_per_trial) = (0, self.removal_order.len().div_ceil(2));
         }
         let mut is_kept = self.is_operation_kept.clone();
         for op_index in &self.removal_order[self.current_chunk()] {
@@ -192,34 +192,34 @@ impl ProofShrinker {
     }
 
     /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
-    pub(crate) fn record_trial_result(&mut self, is_violated: Option<bool>) {
+    pub(crate) fn record_removal_trial_result(&mut self, is_violated: Option<bool>) {
         if is_violated == Some(true) {
             for op_index in self.removal_order.drain(self.current_chunk()) {
                 self.is_operation_kept[op_index as usize] = false;
             }
-            self.chunk_len *= 2;
+            self.ops_removed_per_trial *= 2;
         } else if self.current_chunk().len() > 1 {
-            self.chunk_len = self.current_chunk().len() / 2;
+            self.ops_removed_per_trial = self.current_chunk().len() / 2;
         } else {
             self.is_minimal &= is_violated.is_some();
             self.chunk_start += 1;
-            self.chunk_len = 1;
+            self.ops_removed_per_trial = 1;
         }
     }
 }
 
-/// The candidate operations for a proof, each with its call as completed (`calls_with_outcome`) and as invoked (`calls_as_invoked`).
+/// The candidate operations for a proof, each with its call as completed (`calls_as_completed`) and as invoked (`calls_as_invoked`).
 #[derive(Clone, Debug)]
 pub(crate) struct ProofCandidateOperations<M: Model> {
     pub(crate) model: M,
     pub(crate) operations: Vec<Operation>,
-    pub(crate) calls_with_outcome: Vec<Option<M::Call>>,
+    pub(crate) calls_as_completed: Vec<Option<M::Call>>,
     pub(crate) calls_as_invoked: Vec<Option<M::Call>>,
     /// Marks failed operations whose value another operation could have written. They are never assumed to have taken
     /// effect.
     is_definitely_failed: Vec<bool>,
     /// How many operations were invoked before the proof's starting position.
-    ops_before_proof_count: usize,
+    operations_invoked_before_proof: usize,
     /// For each operation, whether it had completed before the proof's starting position.
     completed_before_proof_start: Vec<bool>,
 }
@@ -227,11 +227,11 @@ pub(crate) struct ProofCandidateOperations<M: Model> {
 impl<M: Model> ProofCandidateOperations<M> {
     pub(crate) fn new(model: M, operations: Vec<Operation>) -> Self {
         let calls_as_invoked: Vec<_> =
-            operations.iter().map(|operation| model_call_as_invoked(&model, operation)).collect();
-        let calls_with_outcome =
-            operations.iter().map(|operation| model_call_with_outcome(&model, operation)).collect();
+            operations.iter().map(|operation| model_call_ignoring_outcome(&model, operation)).collect();
+        let calls_as_completed =
+            operations.iter().map(|operation| model_call_unless_failed(&model, operation)).collect();
         let leaves = |op_index: usize| match model.offers(calls_as_invoked[op_index].as_ref()?) {
-            ProvidedDependencyToken::Token(token) => Some((operations[op_index].key.as_ref(), token)),
+            WhatCallEnables::Token(token) => Some((operations[op_index].key.as_ref(), token)),
             _ => None,
         };
         let failed = |op_index: &usize| operations[*op_index].outcome == Outcome::Failed;
@@ -244,17 +244,17 @@ impl<M: Model> ProofCandidateOperations<M> {
         Self {
             model,
             operations,
-            calls_with_outcome,
+            calls_as_completed,
             calls_as_invoked,
             is_definitely_failed,
-            ops_before_proof_count: 0,
+            operations_invoked_before_proof: 0,
             completed_before_proof_start,
         }
     }
 
     /// Starts the proof at position `start_position`, discarding the details of the operations that had completed by then.
-    fn set_proof_start(&mut self, start_position: u64) {
-        self.ops_before_proof_count =
+    fn start_proof_at_position(&mut self, start_position: u64) {
+        self.operations_invoked_before_proof =
             self.operations.partition_point(|operation| operation.invoked < start_position);
         let answered = |one: &Operation| matches!(one.outcome, Outcome::Ok | Outcome::Failed);
         let over = |one: &Operation| {
@@ -264,8 +264,8 @@ impl<M: Model> ProofCandidateOperations<M> {
     }
 
     /// How many operations were invoked before the proof's starting position, or `None` if there were none.
-    fn suffix_start_index(&self) -> Option<usize> {
-        (self.ops_before_proof_count > 0).then_some(self.ops_before_proof_count)
+    fn invocation_count_before_proof(&self) -> Option<usize> {
+        (self.operations_invoked_before_proof > 0).then_some(self.operations_invoked_before_proof)
     }
 
     /// Keeps only the operations marked in `is_retained`.
@@ -275,7 +275,7 @@ impl<M: Model> ProofCandidateOperations<M> {
             all.retain(|_| is_retained.next().copied().unwrap_or(false));
         }
         retain_by_mask(&mut self.operations, is_retained);
-        retain_by_mask(&mut self.calls_with_outcome, is_retained);
+        retain_by_mask(&mut self.calls_as_completed, is_retained);
         retain_by_mask(&mut self.calls_as_invoked, is_retained);
         retain_by_mask(&mut self.is_definitely_failed, is_retained);
         retain_by_mask(&mut self.completed_before_proof_start, is_retained);
@@ -288,7 +288,11 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// Marks the operations outside `is_kept` that could enable one in `is_kept`, directly or transitively. With `include_after_forgetting`,
     /// also marks those that could do so once some in `is_kept` are forgotten.
-    pub(crate) fn enabling_ops_mask(&self, is_kept: &[bool], include_after_forgetting: bool) -> Vec<bool> {
+    pub(crate) fn mark_ops_enabling_kept_ops(
+        &self,
+        is_kept: &[bool],
+        include_after_forgetting: bool,
+    ) -> Vec<bool> {
         let mut helps = vec![false; self.operations.len()];
         // One representative is enough for calls that need the same token.
         let mut seen = BTreeSet::new();
@@ -302,7 +306,7 @@ impl<M: Model> ProofCandidateOperations<M> {
             }
         };
         for op_index in (0..is_kept.len()).filter(|op_index| is_kept[*op_index]) {
-            for call in self.calls_with_outcome[op_index]
+            for call in self.calls_as_completed[op_index]
                 .iter()
                 .chain(self.calls_as_invoked[op_index].iter().filter(|_| include_after_forgetting))
             {
@@ -327,14 +331,14 @@ impl<M: Model> ProofCandidateOperations<M> {
             rest.retain(|op_index| {
                 let Some(call) = &self.calls_as_invoked[*op_index] else { return false };
                 // Counting too many as helpers keeps the proof valid, and only makes it harder to shrink.
-                helps[*op_index] = match compared > MAX_DEPENDENCY_COMPARISONS {
-                    true => self.model.offers(call) != ProvidedDependencyToken::EnablesNoCall,
+                helps[*op_index] = match compared > MAX_OPERATION_PAIRS_COMPARED {
+                    true => self.model.offers(call) != WhatCallEnables::EnablesNoCall,
                     false => self.model.feeds(call, reader),
                 };
                 if helps[*op_index] {
                     add(&mut readers, *op_index, call);
                 }
-                !helps[*op_index] && compared <= MAX_DEPENDENCY_COMPARISONS
+                !helps[*op_index] && compared <= MAX_OPERATION_PAIRS_COMPARED
             });
         }
         helps
@@ -342,7 +346,7 @@ impl<M: Model> ProofCandidateOperations<M> {
 
     /// Whether `reader` observed the value that `writer` wrote.
     pub(crate) fn wrote_value_read_by(&self, writer: usize, reader: usize) -> bool {
-        let calls = self.calls_as_invoked[writer].as_ref().zip(self.calls_with_outcome[reader].as_ref());
+        let calls = self.calls_as_invoked[writer].as_ref().zip(self.calls_as_completed[reader].as_ref());
         writer != reader
             && self.operations[writer].outcome != Outcome::Failed
             && self.operations[writer].key == self.operations[reader].key
@@ -352,12 +356,12 @@ impl<M: Model> ProofCandidateOperations<M> {
     /// How many operations a proof would show if those in `is_kept` were needed, including sources.
     pub(crate) fn proof_size(&self, is_kept: &[bool]) -> usize {
         let needed: Vec<usize> = (0..is_kept.len()).filter(|op_index| is_kept[*op_index]).collect();
-        needed.len() + self.source_writes(&needed).len()
+        needed.len() + self.writers_of_observed_values(&needed).len()
     }
 
     /// The writers of the values that the needed operations observed, except where a needed operation wrote the
     /// value.
-    pub(crate) fn source_writes(&self, needed: &[usize]) -> BTreeSet<usize> {
+    pub(crate) fn writers_of_observed_values(&self, needed: &[usize]) -> BTreeSet<usize> {
         let mut sources: BTreeSet<usize> = BTreeSet::new();
         for reader in needed {
             if needed.iter().chain(&sources).any(|writer| self.wrote_value_read_by(*writer, *reader)) {

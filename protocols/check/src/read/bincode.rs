@@ -7,7 +7,7 @@
 //! committed. The header's numbers are ignored because they are not always right.
 
 use crate::history::Outcome;
-use crate::isolation::{MicroOpInput, TransactionDraft};
+use crate::isolation::{TransactionDraft, TransactionStepInput};
 use crate::value::Value;
 
 use super::error::{ReadError, ReadErrorCause};
@@ -15,7 +15,7 @@ use super::format::Format;
 use super::imported::ImportedHistory;
 use super::origin::OperationSourceInfo;
 use super::source::ByteSource;
-use super::transaction_text::{build_dbcop_history, finish_untimed_history};
+use super::transaction_text::{build_dbcop_history, build_history_without_timestamps};
 use super::{HistoryReadOptions, MAX_OPERATIONS};
 
 /// The maximum length of a header string, in bytes.
@@ -107,9 +107,9 @@ impl BincodeReader<'_, '_> {
             let (key, value) = (self.read_value()?, self.read_value()?);
             if self.read_bool()? {
                 draft.steps.push(if writes {
-                    MicroOpInput::Write { key, value }
+                    TransactionStepInput::Write { key, value }
                 } else {
-                    MicroOpInput::Read { key, seen: Some(value) }
+                    TransactionStepInput::Read { key, seen: Some(value) }
                 });
             }
         }
@@ -145,7 +145,7 @@ pub(super) fn read_bincode_history(
             }
         }
     }
-    finish_untimed_history(
+    build_history_without_timestamps(
         Format::DbcopBincode,
         options,
         build_dbcop_history(drafts, options)?,

@@ -5,7 +5,7 @@
 //! generator's parameters.
 
 use crate::history::Outcome;
-use crate::isolation::{MicroOpInput, TransactionDraft};
+use crate::isolation::{TransactionDraft, TransactionStepInput};
 
 use super::HistoryReadOptions;
 use super::error::{ReadError, ReadErrorCause};
@@ -14,7 +14,7 @@ use super::imported::ImportedHistory;
 use super::origin::OperationSourceInfo;
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
-use super::transaction_text::{build_dbcop_history, finish_untimed_history};
+use super::transaction_text::{build_dbcop_history, build_history_without_timestamps};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
@@ -44,7 +44,7 @@ pub(super) fn read_dbcop_json(
             document.read_top_level_value(root)?;
         }
     }
-    finish_untimed_history(
+    build_history_without_timestamps(
         Format::Dbcop,
         options,
         build_dbcop_history(document.transaction_drafts, options)?,
@@ -116,7 +116,7 @@ impl DbcopJsonParser {
     }
 
     /// Parses an event. Returns `Some(None)` if it had no effect, and `None` if it is malformed.
-    fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<MicroOpInput>> {
+    fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<TransactionStepInput>> {
         if let Some([name, key, value]) = event.as_fixed_list::<3>() {
             let is_write = match name.as_text()? {
                 "w" => true,
@@ -153,13 +153,13 @@ impl DbcopJsonParser {
         is_write: bool,
         key: ParsedValueRef<'_>,
         value: ParsedValueRef<'_>,
-    ) -> MicroOpInput {
+    ) -> TransactionStepInput {
         // Treat quoted numbers as numbers.
         let (key, value) = (self.interner.intern_key(key), self.interner.intern_key(value));
         if is_write {
-            MicroOpInput::Write { key, value }
+            TransactionStepInput::Write { key, value }
         } else {
-            MicroOpInput::Read { key, seen: Some(value) }
+            TransactionStepInput::Read { key, seen: Some(value) }
         }
     }
 }

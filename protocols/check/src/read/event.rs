@@ -77,7 +77,7 @@ pub(crate) struct RawEvent<'t> {
 }
 
 /// The fields that an event may contain at most once.
-const NON_REPEATABLE_EVENT_FIELDS: [&str; 10] =
+const AT_MOST_ONCE_EVENT_FIELDS: [&str; 10] =
     ["type", "process", "f", "client", "key", "value", "input", "output", "index", "time"];
 
 impl<'t> RawEvent<'t> {
@@ -93,10 +93,10 @@ impl<'t> RawEvent<'t> {
         for (name, item) in map.map_entries() {
             if let Some(which) = name
                 .as_name()
-                .and_then(|name| NON_REPEATABLE_EVENT_FIELDS.iter().position(|known| *known == name))
+                .and_then(|name| AT_MOST_ONCE_EVENT_FIELDS.iter().position(|known| *known == name))
             {
                 if seen_fields & (1 << which) != 0 {
-                    return wrong(ReadErrorCause::SaidTwice(NON_REPEATABLE_EVENT_FIELDS[which].to_owned()));
+                    return wrong(ReadErrorCause::SaidTwice(AT_MOST_ONCE_EVENT_FIELDS[which].to_owned()));
                 }
                 seen_fields |= 1 << which;
             }

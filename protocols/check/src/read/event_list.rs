@@ -1,6 +1,8 @@
 //! Reads histories that are lists of events: Jepsen's EDN and JSON, Porcupine's format, and Potholes' JSON Lines.
 
-use crate::isolation::{FormatConventions, InitialValue, KeyDataType as Held, SessionOrderScope};
+use crate::isolation::{
+    HistoryFormatAssumptions, InitialValue, KeyDataType as Held, LevelsRequiringSessionOrder,
+};
 use crate::kafka;
 use crate::names::{DataModelName, Guarantee};
 use crate::value::{Value, Values};
@@ -23,7 +25,7 @@ use super::values::ValueInterner;
 use super::{HistoryReadOptions, IndependentKeysMode, NilReadMeaning};
 
 /// The operations read so far. The first event decides whether they are transactions.
-enum CollectedOperations {
+enum CollectorByHistoryKind {
     KindNotYetKnown,
     SingleObjectOps(OperationCollector),
     Transactions(Box<TransactionCollector>),
@@ -38,10 +40,10 @@ pub(super) struct EventListReader<'o> {
     /// The guarantees that the file expects to hold.
     expected_guarantees: Vec<Guarantee>,
     /// The transaction conventions, which the header may override.
-    transaction_conventions: FormatConventions,
+    transaction_conventions: HistoryFormatAssumptions,
     interner: ValueInterner,
     event_matcher: InvocationMatcher,
-    collected_operations: CollectedOperations,
+    collected_operations: CollectorByHistoryKind,
     nemesis_events: Vec<NemesisEvent>,
     network_messages: Vec<NetworkMessage>,
     /// The timestamp of the last event that had one.
@@ -49,12 +51,12 @@ pub(super) struct EventListReader<'o> {
     /// The first line at which the timestamps went backwards.
     first_decreasing_timestamp_line: Option<u64>,
     /// The number of events so far.
-    next_position: u64,
+    next_event_position: u64,
     /// Whether any event has a key field, as in the Porcupine and Potholes formats.
     has_key_fields: bool,
     /// Whether any event has no process.
     has_events_without_process: bool,
-    /// Whether the file is one of the 2014 etcd logs: see [`super::log`].
+    /// Whether the file is one of the 2014 etcd logs: see [`super::log_name`].
     pub(super) is_legacy_etcd_log: bool,
 }
 
@@ -85,15 +87,15 @@ impl<'o> EventListReader<'o> {
             options,
             header_model: None,
             expected_guarantees: Vec::new(),
-            transaction_conventions: override_initial_value(FormatConventions::jepsen(), options),
+            transaction_conventions: override_initial_value(HistoryFormatAssumptions::jepsen(), options),
             interner: ValueInterner::default(),
             event_matcher: InvocationMatcher::default(),
-            collected_operations: CollectedOperations::KindNotYetKnown,
+            collected_operations: CollectorByHistoryKind::KindNotYetKnown,
             nemesis_events: Vec::new(),
             network_messages: Vec::new(),
             last_timestamp: None,
             first_decreasing_timestamp_line: None,
-            next_position: 0,
+            next_event_position: 0,
             has_key_fields: false,
             has_events_without_process: false,
             is_legacy_etcd_log: false,
@@ -106,7 +108,7 @@ impl<'o> EventListReader<'o> {
         root: ParsedValueRef<'_>,
         location: LineColumn,
     ) -> Result<(), ReadError> {
-        if self.next_position == 0 && root.kind() == ParsedValueKind::Map && is_header_object(root) {
+        if self.next_event_position == 0 && root.kind() == ParsedValueKind::Map && is_header_object(root) {
             return self.read_header(root, location);
         }
         let is_message =
@@ -137,9 +139,9 @@ impl<'o> EventListReader<'o> {
             ProcessField::Nemesis => {
                 let name = self.interner.intern_text(event.function.unwrap_or("nemesis"));
                 let value = event.value.map_or(Value::Nil, |value| self.interner.intern_value(value));
-                let (position, line, time) = (self.next_position, event.line, event.timestamp_nanos);
+                let (position, line, time) = (self.next_event_position, event.line, event.timestamp_nanos);
                 self.nemesis_events.push(NemesisEvent { position, line, time, name, value });
-                self.next_position += 1;
+                self.next_event_position += 1;
                 return Ok(());
             }
             ProcessField::Missing => {
@@ -149,13 +151,13 @@ impl<'o> EventListReader<'o> {
             ProcessField::Number(number) => ProcessIdInFile::Number(number),
             ProcessField::Name(name) => ProcessIdInFile::Name(self.interner.intern_text(name)),
         };
-        let position = self.next_position;
-        self.next_position += 1;
-        if matches!(self.collected_operations, CollectedOperations::KindNotYetKnown) {
-            self.collected_operations = self.choose_collector(&event);
+        let position = self.next_event_position;
+        self.next_event_position += 1;
+        if matches!(self.collected_operations, CollectorByHistoryKind::KindNotYetKnown) {
+            self.collected_operations = self.choose_transaction_or_operation_collector(&event);
         }
         match &mut self.collected_operations {
-            CollectedOperations::Transactions(transactions) => {
+            CollectorByHistoryKind::Transactions(transactions) => {
                 if event.value.is_some_and(|value| {
                     event.kind == EventType::Invoke
                         && !value.is_nil()
@@ -175,7 +177,7 @@ impl<'o> EventListReader<'o> {
             }
             _ => {
                 let entry = self.intern_event(&event, actor, position);
-                let CollectedOperations::SingleObjectOps(objects) = &mut self.collected_operations else {
+                let CollectorByHistoryKind::SingleObjectOps(objects) = &mut self.collected_operations else {
                     return Ok(());
                 };
                 objects.add_event(&mut self.event_matcher, entry)
@@ -204,7 +206,8 @@ impl<'o> EventListReader<'o> {
                     }
                 }
                 (Some("sessions"), Some("always")) => {
-                    self.transaction_conventions.sessions = SessionOrderScope::AllLevels
+                    self.transaction_conventions.sessions =
+                        LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels
                 }
                 (Some("version"), _) if item.as_int() != Some(1) => {
                     let found = item.abbreviated_text();
@@ -263,7 +266,7 @@ impl<'o> EventListReader<'o> {
     }
 
     /// Decides from the first event whether the history consists of transactions.
-    fn choose_collector(&self, event: &RawEvent<'_>) -> CollectedOperations {
+    fn choose_transaction_or_operation_collector(&self, event: &RawEvent<'_>) -> CollectorByHistoryKind {
         let named = self.options.model.or(self.header_model);
         let transactional = match named {
             Some(model) => model.is_transactional(),
@@ -282,14 +285,14 @@ impl<'o> EventListReader<'o> {
             }
         };
         if !transactional {
-            return CollectedOperations::SingleObjectOps(OperationCollector::default());
+            return CollectorByHistoryKind::SingleObjectOps(OperationCollector::default());
         }
         let held = match named {
             Some(DataModelName::ListAppend) => Some(Held::Lists),
             Some(DataModelName::RwRegister) => Some(Held::Registers),
             _ => None,
         };
-        CollectedOperations::Transactions(Box::new(TransactionCollector::new(
+        CollectorByHistoryKind::Transactions(Box::new(TransactionCollector::new(
             held,
             self.transaction_conventions.clone(),
         )))
@@ -312,11 +315,11 @@ impl<'o> EventListReader<'o> {
         let exact =
             if event.kind == EventType::Invoke { event.explicit_arguments } else { event.explicit_results };
         let payload = match (exact, event.value) {
-            (Some(exact), _) => EventPayload::ExplicitValues(
+            (Some(exact), _) => EventPayload::VerbatimValueList(
                 exact.children().map(|item| interner.intern_value(item)).collect::<Values>(),
             ),
             (None, Some(value)) => match event.kafka_rebalance_or_seek.filter(|beside| !beside.is_nil()) {
-                Some(beside) => EventPayload::ExplicitValues(Values::from_iter([
+                Some(beside) => EventPayload::VerbatimValueList(Values::from_iter([
                     interner.intern_value(value),
                     interner.intern_value(beside),
                 ])),
@@ -330,12 +333,12 @@ impl<'o> EventListReader<'o> {
     /// Finishes reading and returns the history.
     pub(super) fn finish(self) -> Result<ImportedHistory, ReadError> {
         match self.collected_operations {
-            CollectedOperations::KindNotYetKnown => {
+            CollectorByHistoryKind::KindNotYetKnown => {
                 Err(ReadError::for_whole_file(ReadErrorCause::NoOperations))
             }
-            CollectedOperations::SingleObjectOps(_) => self.finish_single_object_history(),
-            CollectedOperations::Transactions(transactions) => {
-                let (history, origins) = transactions.finish()?;
+            CollectorByHistoryKind::SingleObjectOps(_) => self.finish_single_object_history(),
+            CollectorByHistoryKind::Transactions(transactions) => {
+                let (history, origins) = transactions.into_history_and_sources()?;
                 let initial = self.options.initial.as_ref().filter(|value| **value != Value::Nil);
                 if let Some(value) = initial.filter(|_| history.data_type() == Held::Lists) {
                     let cause = format!(
@@ -367,8 +370,8 @@ impl<'o> EventListReader<'o> {
     }
 
     fn finish_single_object_history(mut self) -> Result<ImportedHistory, ReadError> {
-        let meaning = self.value_conventions();
-        let CollectedOperations::SingleObjectOps(mut objects) = self.collected_operations else {
+        let meaning = self.value_encoding_conventions();
+        let CollectorByHistoryKind::SingleObjectOps(mut objects) = self.collected_operations else {
             return Err(ReadError::for_whole_file(ReadErrorCause::NoOperations));
         };
         objects.check_functions_present()?;
@@ -419,8 +422,9 @@ impl<'o> EventListReader<'o> {
             let note = "some reads are marked as final; to check only those, as Maelstrom does, pass --guarantee convergent";
             notes.push(note.to_owned());
         }
-        model_inference::normalize_operations(&mut operations, &source_locations, model, meaning)?;
-        if !meaning.nil_is_absent && model_inference::has_unknown_reads(&operations, model) {
+        model_inference::normalize_inputs_and_outputs(&mut operations, &source_locations, model, meaning)?;
+        if !meaning.nil_means_key_absent && model_inference::has_reads_with_unknown_result(&operations, model)
+        {
             notes.push("a read that returned nil is treated as having an unknown result".to_owned());
         }
         let lanes = self.event_matcher.into_lane_names();
@@ -431,15 +435,15 @@ impl<'o> EventListReader<'o> {
     }
 
     /// The format's conventions for interpreting values.
-    fn value_conventions(&self) -> ValueEncodingConventions {
+    fn value_encoding_conventions(&self) -> ValueEncodingConventions {
         let jepsen = match self.format {
             Format::Edn | Format::Json => !self.has_key_fields,
             _ => self.format == Format::JepsenTextLog && !self.is_legacy_etcd_log,
         };
         ValueEncodingConventions {
-            nil_is_absent: match self.options.nil_reads {
+            nil_means_key_absent: match self.options.nil_reads {
                 Some(NilReadMeaning::Absent) => true,
-                Some(NilReadMeaning::Unknown) => false,
+                Some(NilReadMeaning::UnknownResult) => false,
                 None => !jepsen,
             },
             failed_cas_means_value_mismatch: self.is_legacy_etcd_log,

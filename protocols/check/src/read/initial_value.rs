@@ -8,8 +8,8 @@ use smallvec::smallvec;
 use crate::history::{History, Operation, Outcome};
 use crate::isolation::{InitialValue, KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::models::{
-    CounterCall, CounterModel, MultiRegisterModel, RegisterCall, SingleValueModel, model_call_as_invoked,
-    model_call_with_outcome,
+    CounterCall, CounterModel, MultiRegisterModel, RegisterCall, SingleValueModel,
+    model_call_ignoring_outcome, model_call_unless_failed,
 };
 use crate::names::DataModelName;
 use crate::value::Value;
@@ -33,7 +33,7 @@ pub(super) fn apply_initial_value(
             Ok(imported)
         }
         Some(Value::Nil) => Ok(imported),
-        Some(value) => with_initial_writes(imported, value),
+        Some(value) => prepend_initial_value_writes(imported, value),
     }
 }
 
@@ -60,11 +60,11 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWri
     let key = operation.key.clone();
     match model {
         DataModelName::MultiRegister => {
-            let call = model_call_with_outcome(&MultiRegisterModel::default(), operation);
+            let call = model_call_unless_failed(&MultiRegisterModel::default(), operation);
             let steps = call.iter().flat_map(|call| call.0.iter());
             steps.map(|(key, call)| of_cell(Some(Arc::clone(key)), call)).collect()
         }
-        DataModelName::Counter => match model_call_with_outcome(&CounterModel, operation) {
+        DataModelName::Counter => match model_call_unless_failed(&CounterModel, operation) {
             Some(CounterCall::Add(_)) => {
                 vec![KeyReadOrWrite { key, observed_value: None, may_modify: true, stored_value: None }]
             }
@@ -77,9 +77,9 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWri
         _ if model.is_register_like() => {
             let cell = &SingleValueModel::KeyValue;
             let call = if answered {
-                model_call_with_outcome(cell, operation)
+                model_call_unless_failed(cell, operation)
             } else {
-                model_call_as_invoked(cell, operation)
+                model_call_ignoring_outcome(cell, operation)
             };
             call.iter().map(|call| of_cell(key.clone(), call)).collect()
         }
@@ -89,7 +89,10 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWri
 
 /// Prepends synthetic writes of `value` to every object, on a lane of their own. Transaction readers apply the
 /// initial value themselves.
-fn with_initial_writes(mut imported: ImportedHistory, value: &Value) -> Result<ImportedHistory, ReadError> {
+fn prepend_initial_value_writes(
+    mut imported: ImportedHistory,
+    value: &Value,
+) -> Result<ImportedHistory, ReadError> {
     let HistoryContents::Objects(history) = &imported.subject else { return Ok(imported) };
     let (model, operations) = (imported.model, history.operations());
     let function = match model {
@@ -156,7 +159,7 @@ fn format_as_cli_argument(value: &Value) -> Option<String> {
 /// A note that suggests `--initial`, if one value explains all the reads that no write explains.
 fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
-        HistoryContents::Objects(history) => initial_value_reads(imported.model, history),
+        HistoryContents::Objects(history) => reads_proving_initial_value(imported.model, history),
         HistoryContents::Transactions(history) => reads_without_writer(history),
     };
     let (value, op_index) = reads.first()?;
@@ -177,7 +180,7 @@ fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
 
 /// The reads that can only have observed an initial value, each with the index of its operation: no write to the object
 /// had been acknowledged when the read began, and no write that had begun when it ended explains the value.
-fn initial_value_reads(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
+fn reads_proving_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
     let (mut reads, mut last_end) = (Vec::new(), 0);

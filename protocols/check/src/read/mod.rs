@@ -117,7 +117,7 @@ pub enum NilReadMeaning {
     /// The register was empty.
     Absent,
     /// The result is unknown, as in Knossos.
-    Unknown,
+    UnknownResult,
 }
 
 /// Reads a history from `file`. Its `file_name` helps to detect the format.
@@ -147,7 +147,7 @@ pub fn read_history(
         }
         Format::JepsenTextLog => jepsen_log::read_text_log(&mut source, options),
         Format::PorcupineOperations => porcupine::read_porcupine_operations(&mut source, options),
-        Format::Awdit => transaction_text::read_awdit(&mut source, options),
+        Format::Awdit => transaction_text::read_awdit_format_history(&mut source, options),
         Format::Plume => transaction_text::read_plume(&mut source, options),
         Format::Dbcop => dbcop::read_dbcop_json(&mut source, options),
         Format::DbcopText => transaction_text::read_dbcop_text(&mut source, options),

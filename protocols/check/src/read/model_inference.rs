@@ -34,7 +34,7 @@ use super::values::ValueInterner;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ValueEncodingConventions {
     /// A read of nil means that the key was absent, not that the result is unknown.
-    pub nil_is_absent: bool,
+    pub nil_means_key_absent: bool,
     /// A failed compare-and-set found a value other than the expected one.
     pub failed_cas_means_value_mismatch: bool,
     /// If the value of a failed compare-and-set is not a pair, it is the value that was found.
@@ -120,7 +120,7 @@ pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, Rea
     } else if only(&["read", "write"])
         && read.list_result_count > 0
         && read.number_result_count + read.other_result_count == 0
-        && writes_only_single_elements(operations)
+        && has_only_non_list_writes(operations)
     {
         // Jepsen's comments test: each comment is inserted once, and a read returns them all.
         Some(DataModelName::Set)
@@ -173,7 +173,7 @@ fn are_all_appends_strings(operations: &[Operation]) -> bool {
 }
 
 /// Whether there are writes and none writes a list, so that list reads must be collections of written elements.
-fn writes_only_single_elements(operations: &[Operation]) -> bool {
+fn has_only_non_list_writes(operations: &[Operation]) -> bool {
     let mut writes = operations.iter().filter(|operation| operation.function == "write").peekable();
     writes.peek().is_some() && writes.all(|write| !matches!(write.input.first(), Some(Value::List(_))))
 }
@@ -304,7 +304,7 @@ pub(crate) fn split_independent_keys(
 ///
 /// # Errors
 /// If the values do not suit their function.
-pub(crate) fn normalize_operations(
+pub(crate) fn normalize_inputs_and_outputs(
     operations: &mut [Operation],
     origins: &[OperationSourceInfo],
     model: DataModelName,
@@ -317,7 +317,7 @@ pub(crate) fn normalize_operations(
             continue;
         }
         resolve_function_alias(operation, model);
-        if results::split_argument_and_result(operation, origin, model, conventions.nil_is_absent) {
+        if results::split_argument_and_result(operation, origin, model, conventions.nil_means_key_absent) {
             continue;
         }
         normalize_operation(operation, origin, conventions)
@@ -331,8 +331,8 @@ pub(crate) fn normalize_operations(
 }
 
 /// Whether any successful register read has an unknown result.
-pub(crate) fn has_unknown_reads(operations: &[Operation], model: DataModelName) -> bool {
-    if model == DataModelName::MultiRegister && operations.iter().any(results::has_unknown_read) {
+pub(crate) fn has_reads_with_unknown_result(operations: &[Operation], model: DataModelName) -> bool {
+    if model == DataModelName::MultiRegister && operations.iter().any(results::has_read_without_result) {
         return true;
     }
     (model.is_register_like() || model == DataModelName::MultiRegister)
@@ -367,7 +367,7 @@ fn normalize_operation(
             if !answered {
                 operation.output.clear();
             } else if !origin.has_explicit_results {
-                normalize_result(operation, conventions);
+                normalize_read_result(operation, conventions);
             }
         }
         "cas" | "compare-and-set" => return normalize_cas(operation, origin, conventions),
@@ -414,12 +414,12 @@ fn normalize_operation(
 }
 
 /// Normalises a read's result.
-fn normalize_result(operation: &mut Operation, conventions: ValueEncodingConventions) {
+fn normalize_read_result(operation: &mut Operation, conventions: ValueEncodingConventions) {
     match operation.output.first() {
         None => {}
         // A dequeue that returns nil found the queue empty.
         Some(Value::Nil) if &*operation.function == "dequeue" => {}
-        Some(Value::Nil) if !conventions.nil_is_absent => operation.output.clear(),
+        Some(Value::Nil) if !conventions.nil_means_key_absent => operation.output.clear(),
         Some(Value::Text(text)) if text.is_empty() && conventions.empty_string_is_absent => {
             operation.output = smallvec![Value::Nil];
         }

@@ -16,7 +16,7 @@ use super::event::{EventType, RawEvent};
 use super::imported::NemesisEvent;
 use super::origin::OperationSourceInfo;
 use super::pairing::{
-    AnonymousOpKey, InvocationMatcher, ProcessAndLane, ProcessIdInFile, function_mismatch_error,
+    FunctionAndValueKey, InvocationMatcher, ProcessAndLane, ProcessIdInFile, function_mismatch_error,
 };
 
 /// The arguments or results in one event.
@@ -27,7 +27,7 @@ pub(crate) enum EventPayload {
     /// A single Jepsen `:value`, whose meaning depends on the function.
     JepsenValue(Value),
     /// The exact list of values, as in the Potholes format.
-    ExplicitValues(Values),
+    VerbatimValueList(Values),
 }
 
 impl EventPayload {
@@ -35,7 +35,7 @@ impl EventPayload {
         match self {
             EventPayload::NoPayload => (Values::new(), false),
             EventPayload::JepsenValue(value) => (Values::from_iter([value]), false),
-            EventPayload::ExplicitValues(values) => (values, true),
+            EventPayload::VerbatimValueList(values) => (values, true),
         }
     }
 }
@@ -52,7 +52,7 @@ pub(crate) struct InternedEvent<'t> {
 }
 
 impl InternedEvent<'_> {
-    fn anonymous_op_key(&self) -> AnonymousOpKey {
+    fn anonymous_op_key(&self) -> FunctionAndValueKey {
         let value = match &self.payload {
             EventPayload::JepsenValue(value) => value.clone(),
             _ => Value::Nil,
@@ -195,7 +195,7 @@ impl OperationCollector {
         for (op_index, before) in &self.completions_without_invocation {
             after[*op_index as usize] = Some(before.map_or(0, |position| position + 1));
         }
-        const NEMESIS_INDEX_FLAG: u32 = 1 << 31;
+        const IS_NEMESIS_EVENT_BIT: u32 = 1 << 31;
         let mut events: Vec<(u64, bool, u32, bool)> = Vec::with_capacity(self.operations.len() * 2);
         for (op_index, operation) in self.operations.iter().enumerate() {
             let (invoked, lone) = match after[op_index] {
@@ -206,16 +206,14 @@ impl OperationCollector {
             events.extend(operation.completed.map(|at| (at + 1, false, op_index as u32, true)));
         }
         let places = nemesis_events.iter().enumerate();
-        events.extend(
-            places.map(|(op_index, mark)| {
-                (mark.position + 1, false, op_index as u32 | NEMESIS_INDEX_FLAG, false)
-            }),
-        );
+        events.extend(places.map(|(op_index, mark)| {
+            (mark.position + 1, false, op_index as u32 | IS_NEMESIS_EVENT_BIT, false)
+        }));
         events.sort_unstable();
         for (position, (_, _, op_index, completes)) in events.into_iter().enumerate() {
             let position = position as u64;
-            if op_index & NEMESIS_INDEX_FLAG != 0 {
-                nemesis_events[(op_index & !NEMESIS_INDEX_FLAG) as usize].position = position;
+            if op_index & IS_NEMESIS_EVENT_BIT != 0 {
+                nemesis_events[(op_index & !IS_NEMESIS_EVENT_BIT) as usize].position = position;
             } else if completes {
                 self.operations[op_index as usize].completed = Some(position);
             } else {

@@ -35,13 +35,13 @@ impl ProcessIdInFile {
 
 /// The pairing state of one process.
 #[derive(Clone, Debug)]
-struct ProcessPairingState {
+struct ProcessInvocationState {
     /// The number and invocation line of its pending operation.
     pending_op_and_line: Option<(u32, u64)>,
     /// The line and position of its last completion.
     last_completion_line_and_position: Option<(u64, u64)>,
     /// Whether its last completion had no invocation.
-    lacks_invocations: bool,
+    last_completion_lacked_invocation: bool,
     lane: u32,
 }
 
@@ -53,17 +53,17 @@ pub(crate) struct ProcessAndLane {
 }
 
 /// The function and value by which anonymous events are matched.
-pub(crate) type AnonymousOpKey = (Arc<str>, Value);
+pub(crate) type FunctionAndValueKey = (Arc<str>, Value);
 
 /// Tracks the processes of a file and their pending operations.
 #[derive(Debug, Default)]
 pub(crate) struct InvocationMatcher {
-    processes: Vec<ProcessPairingState>,
+    processes: Vec<ProcessInvocationState>,
     process_by_number: BTreeMap<i64, u32>,
     process_by_name: BTreeMap<Arc<str>, u32>,
     lane_names: Vec<Arc<str>>,
     lane_by_name: BTreeMap<Arc<str>, u32>,
-    pending_anonymous_operations: BTreeMap<AnonymousOpKey, VecDeque<u32>>,
+    pending_anonymous_operations: BTreeMap<FunctionAndValueKey, VecDeque<u32>>,
 }
 
 impl InvocationMatcher {
@@ -101,10 +101,10 @@ impl InvocationMatcher {
             lane_names.push(Arc::clone(name));
             lane_names.len() as u32 - 1
         });
-        self.processes.push(ProcessPairingState {
+        self.processes.push(ProcessInvocationState {
             pending_op_and_line: None,
             last_completion_line_and_position: None,
-            lacks_invocations: false,
+            last_completion_lacked_invocation: false,
             lane,
         });
         ProcessAndLane { process: new, lane }
@@ -120,7 +120,7 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         op_index: u32,
-        match_key: impl FnOnce() -> AnonymousOpKey,
+        match_key: impl FnOnce() -> FunctionAndValueKey,
     ) -> Result<(), ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             self.pending_anonymous_operations.entry(match_key()).or_default().push_back(op_index);
@@ -134,7 +134,7 @@ impl InvocationMatcher {
             ));
         }
         if let Some((since, _)) =
-            process.last_completion_line_and_position.filter(|_| process.lacks_invocations)
+            process.last_completion_line_and_position.filter(|_| process.last_completion_lacked_invocation)
         {
             return Err(ReadError::on_line(
                 line,
@@ -156,22 +156,23 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         position: u64,
-        match_key: impl FnOnce() -> AnonymousOpKey,
+        match_key: impl FnOnce() -> FunctionAndValueKey,
     ) -> Result<Option<u32>, ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             return Ok(self.take_anonymous_invocation(match_key()));
         }
         let process = &mut self.processes[slot.process as usize];
         let open = process.pending_op_and_line.take();
-        if let (None, Some((since, _))) =
-            (open, process.last_completion_line_and_position.filter(|_| !process.lacks_invocations))
-        {
+        if let (None, Some((since, _))) = (
+            open,
+            process.last_completion_line_and_position.filter(|_| !process.last_completion_lacked_invocation),
+        ) {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::CompletedTwice { process: actor.display_name(), since },
             ));
         }
-        process.lacks_invocations = open.is_none();
+        process.last_completion_lacked_invocation = open.is_none();
         process.last_completion_line_and_position = Some((line, position));
         Ok(open.map(|(number, _)| number))
     }
@@ -181,7 +182,7 @@ impl InvocationMatcher {
         self.processes[slot.process as usize].last_completion_line_and_position.map(|(_, position)| position)
     }
 
-    fn take_anonymous_invocation(&mut self, match_key: AnonymousOpKey) -> Option<u32> {
+    fn take_anonymous_invocation(&mut self, match_key: FunctionAndValueKey) -> Option<u32> {
         let key = if self.pending_anonymous_operations.contains_key(&match_key) {
             match_key
         } else {
@@ -224,7 +225,7 @@ pub(crate) fn function_mismatch_error(
 mod tests {
     use super::*;
 
-    fn none() -> AnonymousOpKey {
+    fn none() -> FunctionAndValueKey {
         (Arc::from(""), Value::Nil)
     }
 
@@ -257,7 +258,7 @@ mod tests {
     #[test]
     fn anonymous_events_are_matched_by_function_and_value() {
         let mut pairing = InvocationMatcher::default();
-        fn match_key(name: &str, value: Value) -> impl FnOnce() -> AnonymousOpKey {
+        fn match_key(name: &str, value: Value) -> impl FnOnce() -> FunctionAndValueKey {
             let match_key = (Arc::from(name), value);
             move || match_key
         }

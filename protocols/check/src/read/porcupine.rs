@@ -27,7 +27,7 @@ use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 use super::{HistoryReadOptions, MAX_OPERATIONS};
 
-const EXPECTED_OPERATION_SHAPE: &str = "a Porcupine operation such as {\"ClientId\": 0, \"Input\": {\"Op\": 1, \"Key\": \"x\", \"Value\": \"a\"}, \
+const OPERATION_SYNTAX_HINT: &str = "a Porcupine operation such as {\"ClientId\": 0, \"Input\": {\"Op\": 1, \"Key\": \"x\", \"Value\": \"a\"}, \
      \"Call\": 1, \"Output\": {\"Value\": \"\"}, \"Return\": 5}, where Op is 0 or get, 1 or put, 2 or append";
 
 /// Whether the start of a map looks like a Porcupine operation.
@@ -122,7 +122,7 @@ fn parse_operation(
 ) -> Result<(i64, Operation), ReadError> {
     let wrong = |item: ParsedValueRef<'_>| {
         let cause =
-            ReadErrorCause::BadLine { expected: EXPECTED_OPERATION_SHAPE, found: item.abbreviated_text() };
+            ReadErrorCause::BadLine { expected: OPERATION_SYNTAX_HINT, found: item.abbreviated_text() };
         Err(ReadError::at_location(location, cause))
     };
     let (Some(input), Some(call)) =

@@ -147,7 +147,7 @@ fn normalize_micro_ops(steps: &Value, object: Option<&str>, nil_is_absent: bool)
 }
 
 /// Whether a transaction on registers succeeded with a read whose result is unknown.
-pub(super) fn has_unknown_read(operation: &Operation) -> bool {
+pub(super) fn has_read_without_result(operation: &Operation) -> bool {
     operation
         .output
         .iter()

@@ -67,7 +67,7 @@ impl<'a> ByteSource<'a> {
         source.fill_buffer();
         source.has_bare_cr_line_endings =
             source.unread_bytes().contains(&b'\r') && !source.unread_bytes().contains(&b'\n');
-        source.convert_line_endings(0);
+        source.convert_cr_to_lf(0);
         source
     }
 
@@ -194,7 +194,7 @@ impl<'a> ByteSource<'a> {
         self.cursor = 0;
         let held = self.filled_len;
         self.fill_buffer();
-        self.convert_line_endings(held);
+        self.convert_cr_to_lf(held);
     }
 
     /// Skips to the start of the next line.
@@ -271,12 +271,12 @@ impl<'a> ByteSource<'a> {
         self.cursor = 0;
         self.filled_len = 0;
         self.fill_buffer();
-        self.convert_line_endings(0);
+        self.convert_cr_to_lf(0);
         self.filled_len > 0
     }
 
     /// Converts `\r` line endings to `\n` in the block from offset `from`.
-    fn convert_line_endings(&mut self, from: usize) {
+    fn convert_cr_to_lf(&mut self, from: usize) {
         if self.has_bare_cr_line_endings {
             let ends = self.buffer[from..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');
             ends.for_each(|byte| *byte = b'\n');

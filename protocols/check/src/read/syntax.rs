@@ -44,7 +44,7 @@ enum ParseStepOutcome {
     /// A value was added to the tape.
     ValueAdded,
     /// The form was skipped, such as a comment or metadata.
-    Skipped,
+    SkippedCommentOrMetadata,
     /// The enclosing collection was closed.
     CollectionClosed,
 }
@@ -91,7 +91,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             }
             match self.parse_value(self.top_level_list, 0)? {
                 ParseStepOutcome::ValueAdded => return Ok(Some((&self.parsed_values, location))),
-                ParseStepOutcome::Skipped => {}
+                ParseStepOutcome::SkippedCommentOrMetadata => {}
                 ParseStepOutcome::CollectionClosed => self.top_level_list = None,
             }
         }
@@ -239,7 +239,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             }
             match self.parse_value(Some(open), depth + 1)? {
                 ParseStepOutcome::ValueAdded => count += 1,
-                ParseStepOutcome::Skipped => {}
+                ParseStepOutcome::SkippedCommentOrMetadata => {}
                 ParseStepOutcome::CollectionClosed => break,
             }
         }
@@ -263,13 +263,13 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         self.skip_blanks();
         loop {
             match self.parse_value(enclosing, depth + 1)? {
-                ParseStepOutcome::Skipped => self.skip_blanks(),
+                ParseStepOutcome::SkippedCommentOrMetadata => self.skip_blanks(),
                 ParseStepOutcome::ValueAdded => break,
                 ParseStepOutcome::CollectionClosed => return Ok(ParseStepOutcome::CollectionClosed),
             }
         }
         self.parsed_values.truncate(before);
-        Ok(ParseStepOutcome::Skipped)
+        Ok(ParseStepOutcome::SkippedCommentOrMetadata)
     }
 
     /// Parses a form that starts with `#`.
@@ -307,7 +307,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             }
             Some(b'!') => {
                 self.source.skip_line();
-                Ok(ParseStepOutcome::Skipped)
+                Ok(ParseStepOutcome::SkippedCommentOrMetadata)
             }
             _ => {
                 // Ignore the tag and parse its value.

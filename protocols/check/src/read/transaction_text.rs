@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::Outcome;
-use crate::isolation::{FormatConventions, InitialValue, KeyDataType, MicroOpInput, TransactionDraft};
+use crate::isolation::{
+    HistoryFormatAssumptions, InitialValue, KeyDataType, TransactionDraft, TransactionStepInput,
+};
 use crate::value::Value;
 
 use super::HistoryReadOptions;
@@ -25,13 +27,13 @@ pub(super) fn bad_line_error(line: u64, expected: &'static str, found: &str) -> 
 }
 
 /// Finishes a history without timestamps, with one lane per session.
-pub(super) fn finish_untimed_history(
+pub(super) fn build_history_without_timestamps(
     format: Format,
     options: &HistoryReadOptions,
     transactions: TransactionCollector,
     session_count: u64,
 ) -> Result<ImportedHistory, ReadError> {
-    let (history, origins) = transactions.finish()?;
+    let (history, origins) = transactions.into_history_and_sources()?;
     if history.is_empty() {
         return Err(ReadError::for_whole_file(ReadErrorCause::NoOperations));
     }
@@ -41,9 +43,9 @@ pub(super) fn finish_untimed_history(
 
 /// Overrides a format's initial value with the one in `options`, if any.
 pub(super) fn override_initial_value(
-    mut conventions: FormatConventions,
+    mut conventions: HistoryFormatAssumptions,
     options: &HistoryReadOptions,
-) -> FormatConventions {
+) -> HistoryFormatAssumptions {
     match &options.initial {
         None => {}
         Some(Value::Nil) => conventions.initial = InitialValue::Empty,
@@ -54,13 +56,13 @@ pub(super) fn override_initial_value(
 
 /// Reads AWDIT's test format: one step per line, with `---` after a transaction and `===` after a session. A value
 /// that is read but never written is taken as the initial one.
-pub(super) fn read_awdit(
+pub(super) fn read_awdit_format_history(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
 ) -> Result<ImportedHistory, ReadError> {
-    const EXPECTED_LINE_SHAPE: &str =
+    const EXPECTED_LINE_SYNTAX_HINT: &str =
         "`r KEY VALUE`, `w KEY VALUE`, `---` after a transaction or `===` after a session";
-    let conventions = override_initial_value(FormatConventions::awdit(), options);
+    let conventions = override_initial_value(HistoryFormatAssumptions::for_awdit_format(), options);
     let mut transactions = TransactionCollector::new(Some(KeyDataType::Registers), conventions);
     let mut interner = ValueInterner::default();
     let mut draft = TransactionDraft::default();
@@ -77,7 +79,7 @@ pub(super) fn read_awdit(
         let (Some(name), Some(key), Some(value), None) =
             (words.next(), words.next(), words.next(), words.next())
         else {
-            return Err(bad_line_error(line, EXPECTED_LINE_SHAPE, text));
+            return Err(bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text));
         };
         let (key, value) =
             (parse_integer_or_name(&mut interner, key), parse_integer_or_name(&mut interner, value));
@@ -85,14 +87,14 @@ pub(super) fn read_awdit(
             begun = line;
         }
         draft.steps.push(match name {
-            "r" => MicroOpInput::Read { key, seen: Some(value) },
-            "w" => MicroOpInput::Write { key, value },
-            _ => return Err(bad_line_error(line, EXPECTED_LINE_SHAPE, text)),
+            "r" => TransactionStepInput::Read { key, seen: Some(value) },
+            "w" => TransactionStepInput::Write { key, value },
+            _ => return Err(bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text)),
         });
         Ok(())
     })?;
     end_transaction(&mut transactions, &mut draft, session, begun)?;
-    finish_untimed_history(Format::Awdit, options, transactions, session + 1)
+    build_history_without_timestamps(Format::Awdit, options, transactions, session + 1)
 }
 
 /// Adds the current transaction to the history as committed, unless it is empty.
@@ -136,9 +138,9 @@ pub(super) fn read_plume(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
 ) -> Result<ImportedHistory, ReadError> {
-    const EXPECTED_LINE_SHAPE: &str =
+    const EXPECTED_LINE_SYNTAX_HINT: &str =
         "`r(key,value,session,transaction)` or `w(key,value,session,transaction)`";
-    let mut conventions = FormatConventions::plume();
+    let mut conventions = HistoryFormatAssumptions::for_plume_format();
     let mut interner = ValueInterner::default();
     let mut aborted: Vec<(TransactionDraft, u64)> = Vec::new();
     let mut drafts: Vec<(TransactionDraft, u64)> = Vec::new();
@@ -146,7 +148,7 @@ pub(super) fn read_plume(
     let mut sessions = 0;
     source.for_each_line(|line, text| {
         let text = text.trim();
-        let wrong = || bad_line_error(line, EXPECTED_LINE_SHAPE, text);
+        let wrong = || bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text);
         let (name, rest) = text.split_once('(').ok_or_else(wrong)?;
         let mut parts = rest.strip_suffix(')').ok_or_else(wrong)?.split(',').map(str::trim);
         let (Some(key), Some(value), Some(session), Some(number), None) =
@@ -161,12 +163,12 @@ pub(super) fn read_plume(
         let number: i64 = number.parse().map_err(|_| wrong())?;
         let (key, value) = (parse_integer_or_name(&mut interner, key), parse_integer_or_name(&mut interner, value));
         let step = match name.trim() {
-            "r" => MicroOpInput::Read { key, seen: Some(value) },
+            "r" => TransactionStepInput::Read { key, seen: Some(value) },
             "w" => {
                 if conventions.initial == InitialValue::Written(value.clone()) {
                     conventions.initial = InitialValue::InferredFromReads;
                 }
-                MicroOpInput::Write { key, value }
+                TransactionStepInput::Write { key, value }
             }
             _ => return Err(wrong()),
         };
@@ -200,7 +202,7 @@ pub(super) fn read_plume(
     for (draft, line) in aborted.into_iter().chain(drafts) {
         transactions.add_transaction(draft, OperationSourceInfo::on_line(line))?;
     }
-    finish_untimed_history(Format::Plume, options, transactions, sessions.min(1 << 20))
+    build_history_without_timestamps(Format::Plume, options, transactions, sessions.min(1 << 20))
 }
 
 /// Reads dbcop's text format: `[x:=1 y==2 z==?]`, followed by `!` if the transaction aborted. `---` ends a session,
@@ -209,7 +211,8 @@ pub(super) fn read_dbcop_text(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
 ) -> Result<ImportedHistory, ReadError> {
-    const EXPECTED_LINE_SHAPE: &str = "transactions such as `[x:=1 y==2 z==?]`, or `---` after a session";
+    const EXPECTED_LINE_SYNTAX_HINT: &str =
+        "transactions such as `[x:=1 y==2 z==?]`, or `---` after a session";
     let mut drafts = Vec::new();
     let mut interner = ValueInterner::default();
     let mut session = 0;
@@ -223,10 +226,10 @@ pub(super) fn read_dbcop_text(
             return Ok(());
         }
         while !text.is_empty() {
-            let wrong = || bad_line_error(line, EXPECTED_LINE_SHAPE, text);
+            let wrong = || bad_line_error(line, EXPECTED_LINE_SYNTAX_HINT, text);
             let (steps, rest) =
                 text.strip_prefix('[').and_then(|rest| rest.split_once(']')).ok_or_else(wrong)?;
-            let steps: Option<Vec<MicroOpInput>> = steps
+            let steps: Option<Vec<TransactionStepInput>> = steps
                 .split_ascii_whitespace()
                 .map(|step| parse_dbcop_micro_op(&mut interner, step))
                 .collect();
@@ -248,12 +251,12 @@ pub(super) fn read_dbcop_text(
         Ok(())
     })?;
     let transactions = build_dbcop_history(drafts, options)?;
-    finish_untimed_history(Format::DbcopText, options, transactions, session + 1)
+    build_history_without_timestamps(Format::DbcopText, options, transactions, session + 1)
 }
 
-fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<MicroOpInput> {
+fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<TransactionStepInput> {
     if let Some((key, value)) = step.split_once(":=") {
-        return Some(MicroOpInput::Write {
+        return Some(TransactionStepInput::Write {
             key: parse_integer_or_name(interner, key),
             value: parse_integer_or_name(interner, value),
         });
@@ -261,7 +264,7 @@ fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<Micr
     let (key, value) = step.split_once("==")?;
     let seen = if value == "?" { Value::Nil } else { parse_integer_or_name(interner, value) };
     (!key.is_empty())
-        .then(|| MicroOpInput::Read { key: parse_integer_or_name(interner, key), seen: Some(seen) })
+        .then(|| TransactionStepInput::Read { key: parse_integer_or_name(interner, key), seen: Some(seen) })
 }
 
 /// Builds a history from dbcop's transactions. Its versions start at 0, so a read of an unwritten 0 becomes a read of
@@ -274,15 +277,15 @@ pub(super) fn build_dbcop_history(
     let mut written = std::collections::BTreeSet::new();
     for (draft, _) in &drafts {
         written.extend(draft.steps.iter().filter_map(|step| match step {
-            MicroOpInput::Write { key, value } if *value == zero => Some(key.clone()),
+            TransactionStepInput::Write { key, value } if *value == zero => Some(key.clone()),
             _ => None,
         }));
     }
-    let conventions = override_initial_value(FormatConventions::dbcop(), options);
+    let conventions = override_initial_value(HistoryFormatAssumptions::dbcop(), options);
     let mut transactions = TransactionCollector::new(Some(KeyDataType::Registers), conventions);
     for (mut draft, origin) in drafts.drain(..) {
         for step in &mut draft.steps {
-            if let MicroOpInput::Read { key, seen: Some(seen) } = step
+            if let TransactionStepInput::Read { key, seen: Some(seen) } = step
                 && *seen == zero
                 && !written.contains(key)
             {

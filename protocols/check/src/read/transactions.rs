@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use crate::english::count_with_noun;
 use crate::history::Outcome;
-use crate::isolation::history::FIRST_UNNAMED_PROCESS_ID;
+use crate::isolation::history::FIRST_SYNTHETIC_PROCESS_ID;
 use crate::isolation::{
-    EventPosition, FormatConventions, InitialValue, KeyDataType, MicroOpInput, TransactionDraft,
-    TransactionHistory as History, TransactionHistoryBuilder, TransactionHistoryError,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType, TransactionDraft,
+    TransactionHistory as History, TransactionHistoryBuilder, TransactionHistoryError, TransactionStepInput,
 };
 use crate::value::Value;
 
@@ -19,14 +19,14 @@ use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, RawEvent};
 use super::origin::OperationSourceInfo;
-use super::pairing::{AnonymousOpKey, InvocationMatcher, ProcessIdInFile};
+use super::pairing::{FunctionAndValueKey, InvocationMatcher, ProcessIdInFile};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
 /// The transactions read so far.
 #[derive(Debug)]
 pub(crate) struct TransactionCollector {
-    conventions: FormatConventions,
+    conventions: HistoryFormatAssumptions,
     builder: Option<TransactionHistoryBuilder>,
     /// Transactions that are held back until it is known whether keys hold lists or registers.
     transactions_awaiting_data_type: Vec<(TransactionDraft, OperationSourceInfo)>,
@@ -43,7 +43,7 @@ pub(crate) struct TransactionCollector {
 
 impl TransactionCollector {
     /// Creates an empty collection. `data_type` says what keys hold, if known.
-    pub(crate) fn new(data_type: Option<KeyDataType>, conventions: FormatConventions) -> Self {
+    pub(crate) fn new(data_type: Option<KeyDataType>, conventions: HistoryFormatAssumptions) -> Self {
         let builder =
             data_type.map(|data_type| TransactionHistoryBuilder::new(data_type, conventions.clone()));
         Self {
@@ -73,7 +73,7 @@ impl TransactionCollector {
         let line = event.line;
         let client = event.client.and_then(ParsedValueRef::as_name).map(|name| interner.intern_text(name));
         let slot = matcher.assign_process_and_lane(actor, client.as_ref());
-        let moment = Some(EventPosition { at: position, time: event.timestamp_nanos });
+        let moment = Some(EventPositionAndTimestamp { at: position, time: event.timestamp_nanos });
         if self.builder.is_none() {
             self.uses_knossos_micro_op_names |= event.value.is_some_and(has_knossos_micro_op_names);
         }
@@ -90,7 +90,7 @@ impl TransactionCollector {
             (draft.began, draft.ended, draft.outcome) = (moment, None, Outcome::Pending);
             parse_micro_ops(event, interner, &mut draft.steps)?;
             return matcher.record_invocation(actor, slot, line, slot_index, || {
-                anonymous_op_key(&self.pending_transaction_slots[slot_index as usize].0)
+                match_key_for_anonymous_txn(&self.pending_transaction_slots[slot_index as usize].0)
             });
         }
         let mut lone = TransactionDraft::default();
@@ -98,7 +98,8 @@ impl TransactionCollector {
         if event.kind == EventType::Ok || event.value.is_some_and(is_micro_op_list) {
             parse_micro_ops(event, interner, &mut lone.steps)?;
         }
-        let open = matcher.match_completion(actor, slot, line, position, || anonymous_op_key(&lone))?;
+        let open =
+            matcher.match_completion(actor, slot, line, position, || match_key_for_anonymous_txn(&lone))?;
         let (mut draft, mut origin) = match open {
             Some(slot_index) => {
                 self.free_slots.push(slot_index);
@@ -188,7 +189,9 @@ impl TransactionCollector {
     ///
     /// # Errors
     /// If a pending transaction is inconsistent with the others.
-    pub(crate) fn finish(mut self) -> Result<(History, Vec<OperationSourceInfo>), ReadError> {
+    pub(crate) fn into_history_and_sources(
+        mut self,
+    ) -> Result<(History, Vec<OperationSourceInfo>), ReadError> {
         let mut free = std::mem::take(&mut self.free_slots);
         free.sort_unstable();
         let open = std::mem::take(&mut self.pending_transaction_slots);
@@ -215,11 +218,11 @@ impl TransactionCollector {
 
 /// Infers the common initial value from the reads that completed before the first write to their key began.
 fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> InitialValue {
-    let at = |moment: Option<EventPosition>| moment.map(|moment| moment.at);
+    let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
     let mut written: BTreeMap<&Value, u64> = BTreeMap::new();
     for (draft, _) in drafts {
         for step in &draft.steps {
-            if let MicroOpInput::Write { key, .. } = step {
+            if let TransactionStepInput::Write { key, .. } = step {
                 let began = at(draft.began).unwrap_or(0);
                 written.entry(key).and_modify(|first| *first = began.min(*first)).or_insert(began);
             }
@@ -228,7 +231,7 @@ fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> In
     let mut found: Option<&Value> = None;
     for (draft, _) in drafts.iter().filter(|(draft, _)| draft.outcome == Outcome::Ok) {
         for step in &draft.steps {
-            let MicroOpInput::Read { key, seen: Some(seen) } = step else { continue };
+            let TransactionStepInput::Read { key, seen: Some(seen) } = step else { continue };
             let early =
                 written.get(key).is_none_or(|first| at(draft.ended).is_some_and(|ended| ended < *first));
             if early && found.is_some_and(|found| found != seen) {
@@ -254,9 +257,9 @@ fn assign_process_id(
     actor: &ProcessIdInFile,
     process_index: u32,
 ) -> u64 {
-    let made = FIRST_UNNAMED_PROCESS_ID + u64::from(process_index);
+    let made = FIRST_SYNTHETIC_PROCESS_ID + u64::from(process_index);
     match actor {
-        ProcessIdInFile::Number(own) if (0..FIRST_UNNAMED_PROCESS_ID as i64).contains(own) => {
+        ProcessIdInFile::Number(own) if (0..FIRST_SYNTHETIC_PROCESS_ID as i64).contains(own) => {
             return *own as u64;
         }
         ProcessIdInFile::Number(own) => drop(names.insert(made, Arc::from(format!("process {own}")))),
@@ -268,8 +271,8 @@ fn assign_process_id(
 
 /// Checks that a response's steps match those of its request.
 fn check_response_matches_request(
-    requested: &[MicroOpInput],
-    returned: &[MicroOpInput],
+    requested: &[TransactionStepInput],
+    returned: &[TransactionStepInput],
 ) -> Result<(), String> {
     if requested.is_empty() || returned.is_empty() {
         return Ok(());
@@ -283,11 +286,17 @@ fn check_response_matches_request(
     }
     for (number, (requested, returned)) in (1..).zip(requested.iter().zip(returned)) {
         let fits = match (requested, returned) {
-            (MicroOpInput::Read { key, .. }, MicroOpInput::Read { key: other, .. }) => key == other,
-            (MicroOpInput::Append { key, value }, MicroOpInput::Append { key: other, value: given })
-            | (MicroOpInput::Write { key, value }, MicroOpInput::Write { key: other, value: given }) => {
-                key == other && (value == given || *value == Value::Nil)
+            (TransactionStepInput::Read { key, .. }, TransactionStepInput::Read { key: other, .. }) => {
+                key == other
             }
+            (
+                TransactionStepInput::Append { key, value },
+                TransactionStepInput::Append { key: other, value: given },
+            )
+            | (
+                TransactionStepInput::Write { key, value },
+                TransactionStepInput::Write { key: other, value: given },
+            ) => key == other && (value == given || *value == Value::Nil),
             _ => false,
         };
         if !fits {
@@ -302,34 +311,34 @@ fn check_response_matches_request(
 }
 
 /// Formats a step for an error message.
-fn describe_micro_op(step: &MicroOpInput) -> String {
+fn describe_micro_op(step: &TransactionStepInput) -> String {
     let said = match step {
-        MicroOpInput::Read { key, .. } => format!("`read {key}`"),
-        MicroOpInput::Append { key, value } => format!("`append {value} to {key}`"),
-        MicroOpInput::Write { key, value } => format!("`write {value} to {key}`"),
+        TransactionStepInput::Read { key, .. } => format!("`read {key}`"),
+        TransactionStepInput::Append { key, value } => format!("`append {value} to {key}`"),
+        TransactionStepInput::Write { key, value } => format!("`write {value} to {key}`"),
     };
     if said.chars().count() <= 60 { said } else { said.chars().take(59).chain("…`".chars()).collect() }
 }
 
 /// The key for matching an anonymous transaction: its appends and writes.
-fn anonymous_op_key(draft: &TransactionDraft) -> AnonymousOpKey {
+fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> FunctionAndValueKey {
     let written = draft.steps.iter().filter_map(|step| match step {
-        MicroOpInput::Append { key, value } | MicroOpInput::Write { key, value } => {
+        TransactionStepInput::Append { key, value } | TransactionStepInput::Write { key, value } => {
             Some(Value::from(vec![key.clone(), value.clone()]))
         }
-        MicroOpInput::Read { .. } => None,
+        TransactionStepInput::Read { .. } => None,
     });
     (Arc::from(""), Value::from(written.collect::<Vec<_>>()))
 }
 
 /// The kind of object that a step implies, if any.
-fn implied_data_type(step: &MicroOpInput) -> Option<KeyDataType> {
+fn implied_data_type(step: &TransactionStepInput) -> Option<KeyDataType> {
     match step {
-        MicroOpInput::Append { .. } => Some(KeyDataType::Lists),
-        MicroOpInput::Write { .. } => Some(KeyDataType::Registers),
-        MicroOpInput::Read { seen: Some(Value::List(_)), .. } => Some(KeyDataType::Lists),
-        MicroOpInput::Read { seen: None | Some(Value::Nil), .. } => None,
-        MicroOpInput::Read { .. } => Some(KeyDataType::Registers),
+        TransactionStepInput::Append { .. } => Some(KeyDataType::Lists),
+        TransactionStepInput::Write { .. } => Some(KeyDataType::Registers),
+        TransactionStepInput::Read { seen: Some(Value::List(_)), .. } => Some(KeyDataType::Lists),
+        TransactionStepInput::Read { seen: None | Some(Value::Nil), .. } => None,
+        TransactionStepInput::Read { .. } => Some(KeyDataType::Registers),
     }
 }
 
@@ -358,7 +367,7 @@ fn is_micro_op_name(name: &str) -> bool {
 fn parse_micro_ops(
     event: &RawEvent<'_>,
     interner: &mut ValueInterner,
-    steps: &mut Vec<MicroOpInput>,
+    steps: &mut Vec<TransactionStepInput>,
 ) -> Result<(), ReadError> {
     steps.clear();
     let Some(value) = event.value.filter(|value| !value.is_nil()) else { return Ok(()) };
@@ -381,14 +390,16 @@ fn parse_micro_ops(
         let key = interner.intern_key(key);
         steps.push(match (name, given) {
             ("append" | "a", Some(value)) => {
-                MicroOpInput::Append { key, value: interner.intern_value(value) }
+                TransactionStepInput::Append { key, value: interner.intern_value(value) }
             }
-            ("w" | "write", Some(value)) => MicroOpInput::Write { key, value: interner.intern_value(value) },
+            ("w" | "write", Some(value)) => {
+                TransactionStepInput::Write { key, value: interner.intern_value(value) }
+            }
             // Only a successful completion has read results.
             ("r" | "read", Some(value)) if event.kind == EventType::Ok => {
-                MicroOpInput::Read { key, seen: Some(interner.convert_without_interning(value)) }
+                TransactionStepInput::Read { key, seen: Some(interner.convert_without_interning(value)) }
             }
-            ("r" | "read", _) => MicroOpInput::Read { key, seen: None },
+            ("r" | "read", _) => TransactionStepInput::Read { key, seen: None },
             _ => return bad_step(part),
         });
     }

@@ -31,7 +31,7 @@ struct ParsedValueNode {
     /// The index of the first node after this one and its descendants.
     subtree_end_index: u32,
     /// The value of a [`ParsedValueKind::Int`], or the start and end of the text in 32 bits each.
-    int_or_text_span: u64,
+    int_value_or_packed_span: u64,
 }
 
 /// The values of one event.
@@ -87,9 +87,9 @@ impl ParsedValueArena {
         self.nodes[node_index].subtree_end_index = self.nodes.len() as u32;
     }
 
-    fn push(&mut self, kind: ParsedValueKind, int_or_text_span: u64) {
+    fn push(&mut self, kind: ParsedValueKind, int_value_or_packed_span: u64) {
         let subtree_end_index = self.nodes.len() as u32 + 1;
-        self.nodes.push(ParsedValueNode { kind, subtree_end_index, int_or_text_span });
+        self.nodes.push(ParsedValueNode { kind, subtree_end_index, int_value_or_packed_span });
     }
 }
 
@@ -101,12 +101,12 @@ pub(crate) struct ParsedValueRef<'t> {
 }
 
 impl<'t> ParsedValueRef<'t> {
-    fn node(self) -> ParsedValueNode {
+    fn arena_node(self) -> ParsedValueNode {
         self.arena.nodes[self.node_index as usize]
     }
 
     pub(crate) fn kind(self) -> ParsedValueKind {
-        self.node().kind
+        self.arena_node().kind
     }
 
     pub(crate) fn is_nil(self) -> bool {
@@ -115,18 +115,18 @@ impl<'t> ParsedValueRef<'t> {
 
     /// The value of an integer.
     pub(crate) fn as_int(self) -> Option<i64> {
-        let node = self.node();
-        (node.kind == ParsedValueKind::Int).then_some(node.int_or_text_span as i64)
+        let node = self.arena_node();
+        (node.kind == ParsedValueKind::Int).then_some(node.int_value_or_packed_span as i64)
     }
 
     /// The text of a string or word.
     pub(crate) fn as_text(self) -> Option<&'t str> {
-        let node = self.node();
+        let node = self.arena_node();
         match node.kind {
-            ParsedValueKind::Text | ParsedValueKind::BareWord => self
-                .arena
-                .text_buffer
-                .get((node.int_or_text_span >> 32) as usize..(node.int_or_text_span & 0xffff_ffff) as usize),
+            ParsedValueKind::Text | ParsedValueKind::BareWord => self.arena.text_buffer.get(
+                (node.int_value_or_packed_span >> 32) as usize
+                    ..(node.int_value_or_packed_span & 0xffff_ffff) as usize,
+            ),
             _ => None,
         }
     }
@@ -143,7 +143,7 @@ impl<'t> ParsedValueRef<'t> {
 
     /// The elements of a list or set, or the alternating keys and values of a map. Empty for scalars.
     pub(crate) fn children(self) -> ParsedChildrenIter<'t> {
-        let node = self.node();
+        let node = self.arena_node();
         let end_index = match node.kind {
             ParsedValueKind::List | ParsedValueKind::Set | ParsedValueKind::Map => node.subtree_end_index,
             _ => self.node_index + 1,
@@ -186,10 +186,10 @@ impl<'t> ParsedValueRef<'t> {
         if text.len() > max_len {
             return;
         }
-        let node = self.node();
+        let node = self.arena_node();
         match node.kind {
             ParsedValueKind::Nil => text.push_str("nil"),
-            ParsedValueKind::Int => text.push_str(&(node.int_or_text_span as i64).to_string()),
+            ParsedValueKind::Int => text.push_str(&(node.int_value_or_packed_span as i64).to_string()),
             ParsedValueKind::Text => {
                 text.push('"');
                 text.extend(self.as_text().unwrap_or_default().chars().take(max_len));
@@ -236,7 +236,7 @@ impl<'t> Iterator for ParsedChildrenIter<'t> {
             return None;
         }
         let item = ParsedValueRef { arena: self.arena, node_index: self.node_index };
-        self.node_index = item.node().subtree_end_index;
+        self.node_index = item.arena_node().subtree_end_index;
         Some(item)
     }
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 use crate::history::{Operation, Outcome};
-use crate::isolation::history::FIRST_UNNAMED_PROCESS_ID;
+use crate::isolation::history::FIRST_SYNTHETIC_PROCESS_ID;
 use crate::isolation::{MicroOp, ReadResult, TransactionHistory};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationSourceInfo};
@@ -39,9 +39,9 @@ pub(super) struct OutputEvent<'a> {
     pub function: Cow<'a, str>,
     pub key: Option<&'a str>,
     /// Whether JSON should have a `key` field even if it is null.
-    pub writes_null_key: bool,
+    pub emits_key_even_if_null: bool,
     pub value: Option<Value>,
-    pub explicit_arguments: Option<Values>,
+    pub verbatim_input_values: Option<Values>,
     pub explicit_results: Option<Values>,
     pub ran_after_faults_healed: bool,
     /// The guarantees that were expected to hold; only the first event lists them.
@@ -161,10 +161,12 @@ fn operation_event<'a>(
     let begins = phase == OperationEventKind::Invocation;
     let Operation { function, input, output, outcome, .. } = operation;
     let layout = JepsenValueLayout::for_function(function);
-    let brought = !begins && layout == JepsenValueLayout::ResultOnly && *outcome == Outcome::Ok;
-    let mut value = if brought { output.first().cloned() } else { Some(layout.pack_arguments(input)) };
+    let brought = !begins && layout == JepsenValueLayout::ValueIsResult && *outcome == Outcome::Ok;
+    let mut value =
+        if brought { output.first().cloned() } else { Some(layout.pack_arguments_into_value(input)) };
     let mut exact_input = (begins && !layout.can_encode_input(input)).then(|| input.clone());
-    let mut exact_output = (!begins && !layout.can_encode_output(operation, syntax)).then(|| output.clone());
+    let mut exact_output =
+        (!begins && !layout.completion_value_encodes_result(operation, syntax)).then(|| output.clone());
     if let (OutputSyntax::Edn, Some(key)) = (syntax, &operation.key) {
         // Jepsen's tools expect the key inside the value, so add the exact values for our own reader.
         value = Some(Value::from(vec![Value::Text(Arc::clone(key)), value.unwrap_or_default()]));
@@ -184,9 +186,9 @@ fn operation_event<'a>(
         client: history.lanes.get(operation.lane as usize).map(|name| &**name),
         function: Cow::Borrowed(function),
         key: operation.key.as_deref(),
-        writes_null_key: true,
+        emits_key_even_if_null: true,
         value,
-        explicit_arguments: exact_input,
+        verbatim_input_values: exact_input,
         explicit_results: exact_output,
         ran_after_faults_healed: origin.is_some_and(OperationSourceInfo::ran_after_faults_healed),
         ..OutputEvent::default()
@@ -197,48 +199,48 @@ fn operation_event<'a>(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum JepsenValueLayout {
     /// No arguments; the value is the result.
-    ResultOnly,
+    ValueIsResult,
     /// The value is the argument.
     SingleArgument,
     /// The value is a pair of arguments.
-    ArgumentPair,
+    ValueIsArgumentPair,
     /// The value holds two accounts and an amount.
     TransferMap,
     /// No arguments and no result.
     NoValue,
     /// There is no convention, so both must be written explicitly.
-    NoJepsenConvention,
+    ExplicitArgumentsAndResult,
 }
 
 impl JepsenValueLayout {
     fn for_function(function: &str) -> Self {
         match function {
-            "read" | "get" | "dequeue" | "drain" | "generate" => JepsenValueLayout::ResultOnly,
+            "read" | "get" | "dequeue" | "drain" | "generate" => JepsenValueLayout::ValueIsResult,
             "write" | "put" | "append" | "add" | "remove" | "enqueue" => JepsenValueLayout::SingleArgument,
-            "cas" | "compare-and-set" => JepsenValueLayout::ArgumentPair,
+            "cas" | "compare-and-set" => JepsenValueLayout::ValueIsArgumentPair,
             "transfer" => JepsenValueLayout::TransferMap,
             "acquire" | "release" | "delete" => JepsenValueLayout::NoValue,
-            _ => JepsenValueLayout::NoJepsenConvention,
+            _ => JepsenValueLayout::ExplicitArgumentsAndResult,
         }
     }
 
     /// Whether the value alone encodes the arguments.
     fn can_encode_input(self, input: &[Value]) -> bool {
         match self {
-            JepsenValueLayout::ResultOnly | JepsenValueLayout::NoValue => input.is_empty(),
+            JepsenValueLayout::ValueIsResult | JepsenValueLayout::NoValue => input.is_empty(),
             JepsenValueLayout::SingleArgument => input.len() == 1,
             // `[5 [1 2]]` could also be read as a compare-and-set from 1 to 2 on key 5.
-            JepsenValueLayout::ArgumentPair => matches!(input, [_, to] if as_pair(to).is_none()),
+            JepsenValueLayout::ValueIsArgumentPair => matches!(input, [_, to] if as_pair(to).is_none()),
             JepsenValueLayout::TransferMap => input.len() == 3,
-            JepsenValueLayout::NoJepsenConvention => false,
+            JepsenValueLayout::ExplicitArgumentsAndResult => false,
         }
     }
 
     /// Whether the completion's value alone encodes the result.
-    fn can_encode_output(self, operation: &Operation, syntax: OutputSyntax) -> bool {
-        let answered_read = self == JepsenValueLayout::ResultOnly && operation.outcome == Outcome::Ok;
+    fn completion_value_encodes_result(self, operation: &Operation, syntax: OutputSyntax) -> bool {
+        let answered_read = self == JepsenValueLayout::ValueIsResult && operation.outcome == Outcome::Ok;
         match operation.output.as_slice() {
-            [] => self != JepsenValueLayout::NoJepsenConvention,
+            [] => self != JepsenValueLayout::ExplicitArgumentsAndResult,
             // In EDN, a read of nil means that the result is unknown.
             [Value::Nil] if operation.function != "dequeue" => {
                 answered_read && syntax == OutputSyntax::Json && operation.function != "drain"
@@ -249,7 +251,7 @@ impl JepsenValueLayout {
     }
 
     /// Packs the arguments into one value.
-    fn pack_arguments(self, input: &[Value]) -> Value {
+    fn pack_arguments_into_value(self, input: &[Value]) -> Value {
         match (self, input) {
             (JepsenValueLayout::TransferMap, [from, to, amount]) => Value::map([
                 ("from".into(), from.clone()),
@@ -275,7 +277,7 @@ fn transaction_event(
         timestamp_nanos: moment.and_then(|moment| moment.time),
         event_type: event_type_name(transaction.outcome, phase),
         process: match history.original_process_id(transaction.process) {
-            number if number < FIRST_UNNAMED_PROCESS_ID => EventProcess::Numbered(number),
+            number if number < FIRST_SYNTHETIC_PROCESS_ID => EventProcess::Numbered(number),
             _ => history
                 .explicit_process_name(transaction.process)
                 .map_or(EventProcess::Anonymous, EventProcess::Named),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::isolation::{InitialValue, SessionOrderScope};
+use crate::isolation::{InitialValue, LevelsRequiringSessionOrder};
 use crate::read::{HistoryContents, ImportedHistory, NetworkMessage};
 use crate::value::Value;
 
@@ -40,7 +40,7 @@ pub(super) fn write_header(history: &ImportedHistory, output: &mut String) {
             }
             InitialValue::InferredFromReads => printer.write_raw(",\"initial\":\"unstated\""),
         }
-        if conventions.sessions == SessionOrderScope::AllLevels {
+        if conventions.sessions == LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels {
             printer.write_raw(",\"sessions\":\"always\"");
         }
     }
@@ -69,12 +69,12 @@ impl EventPrinter<'_> {
     /// Starts another field of the current map.
     fn begin_map_field(&mut self, name: &str) {
         self.write_raw(if self.is_edn() { ", " } else { "," });
-        self.write_name(name);
+        self.write_keyword_or_string(name);
         self.write_key_separator();
     }
 
     /// Writes a name as an EDN keyword if possible, and otherwise as a string.
-    fn write_name(&mut self, name: &str) {
+    fn write_keyword_or_string(&mut self, name: &str) {
         let plain =
             |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'!' | b'?' | b'*');
         if self.is_edn() && !name.is_empty() && name.bytes().all(plain) {
@@ -88,7 +88,7 @@ impl EventPrinter<'_> {
     /// Writes one event.
     pub(super) fn write_event(&mut self, event: &OutputEvent<'_>) {
         self.write_raw("{");
-        self.write_name("index");
+        self.write_keyword_or_string("index");
         self.write_key_separator();
         self.write_number(event.index);
         if let Some(time) = event.timestamp_nanos {
@@ -96,28 +96,28 @@ impl EventPrinter<'_> {
             self.write_number(time);
         }
         self.begin_map_field("type");
-        self.write_name(event.event_type);
+        self.write_keyword_or_string(event.event_type);
         self.begin_map_field("process");
         match event.process {
             EventProcess::Numbered(process) => self.write_number(process),
             EventProcess::Named(name) => self.write_quoted(name),
             EventProcess::Anonymous => self.write_value(&Value::Nil),
-            EventProcess::Nemesis => self.write_name("nemesis"),
+            EventProcess::Nemesis => self.write_keyword_or_string("nemesis"),
         }
         if let Some(client) = event.client {
             self.begin_map_field("client");
             self.write_quoted(client);
         }
         self.begin_map_field("f");
-        self.write_name(&event.function);
+        self.write_keyword_or_string(&event.function);
         // Format detection recognises our EDN by its exact values, so they must come before any nested map.
         if self.is_edn() {
-            self.write_explicit_values(event);
+            self.write_input_and_output_fields(event);
         }
         if let Some(key) = event.key {
             self.begin_map_field("key");
             self.write_quoted(key);
-        } else if event.writes_null_key && !self.is_edn() {
+        } else if event.emits_key_even_if_null && !self.is_edn() {
             self.begin_map_field("key");
             self.write_value(&Value::Nil);
         }
@@ -129,7 +129,7 @@ impl EventPrinter<'_> {
             }
         }
         if !self.is_edn() {
-            self.write_explicit_values(event);
+            self.write_input_and_output_fields(event);
         }
         if event.ran_after_faults_healed {
             self.begin_map_field("final?");
@@ -165,8 +165,8 @@ impl EventPrinter<'_> {
         self.write_raw("}\n");
     }
 
-    fn write_explicit_values(&mut self, event: &OutputEvent<'_>) {
-        for (name, values) in [("input", &event.explicit_arguments), ("output", &event.explicit_results)] {
+    fn write_input_and_output_fields(&mut self, event: &OutputEvent<'_>) {
+        for (name, values) in [("input", &event.verbatim_input_values), ("output", &event.explicit_results)] {
             if let Some(values) = values {
                 self.begin_map_field(name);
                 self.write_list(values, Self::write_value);
@@ -179,7 +179,9 @@ impl EventPrinter<'_> {
         let Value::List(parts) = step else { return self.write_value(step) };
         let mut is_first = true;
         self.write_list(parts, |printer, part| match part {
-            Value::Text(function) if std::mem::take(&mut is_first) => printer.write_name(function),
+            Value::Text(function) if std::mem::take(&mut is_first) => {
+                printer.write_keyword_or_string(function)
+            }
             part => printer.write_value(part),
         });
     }
@@ -208,7 +210,7 @@ impl EventPrinter<'_> {
                 self.write_raw("}");
             }
             Value::List(items) => self.write_list(items, Self::write_value),
-            Value::Map(pairs) if self.can_write_map_directly(pairs) => {
+            Value::Map(pairs) if self.map_round_trips_unescaped(pairs) => {
                 self.write_raw("{");
                 for (index, (key, held)) in pairs.iter().enumerate() {
                     if index > 0 {
@@ -217,7 +219,7 @@ impl EventPrinter<'_> {
                     match key {
                         // The fields of a transfer are keywords in Jepsen's bank test.
                         Value::Text(word) if matches!(&**word, "from" | "to" | "amount") => {
-                            self.write_name(word)
+                            self.write_keyword_or_string(word)
                         }
                         Value::Text(word) => self.write_quoted(word),
                         other if self.is_edn() => self.write_value(other),
@@ -241,7 +243,7 @@ impl EventPrinter<'_> {
 
     /// Whether a map can be written directly and read back unchanged. It cannot if a key would be misread (numeric
     /// strings become numbers), or if it looks like a `word` or `map` escape.
-    fn can_write_map_directly(&self, pairs: &[(Value, Value)]) -> bool {
+    fn map_round_trips_unescaped(&self, pairs: &[(Value, Value)]) -> bool {
         let special = |key: &Value| matches!(key, Value::Text(text) if matches!(&**text, "word" | "map"));
         let is_name = |(key, _): &(Value, Value)| match key {
             Value::Text(text) => text.parse::<i64>().is_err(),

@@ -372,5 +372,5 @@ fn take_effect(call: &Invocation, state: &mut Value, past: &mut Vec<Value>) -> (
 /// How many histories to try: `deep` at full depth and a hundredth of that at quick depth, times `POTHOLES_ROUNDS` if it is set.
 pub fn rounds(deep: u32) -> u32 {
     let times = std::env::var("POTHOLES_ROUNDS").ok().and_then(|times| times.parse::<f64>().ok());
-    (f64::from(testkit::quick_or_deep(deep / 100, deep)) * times.unwrap_or(1.0)) as u32
+    (f64::from(testkit::pick_by_test_depth(deep / 100, deep)) * times.unwrap_or(1.0)) as u32
 }

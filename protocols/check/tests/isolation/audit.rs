@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use check::Outcome;
 use check::isolation::{
-    Anomaly, AnomalyFinding, AnomalyProof, CycleShape, Dependency, DependencyReason, ExpectedReadResult,
-    ExtraOrderingEdges, KeyDataType, MicroOp, ReadResult, TransactionHistory, VersionOrderCaseAnalysis,
+    Anomaly, AnomalyFinding, AnomalyProof, CycleShape, Dependency, DependencyReason, ExtraOrderingEdges,
+    KeyDataType, MicroOp, ReadExpectedWithinTransaction, ReadResult, TransactionHistory,
+    VersionOrderCaseAnalysis,
 };
 
 type Audit = Result<(), String>;
@@ -337,9 +338,9 @@ impl Auditor<'_> {
                     _ => return Err("no read there".into()),
                 };
                 match expected {
-                    ExpectedReadResult::Version(version) => sight[..] != [*version],
-                    ExpectedReadResult::List(list) => sight != *list,
-                    ExpectedReadResult::Ending(end) => !sight.ends_with(end),
+                    ReadExpectedWithinTransaction::Version(version) => sight[..] != [*version],
+                    ReadExpectedWithinTransaction::List(list) => sight != *list,
+                    ReadExpectedWithinTransaction::Ending(end) => !sight.ends_with(end),
                 }
             }
             (Anomaly::NonRepeatableRead, AnomalyProof::NotRepeated { transaction, first, second }) => {

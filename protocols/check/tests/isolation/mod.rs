@@ -12,8 +12,8 @@ pub mod oracle;
 pub mod source;
 
 use check::isolation::{
-    EventPosition, FormatConventions, KeyDataType, MicroOpInput, TransactionDraft, TransactionHistory,
-    TransactionHistoryBuilder,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, KeyDataType, TransactionDraft, TransactionHistory,
+    TransactionHistoryBuilder, TransactionStepInput,
 };
 use check::{Outcome, Value};
 
@@ -50,17 +50,19 @@ pub struct PlainHistory {
 
 impl PlainHistory {
     /// Converts it to the checker's representation.
-    pub fn build(&self, conventions: FormatConventions) -> TransactionHistory {
+    pub fn build(&self, conventions: HistoryFormatAssumptions) -> TransactionHistory {
         let objects = if self.lists { KeyDataType::Lists } else { KeyDataType::Registers };
         let mut builder = TransactionHistoryBuilder::new(objects, conventions);
         for (label, plain) in self.transactions.iter().enumerate() {
             let key = |key: u32| Value::from(key_name(key).as_str());
             let step = |act: &Act| match act {
                 Act::Write(at, value) if self.lists => {
-                    MicroOpInput::Append { key: key(*at), value: (*value).into() }
+                    TransactionStepInput::Append { key: key(*at), value: (*value).into() }
                 }
-                Act::Write(at, value) => MicroOpInput::Write { key: key(*at), value: (*value).into() },
-                Act::Read(at, sight) => MicroOpInput::Read {
+                Act::Write(at, value) => {
+                    TransactionStepInput::Write { key: key(*at), value: (*value).into() }
+                }
+                Act::Read(at, sight) => TransactionStepInput::Read {
                     key: key(*at),
                     seen: match sight {
                         Sight::Unknown => None,
@@ -75,8 +77,11 @@ impl PlainHistory {
             let draft = TransactionDraft {
                 label: label as u64,
                 process: plain.process,
-                began: plain.ran.map(|(began, _)| EventPosition::at_position(began)),
-                ended: plain.ran.filter(|_| known_end).map(|(_, ended)| EventPosition::at_position(ended)),
+                began: plain.ran.map(|(began, _)| EventPositionAndTimestamp::at_position(began)),
+                ended: plain
+                    .ran
+                    .filter(|_| known_end)
+                    .map(|(_, ended)| EventPositionAndTimestamp::at_position(ended)),
                 outcome: plain.outcome,
                 steps: plain.acts.iter().map(step).collect(),
             };
@@ -170,7 +175,7 @@ fn act(step: &str) -> Act {
 
 /// Parses a history and converts it with Jepsen's conventions.
 pub fn history(text: &str) -> TransactionHistory {
-    plain(text).build(FormatConventions::jepsen())
+    plain(text).build(HistoryFormatAssumptions::jepsen())
 }
 
 /// A small, portable pseudo-random number generator.

@@ -8,7 +8,7 @@ use syn::punctuated::Punctuated;
 use syn::{Error, Expr, Ident, LitStr, Token, parenthesized};
 
 /// The options that have a conventional value, which is where the standard layout keeps that part of a lab.
-const STANDARD_LAYOUT_OPTION_PATHS: &[(&str, &str)] = &[
+const DEFAULT_PATH_BY_OPTION: &[(&str, &str)] = &[
     ("about", "lab::ABOUT"),
     ("arrangement", "lab::canvas_layout"),
     ("by_hand", "client::to_user_command"),
@@ -43,7 +43,7 @@ pub const LAB_METADATA_OPTIONS: &[&str] =
 pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "quiet", "roles"];
 
 /// The remaining options, which also need a value.
-const OTHER_VALUED_OPTIONS: &[&str] = &[
+const OTHER_OPTIONS_REQUIRING_VALUE: &[&str] = &[
     "bend",
     "clients",
     "code_words",
@@ -100,7 +100,7 @@ impl Parse for ProtocolOptions {
             }
         }
         if let Some(span) = layout {
-            for (name, path) in STANDARD_LAYOUT_OPTION_PATHS {
+            for (name, path) in DEFAULT_PATH_BY_OPTION {
                 if !values.contains_key(*name) && !omitted.iter().any(|omitted| omitted == name) {
                     values.insert((*name).to_owned(), tokenize_with_span(path, span)?);
                 }
@@ -112,9 +112,13 @@ impl Parse for ProtocolOptions {
 
 /// Parses the `= value` after an option's name. Without one, the option takes its conventional value.
 fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<TokenStream> {
-    let mut known =
-        [&standard_layout_option_names(), LAB_METADATA_OPTIONS, LIST_VALUED_OPTIONS, OTHER_VALUED_OPTIONS]
-            .concat();
+    let mut known = [
+        &standard_layout_option_names(),
+        LAB_METADATA_OPTIONS,
+        LIST_VALUED_OPTIONS,
+        OTHER_OPTIONS_REQUIRING_VALUE,
+    ]
+    .concat();
     if !known.iter().any(|known| name == known) {
         known.sort_unstable();
         let known = known.join(", ");
@@ -132,11 +136,11 @@ fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<Token
 }
 
 fn standard_layout_option_names() -> Vec<&'static str> {
-    STANDARD_LAYOUT_OPTION_PATHS.iter().map(|(name, _)| *name).collect()
+    DEFAULT_PATH_BY_OPTION.iter().map(|(name, _)| *name).collect()
 }
 
 fn standard_layout_path_for(name: &Ident) -> Option<&'static str> {
-    STANDARD_LAYOUT_OPTION_PATHS.iter().find(|(part, _)| name == part).map(|(_, path)| *path)
+    DEFAULT_PATH_BY_OPTION.iter().find(|(part, _)| name == part).map(|(_, path)| *path)
 }
 
 /// Tokenises `code` so that an error in it, such as a missing module, points at the option that asked for it.

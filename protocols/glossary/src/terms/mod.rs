@@ -18,7 +18,7 @@ mod trust;
 use crate::Term;
 
 /// Real systems, whose names lead to the labs that model their ideas.
-pub const REAL_SYSTEM_TERMS: &[Term] = systems::TERMS;
+pub const REAL_WORLD_SYSTEM_NAMES: &[Term] = systems::TERMS;
 
 pub(crate) const TERMS_BY_TOPIC: &[&[Term]] = &[
     basics::TERMS,

@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 /// The maximum size of a diagram that Mermaid renders, in bytes (its `maxTextSize`).
 pub const MAX_DIAGRAM_BYTES: u64 = 50_000;
 /// A lower bound on the bytes per line, used to reject an oversized diagram before formatting it.
-const MIN_LINE_BYTES: u64 = 12;
+const MIN_BYTES_PER_DIAGRAM_LINE: u64 = 12;
 
 /// One line of the diagram, with its sort key.
 struct DiagramLine {
@@ -34,7 +34,7 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
     let lanes = part.selected_lanes(trace);
     let mut lines: Vec<DiagramLine> = Vec::new();
     add_messages(source, part, &mut lines)?;
-    add_fact_notes(source, part, &mut lines);
+    add_diagram_notes_for_facts(source, part, &mut lines);
     add_result_notes(source, part, &mut lines);
     if let (Some(first), Some(last)) = (lanes.first(), lanes.last()) {
         for mark in part.included_command_marks(trace).filter(|mark| part.includes_event(mark.event)) {
@@ -85,8 +85,8 @@ fn add_messages(
     };
     let drawn = drawn.filter(|(_, arrow)| !arrow.routine || is_selected(arrow));
     let count = drawn.clone().count() as u64;
-    if count > MAX_DIAGRAM_BYTES / MIN_LINE_BYTES {
-        let most = MAX_DIAGRAM_BYTES / MIN_LINE_BYTES;
+    if count > MAX_DIAGRAM_BYTES / MIN_BYTES_PER_DIAGRAM_LINE {
+        let most = MAX_DIAGRAM_BYTES / MIN_BYTES_PER_DIAGRAM_LINE;
         return Err(ExportError::TooMuch { format: "Mermaid", what: "messages", count, most });
     }
     for (_, arrow) in drawn {
@@ -115,13 +115,17 @@ fn add_messages(
     Ok(())
 }
 
-fn add_fact_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &mut Vec<DiagramLine>) {
+fn add_diagram_notes_for_facts(
+    source: &ExportSource<'_>,
+    part: &ExportSelection,
+    lines: &mut Vec<DiagramLine>,
+) {
     let trace = source.trace;
     let range = part.event_indices(trace);
     let (first, last) = (EventId(range.start as u64), EventId(range.end as u64));
     let facts = trace
         .facts
-        .range(trace.facts.first_index_from_event(first)..trace.facts.first_index_from_event(last));
+        .range(trace.facts.first_index_at_or_after(first)..trace.facts.first_index_at_or_after(last));
     let told = facts
         .filter(|fact| fact.matters && part.includes_actor(fact.actor) && part.includes_event(fact.event));
     lines.extend(told.map(|fact| DiagramLine {

@@ -466,7 +466,7 @@ impl SvgWriter<'_> {
         }
         let facts = trace
             .facts
-            .range(trace.facts.first_index_from_event(first)..trace.facts.first_index_from_event(last));
+            .range(trace.facts.first_index_at_or_after(first)..trace.facts.first_index_at_or_after(last));
         let facts = facts.filter(|fact| fact.matters && self.selection.includes_event(fact.event));
         let facts: Vec<_> = facts.take(MAX_EVENT_MARKERS).collect();
         for fact in facts {

@@ -24,13 +24,13 @@ enum AdversaryMove {
     /// Replaces any partition with one that leaves the target in a minority.
     Isolate,
     /// Replaces any partition with one between the target and a single peer.
-    CutLink,
+    PartitionFromOnePeer,
     /// Replaces any partition with one that blocks only what the target sends.
     BlockOutgoing,
     /// Like [`AdversaryMove::Isolate`], but messages wait at the boundary and arrive, stale, when it ends.
     HoldMessages,
     /// Ends any partition.
-    Reconnect,
+    HealPartition,
     /// Crashes the target, losing its unsynced writes, and restarts it.
     Crash,
     /// Crashes and restarts every node, as a power failure would.
@@ -54,9 +54,9 @@ enum AdversaryMove {
 const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
     (AdversaryMove::Isolate, FaultClass::Partition, 8),
     (AdversaryMove::HoldMessages, FaultClass::Delay, 4),
-    (AdversaryMove::CutLink, FaultClass::Partition, 2),
+    (AdversaryMove::PartitionFromOnePeer, FaultClass::Partition, 2),
     (AdversaryMove::BlockOutgoing, FaultClass::OneWayPartition, 1),
-    (AdversaryMove::Reconnect, FaultClass::Partition, 2),
+    (AdversaryMove::HealPartition, FaultClass::Partition, 2),
     (AdversaryMove::Crash, FaultClass::Crash, 4),
     (AdversaryMove::CrashAll, FaultClass::Crash, 1),
     (AdversaryMove::Pause, FaultClass::Pause, 1),
@@ -69,7 +69,7 @@ const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
 ];
 
 /// The timers with which a standard client gives up on a request, and sends its next one.
-const CLIENT_TIMER_NAMES: [&str; 2] = ["give-up", "think"];
+const CLIENT_TIMEOUT_AND_THINK_TIMERS: [&str; 2] = ["give-up", "think"];
 
 /// One randomly drawn fault policy, and its state in a run.
 pub(super) struct Adversary {
@@ -82,13 +82,13 @@ pub(super) struct Adversary {
     node_count: u16,
     client_count: u16,
     /// The probability, in basis points, that a fault is accompanied by an immediate client request.
-    forced_request_chance_basis_points: u32,
+    request_with_fault_basis_points: u32,
     /// The command that would end the current partition, if there is one.
     reconnect_command: Option<Command>,
     /// Triggers are ignored until then, so that the cluster can make progress.
     ignore_triggers_until: Time,
     /// If no trigger has caused a move by then, the adversary makes a random one.
-    random_move_deadline: Time,
+    fallback_random_move_at: Time,
 }
 
 impl Adversary {
@@ -100,7 +100,7 @@ impl Adversary {
         let weighted =
             |(kind, _, weight): &(AdversaryMove, FaultClass, usize)| std::iter::repeat_n(*kind, *weight);
         // As in swarm testing, each policy omits some moves, so that they cannot mask the others.
-        let mut swarm = KeyedRng::new(policy_seed, RandomPurpose::Chaos, 0, 0, 0);
+        let mut swarm = KeyedRng::new(policy_seed, RandomPurpose::RandomFaultInjection, 0, 0, 0);
         let mut weighted_moves: Vec<AdversaryMove> = allowed()
             .filter(|(.., weight)| swarm.random_below(*weight as u64 + 2) > 1)
             .flat_map(weighted)
@@ -109,7 +109,7 @@ impl Adversary {
             weighted_moves = allowed().flat_map(weighted).collect();
         }
         let now = execution.now();
-        let can_prompt = CLIENT_TIMER_NAMES.iter().all(|name| run.lab().timers().contains(name));
+        let can_prompt = CLIENT_TIMEOUT_AND_THINK_TIMERS.iter().all(|name| run.lab().timers().contains(name));
         let undo = |timed: &TimedCommand| match timed.command {
             Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. } => {
                 Some(Some(Command::Mend(None)))
@@ -124,7 +124,7 @@ impl Adversary {
             can_delay: faults.contains(&FaultClass::Delay),
             node_count: run.lab().population(&run.parameters).nodes,
             client_count: run.lab().population(&run.parameters).clients,
-            forced_request_chance_basis_points: if can_prompt {
+            request_with_fault_basis_points: if can_prompt {
                 pick_random(&[0, 5_000, 10_000], &mut swarm)
             } else {
                 0
@@ -137,7 +137,7 @@ impl Adversary {
                 .find_map(undo)
                 .flatten(),
             ignore_triggers_until: now,
-            random_move_deadline: now + Span::millis(rng.random_between(1, 1_500)),
+            fallback_random_move_at: now + Span::millis(rng.random_between(1, 1_500)),
             rng,
         }
     }
@@ -151,38 +151,38 @@ impl Adversary {
         let reaction = triggers.iter().find_map(|trigger| self.choose_move_for_trigger(trigger));
         let (kind, target, trigger) = match reaction {
             Some(reaction) => reaction,
-            None if now >= self.random_move_deadline => {
+            None if now >= self.fallback_random_move_at => {
                 let (kind, target) = (pick_random(&self.weighted_moves, &mut self.rng), self.random_node());
                 (kind, target, triggers.last().copied())
             }
             None => return,
         };
-        let at = execution.next_command_moment();
+        let at = execution.position_for_new_command();
         let mut commands = self.commands_for_move(kind, target, trigger, at);
         if commands.is_empty() {
             return;
         }
-        let mut pace = KeyedRng::new(self.policy_seed, RandomPurpose::Chaos, 1, 0, 0);
+        let mut pace = KeyedRng::new(self.policy_seed, RandomPurpose::RandomFaultInjection, 1, 0, 0);
         let (rest, idle) =
             (pick_random(&[30, 100, 300, 600], &mut pace), pick_random(&[600, 1_200, 2_400], &mut pace));
         self.ignore_triggers_until = now + Span::millis(self.rng.random_below(rest));
-        self.random_move_deadline =
+        self.fallback_random_move_at =
             self.ignore_triggers_until + Span::millis(self.rng.random_between(idle / 4, idle));
-        if self.rng.random_bool_basis_points(self.forced_request_chance_basis_points) {
-            commands.extend(self.force_client_request(target, execution, at));
+        if self.rng.random_bool_basis_points(self.request_with_fault_basis_points) {
+            commands.extend(self.force_new_request_from_client(target, execution, at));
         }
         execution.add_commands(commands);
     }
 
     /// Makes the client that last talked to `node` send a new request now, giving up on any that is still open. A node that has
     /// just been isolated then gets a request that the other nodes do not see.
-    fn force_client_request(
+    fn force_new_request_from_client(
         &self,
         node: ActorId,
         execution: &RunExecution,
         at: RunPosition,
     ) -> Vec<TimedCommand> {
-        let ([give_up, think], story) = (CLIENT_TIMER_NAMES, &execution.trace().story);
+        let ([give_up, think], story) = (CLIENT_TIMEOUT_AND_THINK_TIMERS, &execution.trace().story);
         let mut recent = story.arrows.range(story.arrows.len().saturating_sub(1_000)..).rev();
         let Some(client) =
             recent.find(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from)
@@ -203,8 +203,9 @@ impl Adversary {
         &mut self,
         trigger: &FaultTrigger,
     ) -> Option<(AdversaryMove, ActorId, Option<FaultTrigger>)> {
-        let mut rule = KeyedRng::new(self.policy_seed, RandomPurpose::Chaos, 2, trigger.activity_hash, 0);
-        let odds: &[u32] = match trigger.is_routine {
+        let mut rule =
+            KeyedRng::new(self.policy_seed, RandomPurpose::RandomFaultInjection, 2, trigger.activity_hash, 0);
+        let odds: &[u32] = match trigger.is_recently_repeated_activity {
             true => &[0, 0, 0, 0, 0, 0, 200, 1_000],
             false => &[0, 0, 0, 0, 2_000, 5_000, 8_000, 10_000],
         };
@@ -217,7 +218,7 @@ impl Adversary {
         } else {
             pick_random(&self.weighted_moves, &mut self.rng)
         };
-        let peer = trigger.sent_message.map(|message| message.to).filter(|peer| peer.is_node());
+        let peer = trigger.triggering_sent_message.map(|message| message.to).filter(|peer| peer.is_node());
         let target = match (aim, peer) {
             (0..5, _) if trigger.actor.is_node() => trigger.actor,
             (5..7, Some(peer)) => peer,
@@ -257,20 +258,21 @@ impl Adversary {
         at: RunPosition,
     ) -> Vec<TimedCommand> {
         let (who, mut peers) = (ActorSelector::Actor(target), self.shuffled_peers(target));
-        let message = trigger.and_then(|trigger| trigger.sent_message).map(|message| MessageSelector {
-            from: Some(ActorSelector::Actor(message.from)),
-            to: Some(ActorSelector::Actor(message.to)),
-            kind: Some(message.kind.into()),
-            number: 1,
-        });
+        let message =
+            trigger.and_then(|trigger| trigger.triggering_sent_message).map(|message| MessageSelector {
+                from: Some(ActorSelector::Actor(message.from)),
+                to: Some(ActorSelector::Actor(message.to)),
+                kind: Some(message.kind.into()),
+                number: 1,
+            });
         let late = Span::millis(self.rng.random_between(50, 1_500));
         let commands = match (kind, message) {
             (
                 AdversaryMove::Isolate
                 | AdversaryMove::HoldMessages
-                | AdversaryMove::CutLink
+                | AdversaryMove::PartitionFromOnePeer
                 | AdversaryMove::BlockOutgoing
-                | AdversaryMove::Reconnect,
+                | AdversaryMove::HealPartition,
                 _,
             ) => self.replace_partition(kind, who, peers),
             (AdversaryMove::Crash, _) => return self.crash_and_restart_commands(who, at).into(),
@@ -324,7 +326,7 @@ impl Adversary {
         mut peers: Vec<ActorSelector>,
     ) -> Vec<Command> {
         let mut commands: Vec<Command> = self.reconnect_command.take().into_iter().collect();
-        if kind == AdversaryMove::Reconnect || peers.is_empty() {
+        if kind == AdversaryMove::HealPartition || peers.is_empty() {
             return commands;
         }
         // In a cluster of five or more, some peers may join the target's minority.
@@ -347,7 +349,7 @@ impl Adversary {
             AdversaryMove::BlockOutgoing => {
                 commands.push(Command::CutOneWay { from: minority, to: peers, span: None })
             }
-            AdversaryMove::CutLink => {
+            AdversaryMove::PartitionFromOnePeer => {
                 commands.push(Command::Cut { groups: vec![minority, peers[..1].to_vec()], span: None })
             }
             _ => commands.push(Command::Cut { groups: vec![minority], span: None }),

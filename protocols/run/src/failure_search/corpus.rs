@@ -1,6 +1,6 @@
 //! The states that earlier runs reached first, from which the search continues.
 
-use super::origin::ExplorationStartPoint;
+use super::origin::ExplorationBranchPoint;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
@@ -13,23 +13,23 @@ const MAX_RUNS_FOR_RARE_FEATURE: u32 = 6;
 /// The number of random entries that are compared when choosing the state to continue from.
 const SELECTION_TOURNAMENT_SIZE: u64 = 32;
 /// How many of a state's rarest features are remembered.
-const MAX_RARE_FEATURES: usize = 64;
+const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 
 #[derive(Clone, Copy, Default)]
-struct FeatureRunCounter {
+struct RunsReachingFeature {
     /// The number of runs that have reached the feature.
-    run_count: u32,
+    runs_reaching_feature: u32,
     last_run_number: u32,
 }
 
 /// A moment in a run, with the abstract state features that first appeared in the run at that moment.
-pub(super) struct VisitedState {
-    pub at: sim::RunPosition,
+pub(super) struct NovelStateMoment {
+    pub run_position: sim::RunPosition,
     pub novelty_feature_hashes: Vec<u32>,
 }
 
 struct CorpusEntry {
-    origin: Arc<ExplorationStartPoint>,
+    exploration_start_point: Arc<ExplorationBranchPoint>,
     /// The policy of the adversary that led here.
     adversary_policy_seed: u64,
     /// The features that were the rarest when the state was reached.
@@ -40,7 +40,7 @@ struct CorpusEntry {
 
 /// States worth continuing from, and how often each feature has been seen.
 pub(super) struct ExplorationCorpus {
-    feature_counters: Vec<FeatureRunCounter>,
+    feature_counters: Vec<RunsReachingFeature>,
     run_count: u32,
     entries: Vec<CorpusEntry>,
 }
@@ -48,7 +48,7 @@ pub(super) struct ExplorationCorpus {
 impl ExplorationCorpus {
     pub fn new() -> Self {
         Self {
-            feature_counters: vec![FeatureRunCounter::default(); FEATURE_COUNTER_SLOTS],
+            feature_counters: vec![RunsReachingFeature::default(); FEATURE_COUNTER_SLOTS],
             run_count: 0,
             entries: Vec::new(),
         }
@@ -59,7 +59,8 @@ impl ExplorationCorpus {
         let rarity = |feature: &u32| {
             (1 << 24)
                 / u64::from(
-                    self.feature_counters[feature_counter_index(*feature)].run_count + entry.use_count,
+                    self.feature_counters[counter_slot_for_feature(*feature)].runs_reaching_feature
+                        + entry.use_count,
                 )
                 .pow(2)
                 .max(1)
@@ -69,28 +70,29 @@ impl ExplorationCorpus {
     }
 
     /// Counts the features that one run reached, and keeps its rare states. `origin_at` describes a moment of that run.
-    pub fn record_run(
+    pub fn record_features_and_rare_states(
         &mut self,
-        visits: Vec<VisitedState>,
+        visits: Vec<NovelStateMoment>,
         adversary_policy_seed: u64,
-        origin_at: impl Fn(sim::RunPosition) -> Arc<ExplorationStartPoint>,
+        origin_at: impl Fn(sim::RunPosition) -> Arc<ExplorationBranchPoint>,
     ) {
         self.run_count += 1;
-        for VisitedState { at, mut novelty_feature_hashes } in visits {
+        for NovelStateMoment { run_position, mut novelty_feature_hashes } in visits {
             novelty_feature_hashes.retain(|feature| {
-                let counter = &mut self.feature_counters[feature_counter_index(*feature)];
+                let counter = &mut self.feature_counters[counter_slot_for_feature(*feature)];
                 let is_new_to_run =
                     std::mem::replace(&mut counter.last_run_number, self.run_count) != self.run_count;
-                counter.run_count += u32::from(is_new_to_run);
-                is_new_to_run && counter.run_count <= MAX_RUNS_FOR_RARE_FEATURE
+                counter.runs_reaching_feature += u32::from(is_new_to_run);
+                is_new_to_run && counter.runs_reaching_feature <= MAX_RUNS_FOR_RARE_FEATURE
             });
             if !novelty_feature_hashes.is_empty() {
-                novelty_feature_hashes
-                    .sort_by_key(|feature| self.feature_counters[feature_counter_index(*feature)].run_count);
-                novelty_feature_hashes.truncate(MAX_RARE_FEATURES);
+                novelty_feature_hashes.sort_by_key(|feature| {
+                    self.feature_counters[counter_slot_for_feature(*feature)].runs_reaching_feature
+                });
+                novelty_feature_hashes.truncate(MAX_RARE_FEATURES_PER_STATE);
                 novelty_feature_hashes.shrink_to_fit();
                 self.entries.push(CorpusEntry {
-                    origin: origin_at(at),
+                    exploration_start_point: origin_at(run_position),
                     adversary_policy_seed,
                     rare_feature_hashes: novelty_feature_hashes,
                     use_count: 0,
@@ -106,16 +108,19 @@ impl ExplorationCorpus {
     }
 
     /// Picks a promising state to continue from, and returns it with the policy that led there.
-    pub fn choose_origin(&mut self, draw: &mut KeyedRng) -> Option<(Arc<ExplorationStartPoint>, u64)> {
+    pub fn choose_start_point_and_policy(
+        &mut self,
+        draw: &mut KeyedRng,
+    ) -> Option<(Arc<ExplorationBranchPoint>, u64)> {
         let count = self.entries.len() as u64;
         let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
         let best = sample.max_by_key(|at| self.rarity_score(&self.entries[*at]))?;
         let entry = &mut self.entries[best];
         entry.use_count += 1;
-        Some((Arc::clone(&entry.origin), entry.adversary_policy_seed))
+        Some((Arc::clone(&entry.exploration_start_point), entry.adversary_policy_seed))
     }
 }
 
-fn feature_counter_index(feature: u32) -> usize {
+fn counter_slot_for_feature(feature: u32) -> usize {
     feature as usize % FEATURE_COUNTER_SLOTS
 }

@@ -45,21 +45,21 @@ pub struct FailureSearch {
     recorded_job_count: u64,
     out_of_order_results: SortedMap<u64, SearchJobResult>,
     simulated_event_count: u64,
-    failures: Vec<FoundFailure>,
+    failures: Vec<ViolatingRun>,
     /// The first failure, which is the answer until a shrunken one replaces it.
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// After the first failure, the search stops at this many runs or events, whichever comes first.
-    post_failure_run_event_limits: Option<(u64, u64)>,
+    run_event_caps_after_failure: Option<(u64, u64)>,
     /// Set for the built-in labs. Their [candidates](CandidateRunGenerator::candidate_run) shrink best, because they use every class of fault.
     prefers_generated_runs: bool,
     /// The failures that remain to be shrunk, last first.
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
     /// Failures that were shrunk with their own seed only, and how many have been tried with other seeds.
-    shrinkers_without_reseeding: Vec<Shrinker>,
+    shrinkers_using_original_seed: Vec<Shrinker>,
     reseeded_shrinker_count: usize,
     /// The events that shrinking has simulated, and the number after which it takes up no further failure.
-    shrink_events_spent: u64,
+    events_simulated_while_shrinking: u64,
     shrink_event_budget: u64,
     smallest_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// The requested values of the settings that were replaced by quicker ones.
@@ -69,7 +69,7 @@ pub struct FailureSearch {
 }
 
 /// A run that violated the guarantee.
-struct FoundFailure {
+struct ViolatingRun {
     job_number: u64,
     run: Run,
     violation: FoundViolation,
@@ -79,11 +79,11 @@ struct FoundFailure {
 /// How many failures are shrunk: those with the fewest commands, and then the earliest of the rest.
 const SMALLEST_AND_EARLIEST_SHRINK_QUOTAS: [usize; 2] = [4, 2];
 /// How many of those are then tried with other seeds.
-const MAX_RESEEDED_FAILURES: usize = 2;
+const MAX_FAILURES_TO_RESEED: usize = 2;
 /// The event budget for shrinking a built-in protocol's failures.
 const SHRINK_EVENT_BUDGET: u64 = 3_000_000;
 /// An event of a learner's program takes about this many times as long to simulate as one of a built-in protocol.
-const USER_PROGRAM_SLOWDOWN_FACTOR: u64 = 15;
+const USER_PROGRAM_EVENT_COST_RATIO: u64 = 15;
 /// The same factor for an external program, whose every event is a step of a real process.
 const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
 /// After a failure in run `n`, the search continues to run `2 n` plus this at most.
@@ -98,7 +98,7 @@ impl FailureSearch {
         let slowdown = if base.has_external_program() {
             EXTERNAL_PROGRAM_SLOWDOWN_FACTOR
         } else if runs_program {
-            USER_PROGRAM_SLOWDOWN_FACTOR
+            USER_PROGRAM_EVENT_COST_RATIO
         } else {
             1
         };
@@ -111,13 +111,13 @@ impl FailureSearch {
             simulated_event_count: 0,
             failures: Vec::new(),
             first_failure: None,
-            post_failure_run_event_limits: None,
+            run_event_caps_after_failure: None,
             prefers_generated_runs: !runs_program,
             failures_to_shrink: Vec::new(),
             current_shrinker: None,
-            shrinkers_without_reseeding: Vec::new(),
+            shrinkers_using_original_seed: Vec::new(),
             reseeded_shrinker_count: 0,
-            shrink_events_spent: 0,
+            events_simulated_while_shrinking: 0,
             shrink_event_budget: SHRINK_EVENT_BUDGET / slowdown,
             smallest_failure: None,
             original_setting_values,
@@ -132,7 +132,9 @@ impl FailureSearch {
 
     /// The next run to try. Returns `None` if the search wants no more, or first needs the results of earlier jobs.
     pub fn next_job(&mut self) -> Option<SearchJob> {
-        let job = self.needs_more_jobs().then(|| self.planner.take_job(self.next_job_number))??;
+        let job = self
+            .needs_more_jobs()
+            .then(|| self.planner.take_job_discarding_earlier(self.next_job_number))??;
         self.next_job_number += 1;
         Some(job)
     }
@@ -141,7 +143,7 @@ impl FailureSearch {
     /// each other, so prefer [`FailureSearch::next_job`].
     pub fn claim_attempt_number(&mut self) -> Option<u64> {
         let number = self.needs_more_jobs().then_some(self.next_job_number)?;
-        self.planner.take_job(number);
+        self.planner.take_job_discarding_earlier(number);
         self.next_job_number += 1;
         Some(number)
     }
@@ -150,12 +152,12 @@ impl FailureSearch {
         let in_progress = self.next_job_number.saturating_sub(self.recorded_job_count);
         !self.is_shrinking()
             && self
-                .post_failure_run_event_limits
-                .is_none_or(|(runs, _)| self.runs_toward_limit() + in_progress < runs)
+                .run_event_caps_after_failure
+                .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
     }
 
-    /// The recorded runs that count towards `post_failure_run_event_limits`.
-    fn runs_toward_limit(&self) -> u64 {
+    /// The recorded runs that count towards `run_event_caps_after_failure`.
+    fn runs_toward_post_failure_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
     }
 
@@ -171,7 +173,7 @@ impl FailureSearch {
 
     /// Hands in the result of a job. Results may arrive in any order.
     pub fn record_job_result(&mut self, result: SearchJobResult) {
-        self.out_of_order_results.insert(result.attempt.number, result);
+        self.out_of_order_results.insert(result.attempt_result.number, result);
         while !self.is_shrinking()
             && let Some(result) = self.out_of_order_results.remove(&self.recorded_job_count)
         {
@@ -184,19 +186,19 @@ impl FailureSearch {
                 let made = ShrinkStats { before: run.commands.len(), after: run.commands.len(), attempts: 0 };
                 self.first_failure.get_or_insert_with(|| (run.clone(), broken.clone(), made));
                 let limit = (
-                    2 * self.runs_toward_limit() + EXTRA_RUNS_AFTER_FAILURE,
+                    2 * self.runs_toward_post_failure_limit() + EXTRA_RUNS_AFTER_FAILURE,
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
-                self.post_failure_run_event_limits.get_or_insert(limit);
-                self.failures.push(FoundFailure {
+                self.run_event_caps_after_failure.get_or_insert(limit);
+                self.failures.push(ViolatingRun {
                     job_number: attempt.number,
                     run,
                     violation: broken,
                     is_generated_run,
                 });
             }
-            if self.post_failure_run_event_limits.is_some_and(|(runs, events)| {
-                self.runs_toward_limit() >= runs || self.simulated_event_count >= events
+            if self.run_event_caps_after_failure.is_some_and(|(runs, events)| {
+                self.runs_toward_post_failure_limit() >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
             }
@@ -232,7 +234,7 @@ impl FailureSearch {
     }
 
     fn start_next_shrinker(&mut self) {
-        if self.shrink_events_spent > self.shrink_event_budget {
+        if self.events_simulated_while_shrinking > self.shrink_event_budget {
             return;
         }
         self.current_shrinker =
@@ -240,15 +242,15 @@ impl FailureSearch {
         let commands_left = self.smallest_failure.as_ref().map_or(usize::MAX, |(.., made)| made.after);
         if self.current_shrinker.is_none()
             && commands_left > 1
-            && self.reseeded_shrinker_count < MAX_RESEEDED_FAILURES
+            && self.reseeded_shrinker_count < MAX_FAILURES_TO_RESEED
         {
             self.reseeded_shrinker_count += 1;
-            let smallest = (0..self.shrinkers_without_reseeding.len()).min_by_key(|at| {
-                let shrink = &self.shrinkers_without_reseeding[*at];
+            let smallest = (0..self.shrinkers_using_original_seed.len()).min_by_key(|at| {
+                let shrink = &self.shrinkers_using_original_seed[*at];
                 (shrink.stats().after, shrink.smallest_run().end)
             });
-            self.current_shrinker = smallest.map(|at| self.shrinkers_without_reseeding.remove(at));
-            self.current_shrinker.iter_mut().for_each(Shrinker::enable_reseeding);
+            self.current_shrinker = smallest.map(|at| self.shrinkers_using_original_seed.remove(at));
+            self.current_shrinker.iter_mut().for_each(Shrinker::continue_with_other_seeds);
         }
     }
 
@@ -271,10 +273,10 @@ impl FailureSearch {
         let Some(mut shrink) = self.current_shrinker.take() else { return self.is_done() };
         let before = shrink.simulated_event_count();
         let is_done = shrink.advance_and_check_done(max_events);
-        self.shrink_events_spent += shrink.simulated_event_count() - before;
+        self.events_simulated_while_shrinking += shrink.simulated_event_count() - before;
         // Other seeds can be tried almost without end, and gain little.
-        let is_exhausted =
-            shrink.is_reseeding_enabled() && self.shrink_events_spent > 2 * self.shrink_event_budget;
+        let is_exhausted = shrink.is_reseeding_enabled()
+            && self.events_simulated_while_shrinking > 2 * self.shrink_event_budget;
         if !is_done && !is_exhausted {
             self.current_shrinker = Some(shrink);
             return false;
@@ -286,7 +288,7 @@ impl FailureSearch {
             self.smallest_failure = Some(shrunk_failure(&shrink));
         }
         if !shrink.is_reseeding_enabled() {
-            self.shrinkers_without_reseeding.push(shrink);
+            self.shrinkers_using_original_seed.push(shrink);
         }
         self.start_next_shrinker();
         self.is_done()
@@ -368,7 +370,7 @@ fn with_fastest_settings(run: &Run) -> (Run, Vec<(&'static str, String)>) {
 }
 
 /// Sorts by size, then by the time of the violation, then by job number.
-fn sort_failures(failures: &mut [FoundFailure], size: &dyn Fn(&Run) -> usize) {
+fn sort_failures(failures: &mut [ViolatingRun], size: &dyn Fn(&Run) -> usize) {
     failures.sort_by_key(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
 }
 

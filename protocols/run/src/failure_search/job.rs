@@ -1,12 +1,12 @@
 //! One run of a search. A job can be done on any thread, and in slices.
 
 use super::adversary::Adversary;
-use super::corpus::VisitedState;
-use super::novelty::StateFeatureSampler;
-use super::origin::ExplorationStartPoint;
+use super::corpus::NovelStateMoment;
+use super::novelty::NewStateFeatureExtractor;
+use super::origin::ExplorationBranchPoint;
 use super::single_faults::{self, SingleFaultCandidate};
 use super::trigger::TriggerWatcher;
-use super::{CandidateRunGenerator, GoalCheckedExecution, SearchAttemptResult, SearchGoal};
+use super::{CandidateRunGenerator, ExecutionUntilViolation, SearchAttemptResult, SearchGoal};
 use crate::report::RunExecution;
 use crate::run::Run;
 use sim::command::{Command, TimedCommand};
@@ -15,28 +15,28 @@ use sim::time::{RunPosition, Span, Time};
 use std::sync::Arc;
 
 /// An adversary stops after this many events, or when the run has this many commands.
-const MAX_EXPLORATION_EVENTS: u64 = 50_000;
+const MAX_EVENTS_PER_ADVERSARY_RUN: u64 = 50_000;
 const MAX_EXPLORATION_COMMANDS: usize = 400;
 /// The cluster's state is sampled this often, and after every trigger that is not routine.
 const STATE_SAMPLE_INTERVAL: Span = Span::millis(200);
 
 /// The run that a search job is to execute, according to its strategy.
-pub(super) enum SearchJobPlan {
+pub(super) enum RunToExecute {
     /// The [`CandidateRunGenerator::candidate_run`] with this number.
     GeneratedRun(CandidateRunGenerator, u64),
     SingleFault(SingleFaultCandidate),
-    Exploration(ExplorationPlan),
+    Exploration(AdversaryRunPlan),
 }
 
 /// A run that continues from an origin under an adversary, and then recovers.
-pub(super) struct ExplorationPlan {
-    pub origin: Arc<ExplorationStartPoint>,
+pub(super) struct AdversaryRunPlan {
+    pub start_point: Arc<ExplorationBranchPoint>,
     pub adversary_policy_seed: u64,
     pub rng: KeyedRng,
     /// How long the adversary is active.
     pub adversary_active_duration: Span,
     /// How long clients use the cluster after all faults have healed.
-    pub recovery_duration: Span,
+    pub workload_duration_after_heal: Span,
 }
 
 /// An [`Exploration`] in progress.
@@ -44,66 +44,66 @@ struct ActiveExploration {
     execution: RunExecution,
     trigger_watcher: TriggerWatcher,
     adversary: Adversary,
-    feature_sampler: StateFeatureSampler,
+    feature_sampler: NewStateFeatureExtractor,
     /// When the adversary stops.
     faults_end_at: Time,
     next_sample_at: Time,
 }
 
 enum SearchJobPhase {
-    Planned,
+    NotStarted,
     /// Replaying to the origin.
-    ReplayingToOrigin(RunExecution),
+    ReplayingToStartPoint(RunExecution),
     Exploring(Box<ActiveExploration>),
     /// Running to the end with no further commands, while checking the goal.
-    CheckingGoal(GoalCheckedExecution),
+    CheckingGoal(ExecutionUntilViolation),
     /// Replaying a failure from the start, exactly as a user would.
-    ConfirmingFailure(GoalCheckedExecution),
+    ReplayingToConfirmFailure(ExecutionUntilViolation),
     Done,
 }
 
 /// A run that [`FailureSearch::next_job`](super::FailureSearch::next_job) has asked for.
 pub struct SearchJob {
     goal: SearchGoal,
-    plan: SearchJobPlan,
+    plan: RunToExecute,
     phase: SearchJobPhase,
     /// The number of events that were replayed to reach the origin. They are not charged to this job.
-    events_before_origin: u64,
+    events_replayed_to_start_point: u64,
     result: SearchJobResult,
 }
 
 /// What a [`SearchJob`] found, for [`FailureSearch::record_job_result`](super::FailureSearch::record_job_result).
 pub struct SearchJobResult {
-    pub(super) attempt: SearchAttemptResult,
+    pub(super) attempt_result: SearchAttemptResult,
     /// The states that the job visited, if it was an exploration.
-    pub(super) exploration_record: Option<ExplorationRecord>,
+    pub(super) exploration_record: Option<StatesVisitedByExploration>,
     /// The single faults of the base run. Only job 0 lists them.
     pub(super) base_run_single_faults: Vec<SingleFaultCandidate>,
 }
 
 /// The states that an exploration visited.
-pub(super) struct ExplorationRecord {
+pub(super) struct StatesVisitedByExploration {
     pub run: Run,
-    pub origin: Arc<ExplorationStartPoint>,
+    pub start_point: Arc<ExplorationBranchPoint>,
     pub adversary_policy_seed: u64,
-    pub visited_states: Vec<VisitedState>,
+    pub visited_states: Vec<NovelStateMoment>,
 }
 
 impl From<SearchAttemptResult> for SearchJobResult {
-    fn from(attempt: SearchAttemptResult) -> Self {
-        Self { attempt, exploration_record: None, base_run_single_faults: Vec::new() }
+    fn from(attempt_result: SearchAttemptResult) -> Self {
+        Self { attempt_result, exploration_record: None, base_run_single_faults: Vec::new() }
     }
 }
 
 impl SearchJob {
-    pub(super) fn new(number: u64, goal: SearchGoal, plan: SearchJobPlan) -> Self {
+    pub(super) fn new(number: u64, goal: SearchGoal, plan: RunToExecute) -> Self {
         let result = SearchAttemptResult { number, events: 0, found: None }.into();
-        Self { goal, plan, phase: SearchJobPhase::Planned, events_before_origin: 0, result }
+        Self { goal, plan, phase: SearchJobPhase::NotStarted, events_replayed_to_start_point: 0, result }
     }
 
     /// The job's position in its search, from 0.
     pub fn job_number(&self) -> u64 {
-        self.result.attempt.number
+        self.result.attempt_result.number
     }
 
     /// Runs the job to completion and returns its result.
@@ -115,62 +115,75 @@ impl SearchJob {
     /// Simulates about `max_events` more events. Returns whether the job is done.
     pub(super) fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         self.phase = match std::mem::replace(&mut self.phase, SearchJobPhase::Done) {
-            SearchJobPhase::Planned => match &self.plan {
-                SearchJobPlan::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
-                    GoalCheckedExecution::new(hunt.candidate_run(*number), self.goal),
+            SearchJobPhase::NotStarted => match &self.plan {
+                RunToExecute::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
+                    ExecutionUntilViolation::new(hunt.candidate_run(*number), self.goal),
                 ),
-                SearchJobPlan::SingleFault(SingleFaultCandidate { origin, .. })
-                | SearchJobPlan::Exploration(ExplorationPlan { origin, .. }) => {
-                    SearchJobPhase::ReplayingToOrigin(origin.resume_from_nearest_keyframe())
+                RunToExecute::SingleFault(SingleFaultCandidate { start_point, .. })
+                | RunToExecute::Exploration(AdversaryRunPlan { start_point, .. }) => {
+                    SearchJobPhase::ReplayingToStartPoint(start_point.resume_from_nearest_keyframe())
                 }
             },
-            SearchJobPhase::ReplayingToOrigin(execution) => self.replay_to_origin(execution, max_events),
-            SearchJobPhase::Exploring(explorer) => self.explore(explorer, max_events),
+            SearchJobPhase::ReplayingToStartPoint(execution) => {
+                self.replay_to_start_point(execution, max_events)
+            }
+            SearchJobPhase::Exploring(explorer) => self.advance_exploration(explorer, max_events),
             SearchJobPhase::CheckingGoal(mut check) => match check.advance_and_check_done(max_events) {
                 true => self.finish_checking(check),
                 false => SearchJobPhase::CheckingGoal(check),
             },
-            SearchJobPhase::ConfirmingFailure(mut check) => match check.advance_and_check_done(max_events) {
-                true => self.record_outcome(check),
-                false => SearchJobPhase::ConfirmingFailure(check),
-            },
+            SearchJobPhase::ReplayingToConfirmFailure(mut check) => {
+                match check.advance_and_check_done(max_events) {
+                    true => self.record_outcome(check),
+                    false => SearchJobPhase::ReplayingToConfirmFailure(check),
+                }
+            }
             SearchJobPhase::Done => SearchJobPhase::Done,
         };
         matches!(self.phase, SearchJobPhase::Done)
     }
 
-    fn replay_to_origin(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
+    fn replay_to_start_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
         match &self.plan {
-            SearchJobPlan::SingleFault(fault) if fault.origin.replay_towards(&mut execution, max_events) => {
-                self.events_before_origin = execution.event_count().0;
+            RunToExecute::SingleFault(fault)
+                if fault.start_point.replay_towards_start_point(&mut execution, max_events) =>
+            {
+                self.events_replayed_to_start_point = execution.event_count().0;
                 execution.add_commands(fault.commands.clone());
-                SearchJobPhase::CheckingGoal(GoalCheckedExecution::resume(execution, self.goal))
+                SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
             }
-            SearchJobPlan::Exploration(plan) if plan.origin.replay_towards(&mut execution, max_events) => {
-                self.events_before_origin = execution.event_count().0;
-                let (origin, adversary_policy_seed) = (Arc::clone(&plan.origin), plan.adversary_policy_seed);
-                self.result.exploration_record = Some(ExplorationRecord {
-                    run: origin.run.clone(),
-                    origin,
+            RunToExecute::Exploration(plan)
+                if plan.start_point.replay_towards_start_point(&mut execution, max_events) =>
+            {
+                self.events_replayed_to_start_point = execution.event_count().0;
+                let (start_point, adversary_policy_seed) =
+                    (Arc::clone(&plan.start_point), plan.adversary_policy_seed);
+                self.result.exploration_record = Some(StatesVisitedByExploration {
+                    run: start_point.run.clone(),
+                    start_point,
                     adversary_policy_seed,
                     visited_states: Vec::new(),
                 });
                 SearchJobPhase::Exploring(Box::new(ActiveExploration {
                     trigger_watcher: TriggerWatcher::new(&execution),
                     adversary: Adversary::new(&execution, adversary_policy_seed, plan.rng),
-                    feature_sampler: StateFeatureSampler::default(),
+                    feature_sampler: NewStateFeatureExtractor::default(),
                     faults_end_at: (execution.now() + plan.adversary_active_duration)
                         .min(execution.run().end),
                     next_sample_at: execution.now(),
                     execution,
                 }))
             }
-            _ => SearchJobPhase::ReplayingToOrigin(execution),
+            _ => SearchJobPhase::ReplayingToStartPoint(execution),
         }
     }
 
-    fn explore(&mut self, mut explorer: Box<ActiveExploration>, max_events: u64) -> SearchJobPhase {
-        let (SearchJobPlan::Exploration(plan), Some(explored)) =
+    fn advance_exploration(
+        &mut self,
+        mut explorer: Box<ActiveExploration>,
+        max_events: u64,
+    ) -> SearchJobPhase {
+        let (RunToExecute::Exploration(plan), Some(explored)) =
             (&self.plan, &mut self.result.exploration_record)
         else {
             return SearchJobPhase::Done;
@@ -184,25 +197,29 @@ impl SearchJob {
             next_sample_at,
         } = &mut *explorer;
         for _ in 0..max_events {
-            let is_spent = execution.event_count().0 - self.events_before_origin > MAX_EXPLORATION_EVENTS
+            let is_spent = execution.event_count().0 - self.events_replayed_to_start_point
+                > MAX_EVENTS_PER_ADVERSARY_RUN
                 || execution.run().commands.len() > MAX_EXPLORATION_COMMANDS;
             if is_spent || execution.advance_to(RunPosition::end_of(*faults_end_at), 1) {
                 explored.run = execution.run().clone();
-                let heal = TimedCommand::new(execution.next_command_moment(), Command::Heal(Vec::new()));
+                let heal = TimedCommand::new(execution.position_for_new_command(), Command::Heal(Vec::new()));
                 execution.add_commands(vec![heal]);
-                execution.stop_at(execution.now() + plan.recovery_duration);
-                return SearchJobPhase::CheckingGoal(GoalCheckedExecution::resume(
+                execution.stop_at(execution.now() + plan.workload_duration_after_heal);
+                return SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(
                     explorer.execution,
                     self.goal,
                 ));
             }
-            let (at, triggers) = (execution.world().moment(), trigger_watcher.poll_triggers(execution));
-            if at.at >= *next_sample_at
-                || triggers.iter().any(|trigger| !trigger.is_routine && trigger.actor.is_node())
+            let (run_position, triggers) =
+                (execution.world().moment(), trigger_watcher.poll_triggers(execution));
+            if run_position.at >= *next_sample_at
+                || triggers
+                    .iter()
+                    .any(|trigger| !trigger.is_recently_repeated_activity && trigger.actor.is_node())
             {
-                *next_sample_at = at.at + STATE_SAMPLE_INTERVAL;
-                explored.visited_states.push(VisitedState {
-                    at,
+                *next_sample_at = run_position.at + STATE_SAMPLE_INTERVAL;
+                explored.visited_states.push(NovelStateMoment {
+                    run_position,
                     novelty_feature_hashes: feature_sampler.sample_novel_features(execution),
                 });
             }
@@ -211,25 +228,27 @@ impl SearchJob {
         SearchJobPhase::Exploring(explorer)
     }
 
-    fn finish_checking(&mut self, check: GoalCheckedExecution) -> SearchJobPhase {
+    fn finish_checking(&mut self, check: ExecutionUntilViolation) -> SearchJobPhase {
         match &self.plan {
-            SearchJobPlan::GeneratedRun(_, 0) if check.violation().is_none() => {
+            RunToExecute::GeneratedRun(_, 0) if check.violation().is_none() => {
                 self.result.base_run_single_faults = single_faults::list_single_faults(&check.execution);
             }
-            SearchJobPlan::Exploration(_) | SearchJobPlan::SingleFault(_) if check.violation().is_some() => {
-                self.result.attempt.events +=
-                    check.event_count() - std::mem::take(&mut self.events_before_origin);
-                return SearchJobPhase::ConfirmingFailure(GoalCheckedExecution::new(check.run, self.goal));
+            RunToExecute::Exploration(_) | RunToExecute::SingleFault(_) if check.violation().is_some() => {
+                self.result.attempt_result.events +=
+                    check.event_count() - std::mem::take(&mut self.events_replayed_to_start_point);
+                return SearchJobPhase::ReplayingToConfirmFailure(ExecutionUntilViolation::new(
+                    check.run, self.goal,
+                ));
             }
             _ => {}
         }
         self.record_outcome(check)
     }
 
-    fn record_outcome(&mut self, check: GoalCheckedExecution) -> SearchJobPhase {
-        self.result.attempt.events += check.event_count() - self.events_before_origin;
+    fn record_outcome(&mut self, check: ExecutionUntilViolation) -> SearchJobPhase {
+        self.result.attempt_result.events += check.event_count() - self.events_replayed_to_start_point;
         let (run, broken) = check.into_run_and_violation();
-        self.result.attempt.found = broken.map(|broken| (run, broken));
+        self.result.attempt_result.found = broken.map(|broken| (run, broken));
         SearchJobPhase::Done
     }
 }

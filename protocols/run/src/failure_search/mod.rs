@@ -150,7 +150,7 @@ const EVENTS_PER_INVARIANT_CHECK: u64 = 4_000;
 /// The event limit per candidate. A run that floods itself with events is abandoned.
 const MAX_EVENTS_PER_CANDIDATE: u64 = 2_000_000;
 /// The minimum number of events between checks of the guarantees, because each check reads the whole history.
-const EVENTS_PER_GUARANTEE_CHECK: u64 = 20_000;
+const MIN_EVENTS_BETWEEN_GUARANTEE_CHECKS: u64 = 20_000;
 
 impl CandidateRunGenerator {
     /// Creates a search over runs with the lab, parameters and commands of `base_run`, and at most its length.
@@ -187,40 +187,47 @@ impl CandidateRunGenerator {
 
     /// Executes the candidate with this number.
     pub fn run_candidate(&self, number: u64) -> SearchAttemptResult {
-        let plan = job::SearchJobPlan::GeneratedRun(self.clone(), number);
-        SearchJob::new(number, self.goal, plan).run_to_completion().attempt
+        let plan = job::RunToExecute::GeneratedRun(self.clone(), number);
+        SearchJob::new(number, self.goal, plan).run_to_completion().attempt_result
     }
 }
 
 /// Executes a run until it violates the goal or ends. Returns any violation and the number of events simulated.
 pub fn run_until_violation(run: &Run, goal: SearchGoal) -> (Option<FoundViolation>, u64) {
-    let mut look = GoalCheckedExecution::new(run.clone(), goal);
+    let mut look = ExecutionUntilViolation::new(run.clone(), goal);
     while !look.advance_and_check_done(u64::MAX) {}
     let events = look.event_count();
     (look.into_run_and_violation().1, events)
 }
 
 /// An execution that stops as soon as it violates a goal.
-pub struct GoalCheckedExecution {
+pub struct ExecutionUntilViolation {
     run: Run,
-    goal: SearchGoal,
+    property_to_violate: SearchGoal,
     execution: RunExecution,
-    event_count_last_checked: u64,
+    event_count_at_last_check: u64,
     is_done: bool,
     violation: Option<FoundViolation>,
 }
 
-impl GoalCheckedExecution {
+impl ExecutionUntilViolation {
     /// Creates an execution at time zero.
     pub fn new(run: Run, goal: SearchGoal) -> Self {
         Self::resume(RunExecution::new(&run), goal)
     }
 
     /// Continues an execution that has already begun.
-    fn resume(mut execution: RunExecution, goal: SearchGoal) -> Self {
+    fn resume(mut execution: RunExecution, property_to_violate: SearchGoal) -> Self {
         execution.set_max_events(MAX_EVENTS_PER_CANDIDATE);
         let run = execution.run().clone();
-        Self { run, goal, execution, event_count_last_checked: 0, is_done: false, violation: None }
+        Self {
+            run,
+            property_to_violate,
+            execution,
+            event_count_at_last_check: 0,
+            is_done: false,
+            violation: None,
+        }
     }
 
     /// Simulates about `events` events. Returns true once the goal is violated or the run has ended.
@@ -233,13 +240,13 @@ impl GoalCheckedExecution {
             if ended {
                 self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET);
             }
-            self.violation = first_invariant_violation(&self.execution, &self.run, self.goal);
-            let asks = !matches!(self.goal, SearchGoal::Invariant(_))
-                && (ended || events >= self.event_count_last_checked + EVENTS_PER_GUARANTEE_CHECK);
+            self.violation = first_invariant_violation(&self.execution, &self.run, self.property_to_violate);
+            let asks = !matches!(self.property_to_violate, SearchGoal::Invariant(_))
+                && (ended || events >= self.event_count_at_last_check + MIN_EVENTS_BETWEEN_GUARANTEE_CHECKS);
             if self.violation.is_none() && asks {
-                self.event_count_last_checked = events;
+                self.event_count_at_last_check = events;
                 self.execution.advance_verdicts_and_check_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
-                self.violation = first_guarantee_violation(&self.execution, self.goal);
+                self.violation = first_guarantee_violation(&self.execution, self.property_to_violate);
             }
             self.is_done = ended || self.violation.is_some();
         }
@@ -253,8 +260,8 @@ impl GoalCheckedExecution {
 
     /// Whether the goal is known to have held: the run reached its end without a violation, and the checkers reached a
     /// verdict.
-    pub fn is_goal_upheld(&self) -> bool {
-        let left_open = |promise: &crate::guarantee_status::GuaranteeStatus| match self.goal {
+    pub fn is_goal_known_to_hold(&self) -> bool {
+        let left_open = |promise: &crate::guarantee_status::GuaranteeStatus| match self.property_to_violate {
             SearchGoal::AnyViolation => promise.holds.is_none(),
             SearchGoal::Guarantee(name) => promise.guarantee == name && promise.holds.is_none(),
             SearchGoal::Invariant(_) => false,

@@ -17,12 +17,12 @@ const MAX_COMPARED_FIELDS: usize = 16;
 
 /// Extracts abstract features from the cluster states of one run, skipping those that the run has already shown.
 #[derive(Default)]
-pub(super) struct StateFeatureSampler {
+pub(super) struct NewStateFeatureExtractor {
     /// A hash of each combination of field relations between two nodes that has occurred in this run.
-    seen_node_relation_hashes: SortedSet<u64>,
+    seen_node_comparison_hashes: SortedSet<u64>,
 }
 
-impl StateFeatureSampler {
+impl NewStateFeatureExtractor {
     /// Returns the features of each pair of nodes whose fields compare in a way that is new to this run.
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
         let (run, world) = (execution.run(), execution.world());
@@ -39,8 +39,8 @@ impl StateFeatureSampler {
                 let hash = relations
                     .iter()
                     .fold(0, |hash, (field, relation)| mix_word(mix_word(hash, *field), *relation as u64));
-                if self.seen_node_relation_hashes.insert(hash) {
-                    add_pair_and_triple_features(&relations, &mut features);
+                if self.seen_node_comparison_hashes.insert(hash) {
+                    add_relation_combination_features(&relations, &mut features);
                 }
             }
         }
@@ -63,7 +63,7 @@ fn compare_views(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldCompar
 }
 
 /// Adds a feature for each pair and triple of relations. Swapping the two nodes gives the same features.
-fn add_pair_and_triple_features(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
+fn add_relation_combination_features(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
     let hashed = |(field, relation): &(u64, FieldComparison)| {
         [*relation, relation.reverse()]
             .map(|relation| sim::random::finalize_hash(mix_word(*field, relation as u64)))

@@ -5,8 +5,8 @@
 
 use super::adversary::pick_random;
 use super::corpus::ExplorationCorpus;
-use super::job::{ExplorationPlan, ExplorationRecord, SearchJob, SearchJobPlan, SearchJobResult};
-use super::origin::ExplorationStartPoint;
+use super::job::{AdversaryRunPlan, RunToExecute, SearchJob, SearchJobResult, StatesVisitedByExploration};
+use super::origin::ExplorationBranchPoint;
 use super::single_faults::SingleFaultCandidate;
 use super::{CandidateRunGenerator, SearchAttemptResult};
 use sim::command::{Command, TimedCommand};
@@ -17,10 +17,10 @@ use std::collections::VecDeque;
 /// How many jobs are planned ahead, and so how many can run at once.
 const JOBS_PLANNED_AHEAD: u64 = 48;
 /// How often an exploration continues from a state in the corpus instead of a new seed, in basis points.
-const FORK_CHANCE_BASIS_POINTS: u32 = 6_000;
+const CORPUS_FORK_CHANCE_BASIS_POINTS: u32 = 6_000;
 /// The longest time for which the adversary is active in those two cases, in milliseconds.
 const MAX_FORKED_RUN_ADVERSARY_MS: u64 = 3_000;
-const MAX_FRESH_RUN_ADVERSARY_MS: u64 = 8_000;
+const FRESH_RUN_MAX_ATTACK_MS: u64 = 8_000;
 
 /// How many of the single faults of a short run have been tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,14 +65,14 @@ pub(super) struct SearchJobPlanner {
     /// Jobs that have been planned but not handed out.
     planned_jobs: VecDeque<SearchJob>,
     /// The strategy of each job whose result has not been recorded, oldest first.
-    strategies_of_unrecorded_jobs: VecDeque<SearchStrategy>,
+    strategies_of_pending_jobs: VecDeque<SearchStrategy>,
     planned_job_count: u64,
     /// For each strategy, the jobs recorded and their events.
     jobs_and_events_by_strategy: [(u64, u64); 3],
     next_candidate_number: u64,
     /// Until this many candidates have run, they get most of the events. Only they cover every class of fault, and a challenge
     /// waits for a number of them.
-    prioritised_generated_run_count: u64,
+    min_candidates_before_deprioritising: u64,
 }
 
 impl SearchJobPlanner {
@@ -81,13 +81,13 @@ impl SearchJobPlanner {
         let runs_program =
             candidate_generator.base_run.lab().code(&candidate_generator.base_run.parameters).is_some();
         let mut planner = Self {
-            prioritised_generated_run_count: if runs_program { 100 } else { u64::MAX },
+            min_candidates_before_deprioritising: if runs_program { 100 } else { u64::MAX },
             candidate_generator,
             corpus: ExplorationCorpus::new(),
             untried_single_faults: Vec::new(),
             single_fault_coverage: SingleFaultCoverage { tried_fault_count: 0, total_fault_count: 0 },
             planned_jobs: VecDeque::new(),
-            strategies_of_unrecorded_jobs: VecDeque::new(),
+            strategies_of_pending_jobs: VecDeque::new(),
             planned_job_count: 0,
             jobs_and_events_by_strategy: [(0, 0); 3],
             next_candidate_number: 0,
@@ -97,7 +97,7 @@ impl SearchJobPlanner {
     }
 
     /// The job with this number, if it has been planned. Earlier jobs that were never asked for are discarded.
-    pub fn take_job(&mut self, number: u64) -> Option<SearchJob> {
+    pub fn take_job_discarding_earlier(&mut self, number: u64) -> Option<SearchJob> {
         while self.planned_jobs.pop_front_if(|job| job.job_number() < number).is_some() {}
         self.planned_jobs.pop_front()
     }
@@ -120,30 +120,35 @@ impl SearchJobPlanner {
 
     /// Learns from the result of the oldest pending job, and plans another.
     pub fn record_result(&mut self, result: SearchJobResult) -> SearchAttemptResult {
-        let SearchJobResult { attempt, exploration_record, base_run_single_faults } = result;
-        let strategy = self.strategies_of_unrecorded_jobs.pop_front().unwrap_or(SearchStrategy::GeneratedRun);
+        let SearchJobResult { attempt_result, exploration_record, base_run_single_faults } = result;
+        let strategy = self.strategies_of_pending_jobs.pop_front().unwrap_or(SearchStrategy::GeneratedRun);
         let (jobs, events) = &mut self.jobs_and_events_by_strategy[strategy as usize];
-        (*jobs, *events) = (*jobs + 1, *events + attempt.events);
+        (*jobs, *events) = (*jobs + 1, *events + attempt_result.events);
         self.single_fault_coverage.tried_fault_count += u64::from(strategy == SearchStrategy::SingleFault);
         self.single_fault_coverage.total_fault_count += base_run_single_faults.len() as u64;
         self.untried_single_faults.extend(base_run_single_faults);
-        if let Some(ExplorationRecord { run, origin, adversary_policy_seed, mut visited_states }) =
-            exploration_record
+        if let Some(StatesVisitedByExploration {
+            run,
+            start_point,
+            adversary_policy_seed,
+            mut visited_states,
+        }) = exploration_record
         {
             let own = &self.candidate_generator.base_run.commands;
             // A branch from the very end of a run would have nothing left to do.
-            visited_states.retain(|visit| visit.at.at + Span::millis(100) < run.end);
-            self.corpus.record_run(visited_states, adversary_policy_seed, |at| {
+            visited_states.retain(|visit| visit.run_position.at + Span::millis(100) < run.end);
+            self.corpus.record_features_and_rare_states(visited_states, adversary_policy_seed, |at| {
                 // What the adversary did later is forgotten, but a node that is down must still restart.
                 let mut run = run.clone();
                 let mut down = Vec::new();
-                run.commands
-                    .retain(|timed| is_command_kept_in_branch(timed, at, &mut down) || own.contains(timed));
-                ExplorationStartPoint::new(run, at, Some(origin.clone()))
+                run.commands.retain(|timed| {
+                    is_command_kept_when_branching(timed, at, &mut down) || own.contains(timed)
+                });
+                ExplorationBranchPoint::new(run, at, Some(start_point.clone()))
             });
         }
         self.plan_next_job();
-        attempt
+        attempt_result
     }
 
     /// The strategy that is furthest below its share of the events, counting pending jobs at their average cost.
@@ -151,10 +156,10 @@ impl SearchJobPlanner {
         let load = |strategy: SearchStrategy, share: u64| {
             let (jobs, events) = self.jobs_and_events_by_strategy[strategy as usize];
             let pending =
-                self.strategies_of_unrecorded_jobs.iter().filter(|other| **other == strategy).count() as u64;
+                self.strategies_of_pending_jobs.iter().filter(|other| **other == strategy).count() as u64;
             ((events + pending * (events + 1_000) / (jobs + 1)) * 100 / share, strategy)
         };
-        let is_early = self.generated_run_count() < self.prioritised_generated_run_count;
+        let is_early = self.generated_run_count() < self.min_candidates_before_deprioritising;
         let candidates = if is_early { 150 } else { 15 };
         let shares = [
             (SearchStrategy::GeneratedRun, candidates),
@@ -169,13 +174,13 @@ impl SearchJobPlanner {
     fn plan_next_job(&mut self) {
         let strategy = self.next_strategy();
         let plan = match self.untried_single_faults.pop_if(|_| strategy == SearchStrategy::SingleFault) {
-            Some(fault) => SearchJobPlan::SingleFault(fault),
+            Some(fault) => RunToExecute::SingleFault(fault),
             None if strategy == SearchStrategy::Exploration => {
-                SearchJobPlan::Exploration(self.plan_exploration())
+                RunToExecute::Exploration(self.plan_exploration())
             }
             None => {
                 self.next_candidate_number += 1;
-                SearchJobPlan::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
+                RunToExecute::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
             }
         };
         self.planned_jobs.push_back(SearchJob::new(
@@ -183,48 +188,54 @@ impl SearchJobPlanner {
             self.candidate_generator.goal,
             plan,
         ));
-        self.strategies_of_unrecorded_jobs.push_back(strategy);
+        self.strategies_of_pending_jobs.push_back(strategy);
         self.planned_job_count += 1;
     }
 
-    fn plan_exploration(&mut self) -> ExplorationPlan {
+    fn plan_exploration(&mut self) -> AdversaryRunPlan {
         let base = &self.candidate_generator.base_run;
         let mut rng = KeyedRng::new(
             base.seed,
-            RandomPurpose::Chaos,
+            RandomPurpose::RandomFaultInjection,
             sim::digest::hash_of("explore"),
             self.planned_job_count,
             0,
         );
-        let earlier = if rng.random_bool_basis_points(FORK_CHANCE_BASIS_POINTS) {
-            self.corpus.choose_origin(&mut rng)
+        let earlier = if rng.random_bool_basis_points(CORPUS_FORK_CHANCE_BASIS_POINTS) {
+            self.corpus.choose_start_point_and_policy(&mut rng)
         } else {
             None
         };
-        let (origin, adversary_policy_seed, adversary_active_duration) = match earlier {
-            Some((origin, adversary_policy_seed)) => (
-                origin,
+        let (start_point, adversary_policy_seed, adversary_active_duration) = match earlier {
+            Some((start_point, adversary_policy_seed)) => (
+                start_point,
                 if rng.random_bool_basis_points(5_000) { adversary_policy_seed } else { rng.random_u64() },
                 MAX_FORKED_RUN_ADVERSARY_MS,
             ),
             None => {
                 let run = base.with_seed((base.seed + self.planned_job_count) % crate::run::SEED_UPPER_BOUND);
                 (
-                    ExplorationStartPoint::new(run, RunPosition::START, None),
+                    ExplorationBranchPoint::new(run, RunPosition::START, None),
                     rng.random_u64(),
-                    MAX_FRESH_RUN_ADVERSARY_MS,
+                    FRESH_RUN_MAX_ATTACK_MS,
                 )
             }
         };
         let adversary_active_duration =
             Span::millis(rng.random_between(adversary_active_duration / 3, adversary_active_duration));
-        let recovery_duration = Span::millis(pick_random(&[0, 0, 1_500], &mut rng));
-        ExplorationPlan { origin, adversary_policy_seed, rng, adversary_active_duration, recovery_duration }
+        let workload_duration_after_heal = Span::millis(pick_random(&[0, 0, 1_500], &mut rng));
+        AdversaryRunPlan {
+            start_point,
+            adversary_policy_seed,
+            rng,
+            adversary_active_duration,
+            workload_duration_after_heal,
+        }
     }
 }
 
 /// Whether a run that branches off at `at` keeps this command. `crashed_nodes` tracks the nodes that have crashed by then.
-fn is_command_kept_in_branch(
+fn is_command_kept_when_branching(
     timed: &TimedCommand,
     at: RunPosition,
     crashed_nodes: &mut Vec<sim::command::ActorSelector>,

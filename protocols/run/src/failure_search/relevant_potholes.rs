@@ -12,7 +12,10 @@ pub fn is_pothole_enabled(run: &Run, pothole: &Pothole) -> bool {
 }
 
 /// Returns the potholes that can violate `goal`, whether or not they are enabled.
-pub fn potholes_violating(run: &Run, goal: SearchGoal) -> impl Iterator<Item = &'static Pothole> + use<> {
+pub fn potholes_able_to_violate(
+    run: &Run,
+    goal: SearchGoal,
+) -> impl Iterator<Item = &'static Pothole> + use<> {
     let name = goal.guarantee_id(run.lab());
     let breaks = move |pothole: &&Pothole| goal == SearchGoal::AnyViolation || pothole.breaks.contains(&name);
     let applicable: Vec<_> =
@@ -39,7 +42,10 @@ mod tests {
     fn what_breaks_a_promise_is_named_and_known_to_be_on() {
         for lab in catalog::LABS {
             let run = Run::new(*lab);
-            assert_eq!(potholes_violating(&run, SearchGoal::AnyViolation).count(), lab.potholes().len());
+            assert_eq!(
+                potholes_able_to_violate(&run, SearchGoal::AnyViolation).count(),
+                lab.potholes().len()
+            );
             let mut named = SortedSet::new();
             for pothole in lab.potholes() {
                 assert!(!is_pothole_enabled(&run, pothole), "{}", pothole.id);
@@ -49,7 +55,7 @@ mod tests {
                 // Some guarantees are claimed only under the pothole's settings.
                 let goals = pothole.breaks.iter().filter_map(|name| SearchGoal::parse(&set, name).ok());
                 for goal in goals {
-                    named.extend(potholes_violating(&set, goal).map(|pothole| pothole.id));
+                    named.extend(potholes_able_to_violate(&set, goal).map(|pothole| pothole.id));
                 }
             }
             assert_eq!(named.len(), lab.potholes().len(), "{}", lab.about().id);

@@ -10,9 +10,9 @@
 //! fast. When nothing more can be removed, other seeds are tried, because another seed may reach directly a state that needed
 //! a long prelude.
 //!
-//! Each attempt is one run, and [`Shrinker::attempt_and_check_done`] makes a given number of attempts.
+//! Each attempt is one run, and [`Shrinker::run_attempts_and_check_finished`] makes a given number of attempts.
 
-use super::{FoundViolation, GoalCheckedExecution, moment_before_event};
+use super::{ExecutionUntilViolation, FoundViolation, moment_before_event};
 use crate::guarantee_status::ViolationCause;
 use crate::loss_cause;
 use crate::report::RunExecution;
@@ -54,7 +54,7 @@ pub struct Shrinker {
     /// Whether the current round has shrunk anything.
     has_shrunk_this_round: bool,
     round_count: u32,
-    current_attempt: Option<GoalCheckedExecution>,
+    current_attempt: Option<ExecutionUntilViolation>,
 }
 
 /// The next transformation to try.
@@ -65,12 +65,12 @@ enum ShrinkStage {
     /// Truncate the run after the violation.
     TruncateAfterViolation,
     /// Replace the lossy link command at this index with explicit drops.
-    ExpandLossyLink(usize),
+    ReplaceLossyLinkWithDrops(usize),
     /// Replace the background load with explicit requests.
-    ExpandBackgroundRequests,
+    MakeBackgroundRequestsExplicit,
     /// Replace roles with actor IDs.
     ResolveRoleSelectors,
-    /// Shift all commands so that the first is at the time with this index in [`CANDIDATE_FIRST_COMMAND_TIMES`].
+    /// Shift all commands so that the first is at the time with this index in [`FIRST_COMMAND_TIMES_TO_TRY`].
     ShiftCommandsEarlier(usize),
     /// Remove `chunk_size` commands starting at index `from`.
     RemoveCommandChunk { chunk_size: usize, start_index: usize },
@@ -93,20 +93,19 @@ const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
 /// The maximum number of times that the stages are repeated.
 const MAX_SHRINK_ROUNDS: u32 = 12;
 /// The times to try for the first command. A cluster needs some time to start up.
-const CANDIDATE_FIRST_COMMAND_TIMES: [Time; 3] =
-    [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
+const FIRST_COMMAND_TIMES_TO_TRY: [Time; 3] = [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
 /// The number of other seeds to try per removed chunk: normally, and for a short run with few commands.
-const RESEEDS_PER_CHUNK: [u64; 2] = [16, 64];
+const SEEDS_TRIED_PER_REMOVED_CHUNK: [u64; 2] = [16, 64];
 /// Removing pairs, and trying the larger number of seeds, require at most this many commands.
-const MAX_COMMANDS_FOR_COSTLY_STAGES: usize = 16;
+const MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING: usize = 16;
 /// A run with at most this many events counts as short.
 const MAX_SHORT_RUN_EVENTS: u64 = 5_000;
 /// The number of other seeds to try per removed node.
-const SEEDS_PER_REMOVED_NODE: u64 = 8;
+const SEEDS_TRIED_PER_REMOVED_NODE: u64 = 8;
 /// After this many attempts, no new round starts and no more seeds are tried.
 const MAX_SHRINK_ATTEMPTS: u64 = 6_000;
 /// The number of simplifications to try per command; see [`simplify_command`].
-const SIMPLIFICATIONS_PER_COMMAND: u8 = 9;
+const SIMPLIFICATION_ATTEMPTS_PER_COMMAND: u8 = 9;
 
 impl Shrinker {
     /// Creates a shrinker for a run with this violation.
@@ -135,11 +134,11 @@ impl Shrinker {
     }
 
     /// Makes a shallow shrinker continue with other seeds.
-    pub fn enable_reseeding(&mut self) {
+    pub fn continue_with_other_seeds(&mut self) {
         if !self.tries_other_seeds {
             self.tries_other_seeds = true;
             self.round_count = 0;
-            self.stage = self.first_reseed_stage();
+            self.stage = self.first_stage_trying_other_seeds();
         }
     }
 
@@ -149,7 +148,7 @@ impl Shrinker {
     }
 
     /// The first stage that tries other seeds.
-    fn first_reseed_stage(&self) -> ShrinkStage {
+    fn first_stage_trying_other_seeds(&self) -> ShrinkStage {
         ShrinkStage::RemoveNode { node: node_count(&self.smallest_run).unwrap_or(0), seed_offset: 0 }
     }
 
@@ -183,7 +182,7 @@ impl Shrinker {
     }
 
     /// Makes up to `attempts` attempts. Returns true when shrinking is finished.
-    pub fn attempt_and_check_done(&mut self, attempts: u64) -> bool {
+    pub fn run_attempts_and_check_finished(&mut self, attempts: u64) -> bool {
         let until = self.attempt_count + attempts;
         while !self.is_done() && self.attempt_count < until {
             self.advance_and_check_done(u64::MAX);
@@ -195,9 +194,9 @@ impl Shrinker {
     pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let trying = match self.current_attempt.take() {
             Some(trying) => Some(trying),
-            None => self.candidate_run().filter(|run| self.is_distinct_valid_candidate(run)).map(|run| {
+            None => self.candidate_run().filter(|run| self.is_new_within_command_limit(run)).map(|run| {
                 self.attempt_count += 1;
-                GoalCheckedExecution::new(run, self.violation.goal)
+                ExecutionUntilViolation::new(run, self.violation.goal)
             }),
         };
         let kept = match trying {
@@ -228,7 +227,7 @@ impl Shrinker {
         self.is_done()
     }
 
-    fn is_distinct_valid_candidate(&self, run: &Run) -> bool {
+    fn is_new_within_command_limit(&self, run: &Run) -> bool {
         *run != self.smallest_run && run.commands.len() <= MAX_COMMANDS
     }
 
@@ -260,10 +259,10 @@ impl Shrinker {
             ShrinkStage::TruncateAfterViolation => {
                 Some(truncate_after_violation(&self.smallest_run, &self.violation))
             }
-            ShrinkStage::ExpandLossyLink(command_index) => {
-                replace_loss_with_drops(&self.smallest_run, command_index)
+            ShrinkStage::ReplaceLossyLinkWithDrops(command_index) => {
+                replace_random_loss_with_drops(&self.smallest_run, command_index)
             }
-            ShrinkStage::ExpandBackgroundRequests => requests_as_commands(&self.smallest_run),
+            ShrinkStage::MakeBackgroundRequestsExplicit => convert_workload_to_commands(&self.smallest_run),
             ShrinkStage::ResolveRoleSelectors => resolve_role_selectors(&self.smallest_run),
             ShrinkStage::ShiftCommandsEarlier(which) => shift_commands_earlier(&self.smallest_run, which),
             ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
@@ -296,7 +295,7 @@ impl Shrinker {
                 simplify_command(&self.smallest_run, command_index, simplification_index)
             }
             ShrinkStage::SimplifyParameter { parameter_index: command_index, simplification_index } => {
-                simplify_parameter(&self.smallest_run, command_index, simplification_index)
+                reset_or_decrement_parameter(&self.smallest_run, command_index, simplification_index)
             }
             ShrinkStage::RemoveNode { node, seed_offset } => {
                 without_node(&self.smallest_run, node, seed_offset)
@@ -315,19 +314,19 @@ impl Shrinker {
         match self.stage {
             ShrinkStage::ExpandChaosToCommands => ShrinkStage::TruncateAfterViolation,
             ShrinkStage::TruncateAfterViolation => ShrinkStage::ResolveRoleSelectors,
-            ShrinkStage::ResolveRoleSelectors => ShrinkStage::ExpandLossyLink(0),
-            ShrinkStage::ExpandLossyLink(command_index) if command_index < commands => {
+            ShrinkStage::ResolveRoleSelectors => ShrinkStage::ReplaceLossyLinkWithDrops(0),
+            ShrinkStage::ReplaceLossyLinkWithDrops(command_index) if command_index < commands => {
                 self.has_shrunk_this_round |= was_adopted;
                 if was_adopted {
-                    ShrinkStage::ExpandLossyLink(command_index)
+                    ShrinkStage::ReplaceLossyLinkWithDrops(command_index)
                 } else {
-                    ShrinkStage::ExpandLossyLink(command_index + 1)
+                    ShrinkStage::ReplaceLossyLinkWithDrops(command_index + 1)
                 }
             }
-            ShrinkStage::ExpandLossyLink(_) => ShrinkStage::ExpandBackgroundRequests,
-            ShrinkStage::ExpandBackgroundRequests => ShrinkStage::ShiftCommandsEarlier(0),
+            ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::MakeBackgroundRequestsExplicit,
+            ShrinkStage::MakeBackgroundRequestsExplicit => ShrinkStage::ShiftCommandsEarlier(0),
             ShrinkStage::ShiftCommandsEarlier(which)
-                if !was_adopted && which + 1 < CANDIDATE_FIRST_COMMAND_TIMES.len() =>
+                if !was_adopted && which + 1 < FIRST_COMMAND_TIMES_TO_TRY.len() =>
             {
                 ShrinkStage::ShiftCommandsEarlier(which + 1)
             }
@@ -337,7 +336,7 @@ impl Shrinker {
                 let start_index = if was_adopted { start_index } else { start_index + chunk_size };
                 match (start_index < commands, chunk_size) {
                     (true, _) => ShrinkStage::RemoveCommandChunk { chunk_size, start_index },
-                    (false, 1) if (2..=MAX_COMMANDS_FOR_COSTLY_STAGES).contains(&commands) => {
+                    (false, 1) if (2..=MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING).contains(&commands) => {
                         ShrinkStage::RemoveCommandPair { first_index: 0, second_index: 1 }
                     }
                     (false, 1) => ShrinkStage::SimplifyCommand { command_index: 0, simplification_index: 0 },
@@ -365,7 +364,7 @@ impl Shrinker {
             ShrinkStage::SimplifyCommand { command_index, simplification_index }
                 if command_index < commands =>
             {
-                if simplification_index + 1 < SIMPLIFICATIONS_PER_COMMAND {
+                if simplification_index + 1 < SIMPLIFICATION_ATTEMPTS_PER_COMMAND {
                     ShrinkStage::SimplifyCommand {
                         command_index,
                         simplification_index: simplification_index + 1,
@@ -382,7 +381,7 @@ impl Shrinker {
                 let count = self.smallest_run.parameters.specs().len();
                 match (command_index < count, simplification_index, was_adopted) {
                     (false, ..) if !self.tries_other_seeds => ShrinkStage::Done,
-                    (false, ..) => self.first_reseed_stage(),
+                    (false, ..) => self.first_stage_trying_other_seeds(),
                     // A decremented count may shrink further.
                     (true, 1, true) => ShrinkStage::SimplifyParameter {
                         parameter_index: command_index,
@@ -400,7 +399,7 @@ impl Shrinker {
             }
             ShrinkStage::RemoveNode { node, seed_offset } => {
                 self.has_shrunk_this_round |= was_adopted;
-                match (was_adopted, seed_offset < SEEDS_PER_REMOVED_NODE, node) {
+                match (was_adopted, seed_offset < SEEDS_TRIED_PER_REMOVED_NODE, node) {
                     (false, true, 1..) => ShrinkStage::RemoveNode { node, seed_offset: seed_offset + 1 },
                     (.., 2..) => ShrinkStage::RemoveNode { node: node - 1, seed_offset: 0 },
                     _ if commands == 0 => ShrinkStage::Done,
@@ -416,8 +415,8 @@ impl Shrinker {
                 if self.attempt_count >= MAX_SHRINK_ATTEMPTS {
                     return ShrinkStage::Done;
                 }
-                let reseeds = RESEEDS_PER_CHUNK[usize::from(
-                    commands <= MAX_COMMANDS_FOR_COSTLY_STAGES
+                let reseeds = SEEDS_TRIED_PER_REMOVED_CHUNK[usize::from(
+                    commands <= MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING
                         && self.smallest_run_event_count <= MAX_SHORT_RUN_EVENTS,
                 )];
                 match (
@@ -476,8 +475,7 @@ fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
 
 /// Shifts all commands earlier by the same amount, keeping their order.
 fn shift_commands_earlier(run: &Run, start_time_index: usize) -> Option<Run> {
-    let (first, wanted) =
-        (run.commands.first()?.at.at, *CANDIDATE_FIRST_COMMAND_TIMES.get(start_time_index)?);
+    let (first, wanted) = (run.commands.first()?.at.at, *FIRST_COMMAND_TIMES_TO_TRY.get(start_time_index)?);
     if first <= wanted {
         return None;
     }
@@ -499,7 +497,7 @@ fn execute_with_trace(run: &Run) -> RunExecution {
 }
 
 /// Replaces a link's random loss with a `drop next 1` just before each message that was lost.
-fn replace_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
+fn replace_random_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
     let timed = run.commands.get(command_index)?;
     let Command::Link { links, quality: Some(quality), span } = &timed.command else { return None };
     if quality.loss.unwrap_or(0) == 0 {
@@ -537,7 +535,7 @@ fn replace_loss_with_drops(run: &Run, command_index: usize) -> Option<Run> {
 }
 
 /// Turns the background load off, and issues each of its requests as a command.
-fn requests_as_commands(run: &Run) -> Option<Run> {
+fn convert_workload_to_commands(run: &Run) -> Option<Run> {
     let lab = run.lab();
     let quiet = lab.quiet();
     if quiet.is_empty() || !quiet.iter().any(|set| would_change_parameters(run, set)) {
@@ -659,7 +657,7 @@ fn simplify_command(run: &Run, command_index: usize, simplification: u8) -> Opti
 }
 
 /// Resets a parameter to its default if `simplification` is 0, or decrements a count if `simplification` is 1.
-fn simplify_parameter(run: &Run, parameter_index: usize, simplification: u8) -> Option<Run> {
+fn reset_or_decrement_parameter(run: &Run, parameter_index: usize, simplification: u8) -> Option<Run> {
     let spec = run.parameters.specs().get(parameter_index)?;
     let value = run.parameters.value_at(parameter_index)?;
     // Leave the settings that turn the load off or speed the run up: they are either essential or harmless.

@@ -2,7 +2,7 @@
 //!
 //! Trying them all is not a proof. It covers one seed, one fault at a time, and one duration for each fault.
 
-use super::origin::ExplorationStartPoint;
+use super::origin::ExplorationBranchPoint;
 use crate::report::RunExecution;
 use sim::command::{ActorSelector, Command, MessageSelector, TimedCommand};
 use sim::ids::{ActorId, EventId};
@@ -17,11 +17,11 @@ pub const MAX_EVENTS_IN_SHORT_RUN: u64 = 1_000;
 /// Events between two keyframes of the run.
 const EVENTS_PER_KEYFRAME: u64 = 64;
 /// How long a fault lasts, unless that is more than half of the remaining run.
-const FAULT_DURATION: Span = Span::millis(1_000);
+const DEFAULT_FAULT_DURATION: Span = Span::millis(1_000);
 
 /// One fault, and a state before it to continue from.
 pub(super) struct SingleFaultCandidate {
-    pub origin: Arc<ExplorationStartPoint>,
+    pub start_point: Arc<ExplorationBranchPoint>,
     pub commands: Vec<TimedCommand>,
 }
 
@@ -34,24 +34,24 @@ pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCan
         return faults;
     }
     let nodes = run.lab().population(&run.parameters).nodes;
-    let mut origin = ExplorationStartPoint::new(run.clone(), RunPosition::START, None);
+    let mut origin = ExplorationBranchPoint::new(run.clone(), RunPosition::START, None);
     let mut started = Vec::new();
     for event in (0..execution.event_count().0).map(EventId) {
         let record = trace.event(event).filter(|record| record.kind == EventKind::ActorStarted);
         started.extend(record.and_then(|record| record.actor).map(ActorSelector::Actor));
         let Some(before) = super::moment_before_event(trace, event) else { continue };
         if event.0 % EVENTS_PER_KEYFRAME == EVENTS_PER_KEYFRAME - 1 {
-            origin = ExplorationStartPoint::new(run.clone(), before, Some(origin));
+            origin = ExplorationBranchPoint::new(run.clone(), before, Some(origin));
         }
         let after = RunPosition { after: before.after + 1, ..before };
-        let span = FAULT_DURATION.min(Span(run.end.since(after.at).0 / 2)).max(Span::millis(1));
+        let span = DEFAULT_FAULT_DURATION.min(Span(run.end.since(after.at).0 / 2)).max(Span::millis(1));
         let mut add = |class, command, undo: Option<Command>| {
             let undo = undo.map(|undo| TimedCommand::new(RunPosition::at(after.at + span), undo));
             let commands = std::iter::once(TimedCommand::new(after, command)).chain(undo).collect();
             faults.extend(
                 classes
                     .contains(&class)
-                    .then(|| SingleFaultCandidate { origin: Arc::clone(&origin), commands }),
+                    .then(|| SingleFaultCandidate { start_point: Arc::clone(&origin), commands }),
             );
         };
         for who in (1..=nodes).map(ActorId::node).map(ActorSelector::Actor) {
@@ -68,7 +68,8 @@ pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCan
             add(FaultClass::Delay, Command::Delay { which, by: span }, None);
         }
     }
-    let mut draw = sim::random::KeyedRng::new(run.seed, sim::random::RandomPurpose::Chaos, 0, 0, 0);
+    let mut draw =
+        sim::random::KeyedRng::new(run.seed, sim::random::RandomPurpose::RandomFaultInjection, 0, 0, 0);
     for last in (1..faults.len()).rev() {
         faults.swap(last, draw.random_below(last as u64 + 1) as usize);
     }
@@ -108,9 +109,9 @@ mod tests {
         let mut base = RunExecution::new(&run);
         base.advance_and_check_ended(u64::MAX);
         assert!(base.event_count().0 > EVENTS_PER_KEYFRAME);
-        for fault in list_single_faults(&base).into_iter().take(testkit::quick_or_deep(60, usize::MAX)) {
-            let mut fork = fault.origin.resume_from_nearest_keyframe();
-            assert!(fault.origin.replay_towards(&mut fork, u64::MAX));
+        for fault in list_single_faults(&base).into_iter().take(testkit::pick_by_test_depth(60, usize::MAX)) {
+            let mut fork = fault.start_point.resume_from_nearest_keyframe();
+            assert!(fault.start_point.replay_towards_start_point(&mut fork, u64::MAX));
             fork.add_commands(fault.commands.clone());
             fork.advance_and_check_ended(u64::MAX);
             assert!(!fork.trace().story.marks[0].nothing_to_do, "{}", fault.commands[0]);

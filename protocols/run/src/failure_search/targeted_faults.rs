@@ -16,20 +16,25 @@ use sim::time::{RunPosition, Span, Time};
 use sim::trace::Trace;
 
 /// The number of events at the start of a run whose facts are considered.
-const MAX_PROBE_EVENTS: u64 = 30_000;
+const MAX_EVENTS_SCANNED_FOR_FACTS: u64 = 30_000;
 /// The maximum number of faults per candidate.
 const MAX_TARGETED_FAULTS: u64 = 3;
 /// The maximum time between consecutive faults.
-const MAX_FAULT_GAP: Span = Span::millis(3_000);
+const MAX_TIME_BETWEEN_FAULTS: Span = Span::millis(3_000);
 /// With a probability of one in this number, the target fact is chosen uniformly. Otherwise its kind is chosen first, so that
 /// rare kinds are as likely
 /// as common ones.
-const UNIFORM_FACT_CHOICE_ONE_IN: u64 = 3;
+const INVERSE_UNIFORM_CHOICE_PROBABILITY: u64 = 3;
 
 /// Returns `run` with targeted faults added. The result depends only on `run` and `candidate_number`.
 pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
-    let mut draw =
-        KeyedRng::new(run.seed, RandomPurpose::Chaos, sim::digest::hash_of("aimed"), candidate_number, 0);
+    let mut draw = KeyedRng::new(
+        run.seed,
+        RandomPurpose::RandomFaultInjection,
+        sim::digest::hash_of("aimed"),
+        candidate_number,
+        0,
+    );
     let nodes = run.lab().population(&run.parameters).nodes;
     let faults = run.lab().faults(&run.parameters);
     let mut aimed = run.clone();
@@ -39,10 +44,10 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
     let mut since = Time::ZERO;
     for _ in 0..=draw.random_below(MAX_TARGETED_FAULTS) {
         let mut once = RunExecution::new(&aimed);
-        once.advance_and_check_ended(MAX_PROBE_EVENTS);
+        once.advance_and_check_ended(MAX_EVENTS_SCANNED_FOR_FACTS);
         let trace = once.trace();
-        let until = if since == Time::ZERO { Time::MAX } else { since + MAX_FAULT_GAP };
-        let Some((moment, actor)) = choose_target_fact(trace, (since, until), &mut draw) else { break };
+        let until = if since == Time::ZERO { Time::MAX } else { since + MAX_TIME_BETWEEN_FAULTS };
+        let Some((moment, actor)) = pick_random_fact_between(trace, (since, until), &mut draw) else { break };
         since = moment.at;
         let near = if actor.is_node() {
             actor
@@ -61,7 +66,7 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
 }
 
 /// Picks a random fact after `since` and up to `until`. Returns the moment just after its event, and its actor.
-fn choose_target_fact(
+fn pick_random_fact_between(
     trace: &Trace,
     (since, until): (Time, Time),
     draw: &mut KeyedRng,
@@ -70,7 +75,7 @@ fn choose_target_fact(
     let to = trace.facts.partition_point(|fact| fact.at <= until);
     let mut places: Vec<usize> = (from..to).collect();
     let name = |at: &usize| trace.facts.get(*at).map(|fact| fact.name);
-    if draw.random_below(UNIFORM_FACT_CHOICE_ONE_IN) > 0 {
+    if draw.random_below(INVERSE_UNIFORM_CHOICE_PROBABILITY) > 0 {
         let names: SortedSet<_> = places.iter().filter_map(name).collect();
         let wanted = random_index(names.len(), draw).and_then(|at| names.iter().nth(at).copied());
         places.retain(|at| name(at) == wanted);

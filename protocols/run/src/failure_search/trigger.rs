@@ -17,9 +17,9 @@ pub(super) struct FaultTrigger {
     pub activity_hash: u64,
     pub actor: ActorId,
     /// Whether the actor performed the same activity within [`ROUTINE_ACTIVITY_MAX_INTERVAL`], as it does with heartbeats.
-    pub is_routine: bool,
+    pub is_recently_repeated_activity: bool,
     /// The message that the actor sent, if that is the activity.
-    pub sent_message: Option<SentMessage>,
+    pub triggering_sent_message: Option<SentMessage>,
 }
 
 /// A message that has just been sent.
@@ -32,13 +32,13 @@ pub(super) struct SentMessage {
 
 /// The classes of activity. A trigger's kind combines one of these with a role, a message type or the name of a fact.
 #[derive(Clone, Copy)]
-enum TriggerActivity {
+enum TriggeringActivityKind {
     ChangesRole,
     ReportsFact,
     SendsToNode,
     RepliesToClient,
     SendsRequest,
-    StartsSync,
+    StartsDiskSync,
 }
 
 /// Watches a run one event at a time, and reports the activities that may trigger a fault.
@@ -48,7 +48,7 @@ pub(super) struct TriggerWatcher {
     /// The number of the trace's facts that have been examined.
     processed_fact_count: usize,
     /// When each actor last caused each kind of trigger.
-    trigger_time_by_actor_activity: SortedMap<(ActorId, u64), Time>,
+    last_trigger_times: SortedMap<(ActorId, u64), Time>,
     /// The writes that each node had not yet synced after its previous event.
     unsynced_write_counts: SortedMap<ActorId, u32>,
 }
@@ -61,7 +61,7 @@ impl TriggerWatcher {
         let mut watcher = Self {
             processed_message_count: trace.story.arrows.partition_point(|arrow| recent(arrow.sent)),
             processed_fact_count: trace.facts.partition_point(|fact| recent(fact.at)),
-            trigger_time_by_actor_activity: SortedMap::new(),
+            last_trigger_times: SortedMap::new(),
             unsynced_write_counts: SortedMap::new(),
         };
         watcher.poll_triggers(execution);
@@ -71,17 +71,19 @@ impl TriggerWatcher {
     /// Returns the triggers that have occurred since the previous call.
     pub fn poll_triggers(&mut self, execution: &RunExecution) -> Vec<FaultTrigger> {
         let (trace, now, mut triggers) = (execution.trace(), execution.now(), Vec::new());
-        let mut add = |activity: TriggerActivity, name: &str, actor: ActorId, sent_message| {
-            let kind = mix_word(activity as u64, sim::digest::hash_of(name));
-            let previous = self.trigger_time_by_actor_activity.insert((actor, kind), now);
-            let is_routine = previous.is_some_and(|previous| now < previous + ROUTINE_ACTIVITY_MAX_INTERVAL);
-            triggers.push(FaultTrigger {
-                activity_hash: mix_word(kind, is_routine.into()),
-                actor,
-                is_routine,
-                sent_message,
-            });
-        };
+        let mut add =
+            |activity: TriggeringActivityKind, name: &str, actor: ActorId, triggering_sent_message| {
+                let kind = mix_word(activity as u64, sim::digest::hash_of(name));
+                let previous = self.last_trigger_times.insert((actor, kind), now);
+                let is_recently_repeated_activity =
+                    previous.is_some_and(|previous| now < previous + ROUTINE_ACTIVITY_MAX_INTERVAL);
+                triggers.push(FaultTrigger {
+                    activity_hash: mix_word(kind, is_recently_repeated_activity.into()),
+                    actor,
+                    is_recently_repeated_activity,
+                    triggering_sent_message,
+                });
+            };
         let event = execution.event_count().0.checked_sub(1).map(sim::EventId);
         let node = event.and_then(|event| trace.event(event)?.actor).filter(|actor| actor.is_node());
         if let Some(node) = node {
@@ -90,22 +92,22 @@ impl TriggerWatcher {
             if let Some(TimelineState::Role(role)) =
                 band.filter(|band| Some(band.event) == event).map(|band| band.state)
             {
-                add(TriggerActivity::ChangesRole, role.label, node, None);
+                add(TriggeringActivityKind::ChangesRole, role.label, node, None);
             }
             let unsynced = execution.world().unsynced_writes(node);
             if unsynced > self.unsynced_write_counts.insert(node, unsynced).unwrap_or(0) {
-                add(TriggerActivity::StartsSync, "", node, None);
+                add(TriggeringActivityKind::StartsDiskSync, "", node, None);
             }
         }
         for fact in trace.facts.range(self.processed_fact_count..).filter(|fact| fact.actor.is_node()) {
-            add(TriggerActivity::ReportsFact, fact.name, fact.actor, None);
+            add(TriggeringActivityKind::ReportsFact, fact.name, fact.actor, None);
         }
         for arrow in trace.story.arrows.range(self.processed_message_count..) {
             let kind = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
             let activity = match (arrow.from.is_node(), arrow.to.is_node()) {
-                (true, true) => TriggerActivity::SendsToNode,
-                (true, false) => TriggerActivity::RepliesToClient,
-                (false, _) => TriggerActivity::SendsRequest,
+                (true, true) => TriggeringActivityKind::SendsToNode,
+                (true, false) => TriggeringActivityKind::RepliesToClient,
+                (false, _) => TriggeringActivityKind::SendsRequest,
             };
             add(activity, kind, arrow.from, Some(SentMessage { from: arrow.from, to: arrow.to, kind }));
         }

@@ -40,7 +40,7 @@ impl EmpiricalDistribution {
     }
 
     /// The number of runs without a value.
-    pub fn missing_value_count(&self) -> u64 {
+    pub fn runs_without_value_count(&self) -> u64 {
         self.missing_value_count
     }
 
@@ -131,7 +131,7 @@ mod tests {
     #[test]
     fn quantiles_count_the_runs_that_have_no_value() {
         let spread = EmpiricalDistribution::new(vec![3.0, f64::NAN, 1.0, 2.0]);
-        assert_eq!((spread.run_count(), spread.missing_value_count()), (4, 1));
+        assert_eq!((spread.run_count(), spread.runs_without_value_count()), (4, 1));
         assert_eq!(spread.quantile(0.25), Some(1.0));
         assert_eq!(spread.quantile(0.5), Some(2.0));
         assert_eq!(spread.quantile(0.75), Some(3.0));

@@ -3,7 +3,7 @@
 //! A [`FigurePlan`] divides the work into independent *pieces*. Each piece is one run with one seed, or one part of a
 //! computation, and is a pure function of its number. A [`FigureComputation`] collects the results. The curves are identical
 //! whether one thread computes the pieces incrementally ([`FigureComputation::advance_and_check_done`], as a web page must) or many threads
-//! compute them in any order ([`FigurePlan::start_task`], [`FigureComputation::claim_next_task`], [`FigureComputation::record_result`]), because results are stored and
+//! compute them in any order ([`FigurePlan::start_task`], [`FigureComputation::claim_next_task`], [`FigureComputation::record_task_result`]), because results are stored and
 //! summed in piece order.
 //!
 //! [`spread`] has the statistics of distributions, [`compare`] pairs our results with the reference values, and
@@ -30,7 +30,7 @@ pub const MAX_RUNS_PER_FIGURE: u64 = 100_000;
 /// The maximum number of values in a parameter sweep.
 pub const MAX_SWEPT_VALUES: usize = 64;
 /// The cost charged to an event budget for one part of a computation, which takes a few milliseconds.
-const EVENT_EQUIVALENTS_PER_COMPUTATION: u64 = 4_000;
+const COMPUTATION_COST_IN_EVENTS: u64 = 4_000;
 
 /// The reason why a plan is invalid.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -59,7 +59,7 @@ pub type SweptAxisValueAndLabel = (f64, String);
 
 /// A run that lacks only its seed and the command times chosen from that seed.
 #[derive(Clone)]
-struct RunTemplate {
+struct UnseededRun {
     run: Run,
     /// Commands to schedule at a random time, each with its earliest and latest time.
     randomly_timed_commands: Vec<(Time, Time, TimedCommand)>,
@@ -69,27 +69,27 @@ struct RunTemplate {
 enum FigurePlanKind {
     /// One template per curve.
     Distribution {
-        templates: Vec<RunTemplate>,
+        run_templates: Vec<UnseededRun>,
     },
     /// A parameter sweep: one template per setting and value, and one curve per setting and summary statistic.
     ParameterSweep {
-        templates: Vec<Vec<RunTemplate>>,
+        run_templates: Vec<Vec<UnseededRun>>,
         swept_values: Vec<SweptAxisValueAndLabel>,
         x_unit: &'static str,
-        summaries: Vec<Statistic>,
+        plotted_statistics: Vec<Statistic>,
     },
-    DirectComputation {
+    ComputedWithoutSimulation {
         compute_points: fn(u32) -> Vec<(usize, f64, f64)>,
     },
 }
 
 impl FigurePlanKind {
     /// The number of settings that are simulated.
-    fn curve_setup_count(&self) -> u64 {
+    fn run_template_count(&self) -> u64 {
         match self {
-            FigurePlanKind::Distribution { templates } => templates.len() as u64,
-            FigurePlanKind::ParameterSweep { templates, .. } => templates.len() as u64,
-            FigurePlanKind::DirectComputation { .. } => 1,
+            FigurePlanKind::Distribution { run_templates } => run_templates.len() as u64,
+            FigurePlanKind::ParameterSweep { run_templates, .. } => run_templates.len() as u64,
+            FigurePlanKind::ComputedWithoutSimulation { .. } => 1,
         }
     }
 
@@ -128,13 +128,14 @@ impl FigurePlan {
             |settings: &[CurveScenario]| settings.iter().map(|setting| setting.name.to_owned()).collect();
         match figure.ours {
             FigureMethod::Distribution { measure, settings, seeds, length } => {
-                let templates = settings.iter().map(|setting| build_run_template(lab, setting, length, None));
-                let templates = templates.collect::<Result<_, _>>()?;
+                let run_templates =
+                    settings.iter().map(|setting| build_run_template(lab, setting, length, None));
+                let run_templates = run_templates.collect::<Result<_, _>>()?;
                 Self::from_templates(
                     lab,
                     named(settings),
                     measure,
-                    FigurePlanKind::Distribution { templates },
+                    FigurePlanKind::Distribution { run_templates },
                     runs.unwrap_or(seeds),
                 )
             }
@@ -148,18 +149,18 @@ impl FigurePlan {
                         .map(|set| build_run_template(lab, setting, length, Some(&set)))
                         .collect::<Result<Vec<_>, _>>()
                 };
-                let templates = settings.iter().map(of).collect::<Result<_, _>>()?;
+                let run_templates = settings.iter().map(of).collect::<Result<_, _>>()?;
                 let kind = FigurePlanKind::ParameterSweep {
-                    templates,
+                    run_templates,
                     swept_values,
                     x_unit,
-                    summaries: vec![summary],
+                    plotted_statistics: vec![summary],
                 };
                 Self::from_templates(lab, named(settings), measure, kind, runs.unwrap_or(seeds))
             }
             FigureMethod::Computed { names, parts, part: compute_points } => Ok(Self {
                 curve_names: names.iter().map(|name| (*name).to_owned()).collect(),
-                kind: FigurePlanKind::DirectComputation { compute_points },
+                kind: FigurePlanKind::ComputedWithoutSimulation { compute_points },
                 measure_index: 0,
                 seed_count: 0,
                 task_count: u64::from(parts),
@@ -171,9 +172,13 @@ impl FigurePlan {
     ///
     /// # Errors
     /// Fails if the lab has no such metric or the number of seeds is out of range.
-    pub fn for_distribution(run: &Run, measure: &str, seeds: u64) -> Result<Self, FigurePlanError> {
-        let templates = vec![RunTemplate { run: run.clone(), randomly_timed_commands: Vec::new() }];
-        let kind = FigurePlanKind::Distribution { templates };
+    pub fn for_distribution_over_seeds(
+        run: &Run,
+        measure: &str,
+        seeds: u64,
+    ) -> Result<Self, FigurePlanError> {
+        let run_templates = vec![UnseededRun { run: run.clone(), randomly_timed_commands: Vec::new() }];
+        let kind = FigurePlanKind::Distribution { run_templates };
         Self::from_templates(run.lab(), vec![run.lab().about().title.to_owned()], measure, kind, seeds)
     }
 
@@ -198,17 +203,17 @@ impl FigurePlan {
             let mut run = run.clone();
             let set = format!("{parameter}={value}");
             run.parameters.assign(&set).map_err(|wrong| invalid_setting_error(&set, wrong.into()))?;
-            templates.push(RunTemplate { run, randomly_timed_commands: Vec::new() });
+            templates.push(UnseededRun { run, randomly_timed_commands: Vec::new() });
         }
         let written: Vec<&str> = values.iter().map(String::as_str).collect();
         let (at, x_unit) = axis_positions_and_unit(&written);
         let swept_values = at.into_iter().zip(values.iter().cloned()).collect();
         let names = summaries.iter().map(|summary| summary_label(*summary)).collect();
         let kind = FigurePlanKind::ParameterSweep {
-            templates: vec![templates],
+            run_templates: vec![templates],
             swept_values,
             x_unit,
-            summaries: summaries.to_vec(),
+            plotted_statistics: summaries.to_vec(),
         };
         Self::from_templates(run.lab(), names, measure, kind, seeds)
     }
@@ -237,7 +242,7 @@ impl FigurePlan {
         if seed_count == 0 || runs > MAX_RUNS_PER_FIGURE {
             return Err(FigurePlanError::Runs(runs));
         }
-        let task_count = runs * kind.curve_setup_count();
+        let task_count = runs * kind.run_template_count();
         Ok(Self { curve_names, kind, measure_index, seed_count, task_count })
     }
 
@@ -267,30 +272,30 @@ impl FigurePlan {
     }
 
     /// Maps a piece number to its setting index, point index and seed.
-    fn setup_point_seed_of_task(&self, piece: u64) -> (usize, usize, u64) {
+    fn decode_task_index(&self, piece: u64) -> (usize, usize, u64) {
         let (settings, points) =
-            (self.kind.curve_setup_count().max(1), self.kind.points_per_curve_setup().max(1));
+            (self.kind.run_template_count().max(1), self.kind.points_per_curve_setup().max(1));
         let (seed, rest) = (piece / (settings * points), piece % (settings * points));
         ((rest / points) as usize, (rest % points) as usize, seed)
     }
 
     /// Starts the piece with this number.
     pub fn start_task(&self, piece: u64) -> FigureTask {
-        let (setting, point, seed) = self.setup_point_seed_of_task(piece);
+        let (setting, point, seed) = self.decode_task_index(piece);
         let template = match &self.kind {
-            FigurePlanKind::DirectComputation { compute_points } => {
+            FigurePlanKind::ComputedWithoutSimulation { compute_points } => {
                 return FigureTask {
-                    work: FigureTaskWork::DirectComputation(
+                    kind: FigureTaskKind::DirectComputation(
                         *compute_points,
                         u32::try_from(piece).unwrap_or(u32::MAX),
                     ),
                 };
             }
-            FigurePlanKind::Distribution { templates } => &templates[setting],
-            FigurePlanKind::ParameterSweep { templates, .. } => &templates[setting][point],
+            FigurePlanKind::Distribution { run_templates } => &run_templates[setting],
+            FigurePlanKind::ParameterSweep { run_templates, .. } => &run_templates[setting][point],
         };
         FigureTask {
-            work: FigureTaskWork::Simulation(Box::new(MeasurementRun::new(
+            kind: FigureTaskKind::Simulation(Box::new(SingleMetricSimulation::new(
                 template.with_seed(seed),
                 self.measure_index,
             ))),
@@ -308,7 +313,7 @@ fn build_run_template(
     figure_setting: &CurveScenario,
     length: Span,
     extra_assignment: Option<&str>,
-) -> Result<RunTemplate, FigurePlanError> {
+) -> Result<UnseededRun, FigurePlanError> {
     let mut run = Run::new(lab);
     run.end = Time(length.0).min(MAX_RUN_LENGTH);
     for set in figure_setting.set.iter().copied().chain(extra_assignment) {
@@ -327,7 +332,7 @@ fn build_run_template(
         }
     }
     run.sort_commands();
-    Ok(RunTemplate { run, randomly_timed_commands })
+    Ok(UnseededRun { run, randomly_timed_commands })
 }
 
 /// Parses a command with an optional time range, such as `2s..2.075s crash n1`. Returns the range and the command
@@ -339,7 +344,7 @@ fn parse_time_range(at: &str) -> Result<(Time, Option<Time>, String), FigurePlan
     Ok((time(from)?, Some(time(to)?), format!("{from} {rest}")))
 }
 
-impl RunTemplate {
+impl UnseededRun {
     fn with_seed(&self, seed: u64) -> Run {
         let mut run = self.run.with_seed(seed % SEED_UPPER_BOUND);
         for (number, (from, to, timed)) in (0u64..).zip(&self.randomly_timed_commands) {
@@ -423,20 +428,20 @@ pub fn suggested_sweep_values(run: &Run, parameter: &str) -> Vec<String> {
 }
 
 /// A simulation that only computes one metric, without checkers or keyframes.
-struct MeasurementRun {
+struct SingleMetricSimulation {
     world: Box<dyn Running>,
     trace: Trace,
     run: Run,
     measure_index: usize,
 }
 
-impl MeasurementRun {
+impl SingleMetricSimulation {
     fn new(run: Run, measure_index: usize) -> Self {
         Self { world: run.lab().start(run.kernel_setup()), trace: Trace::default(), run, measure_index }
     }
 
     /// Simulates at most `max_events` events. Returns the metric once the run has ended.
-    fn advance_and_get_measure(&mut self, max_events: u64) -> Option<f64> {
+    fn advance_and_measure_if_finished(&mut self, max_events: u64) -> Option<f64> {
         let room = DEFAULT_MAX_EVENTS.saturating_sub(self.world.events().0);
         let until = RunPosition::end_of(self.run.end);
         let stop =
@@ -451,14 +456,14 @@ impl MeasurementRun {
     }
 }
 
-enum FigureTaskWork {
-    Simulation(Box<MeasurementRun>),
+enum FigureTaskKind {
+    Simulation(Box<SingleMetricSimulation>),
     DirectComputation(fn(u32) -> Vec<(usize, f64, f64)>, u32),
 }
 
 /// One piece of a plan, being computed.
 pub struct FigureTask {
-    work: FigureTaskWork,
+    kind: FigureTaskKind,
 }
 
 /// The result of one piece.
@@ -473,13 +478,14 @@ pub enum FigureTaskResult {
 impl FigureTask {
     /// Works for at most `max_events` events. Returns the result if the piece has finished, and the number of events used.
     pub fn advance(&mut self, max_events: u64) -> (Option<FigureTaskResult>, u64) {
-        match &mut self.work {
-            FigureTaskWork::DirectComputation(part, number) => {
-                (Some(FigureTaskResult::Points(part(*number))), EVENT_EQUIVALENTS_PER_COMPUTATION)
+        match &mut self.kind {
+            FigureTaskKind::DirectComputation(part, number) => {
+                (Some(FigureTaskResult::Points(part(*number))), COMPUTATION_COST_IN_EVENTS)
             }
-            FigureTaskWork::Simulation(metric_run) => {
+            FigureTaskKind::Simulation(metric_run) => {
                 let before = metric_run.world.events().0;
-                let made = metric_run.advance_and_get_measure(max_events).map(FigureTaskResult::Value);
+                let made =
+                    metric_run.advance_and_measure_if_finished(max_events).map(FigureTaskResult::Value);
                 (made, (metric_run.world.events().0 - before).max(1))
             }
         }
@@ -548,7 +554,7 @@ impl FigureComputation {
             left = left.saturating_sub(took);
             if let Some(made) = made {
                 self.current_task_index_and_task = None;
-                self.record_result(number, made);
+                self.record_task_result(number, made);
             }
         }
         self.is_done()
@@ -563,7 +569,7 @@ impl FigureComputation {
     }
 
     /// Stores the result of a piece. A duplicate result is ignored.
-    pub fn record_result(&mut self, piece: u64, result: FigureTaskResult) {
+    pub fn record_task_result(&mut self, piece: u64, result: FigureTaskResult) {
         let place = usize::try_from(piece).ok().and_then(|at| self.task_results.get_mut(at));
         if let Some(place) = place.filter(|place| place.is_none()) {
             *place = Some(result);
@@ -595,16 +601,25 @@ impl FigureComputation {
         match &self.plan.kind {
             FigurePlanKind::Distribution { .. } => {
                 let of = |(curve, name): (usize, &String)| {
-                    let spread = EmpiricalDistribution::new(self.samples_at(curve, 0));
+                    let spread = EmpiricalDistribution::new(self.measurements_for_setup_and_point(curve, 0));
                     SimulatedCurve { name: name.clone(), points: spread.cdf_points(), spread: Some(spread) }
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
             }
-            FigurePlanKind::ParameterSweep { swept_values, summaries, .. } => {
+            FigurePlanKind::ParameterSweep { swept_values, plotted_statistics, .. } => {
                 let of = |(curve, name): (usize, &String)| {
-                    let (setting, summary) = (curve / summaries.len(), summaries[curve % summaries.len()]);
+                    let (setting, summary) = (
+                        curve / plotted_statistics.len(),
+                        plotted_statistics[curve % plotted_statistics.len()],
+                    );
                     let point = |(point, place): (usize, &SweptAxisValueAndLabel)| {
-                        Some((place.0, distribution::summarize(&self.samples_at(setting, point), summary)?))
+                        Some((
+                            place.0,
+                            distribution::summarize(
+                                &self.measurements_for_setup_and_point(setting, point),
+                                summary,
+                            )?,
+                        ))
                     };
                     let mut points: Vec<_> = swept_values.iter().enumerate().filter_map(point).collect();
                     points.sort_by(|a, b| a.0.total_cmp(&b.0));
@@ -612,14 +627,14 @@ impl FigureComputation {
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
             }
-            FigurePlanKind::DirectComputation { .. } => self.directly_computed_curves(),
+            FigurePlanKind::ComputedWithoutSimulation { .. } => self.directly_computed_curves(),
         }
     }
 
     /// The results so far for one setting and point, in seed order.
-    fn samples_at(&self, setting: usize, point: usize) -> Vec<f64> {
+    fn measurements_for_setup_and_point(&self, setting: usize, point: usize) -> Vec<f64> {
         let (settings, points) =
-            (self.plan.kind.curve_setup_count() as usize, self.plan.kind.points_per_curve_setup() as usize);
+            (self.plan.kind.run_template_count() as usize, self.plan.kind.points_per_curve_setup() as usize);
         let value = |made: &Option<FigureTaskResult>| match made {
             Some(FigureTaskResult::Value(value)) => Some(*value),
             _ => None,
@@ -662,7 +677,7 @@ mod tests {
     fn backwards(plan: &FigurePlan) -> FigureComputation {
         let mut making = FigureComputation::new(plan.clone());
         for piece in (0..plan.task_count()).rev() {
-            making.record_result(piece, plan.start_task(piece).run_to_completion());
+            making.record_task_result(piece, plan.start_task(piece).run_to_completion());
         }
         making
     }
@@ -671,7 +686,7 @@ mod tests {
     fn incremental_and_out_of_order_results_agree() {
         let mut run = raft();
         run.chaos = sim::chaos::ChaosLevel::Low;
-        let plan = FigurePlan::for_distribution(&run, "answered", 9).unwrap();
+        let plan = FigurePlan::for_distribution_over_seeds(&run, "answered", 9).unwrap();
         let mut slices = FigureComputation::new(plan.clone());
         let mut count = 0;
         while !slices.advance_and_check_done(70) {
@@ -705,10 +720,12 @@ mod tests {
     #[test]
     fn invalid_plans_are_rejected() {
         let told = |wrong: FigurePlanError| wrong.to_string();
-        let no = FigurePlan::for_distribution(&raft(), "joy", 5).err().map(told).unwrap();
+        let no = FigurePlan::for_distribution_over_seeds(&raft(), "joy", 5).err().map(told).unwrap();
         assert!(no.contains("“joy”") && no.contains("leaderless"), "{no}");
-        assert!(FigurePlan::for_distribution(&raft(), "answered", 0).is_err());
-        assert!(FigurePlan::for_distribution(&raft(), "answered", MAX_RUNS_PER_FIGURE + 1).is_err());
+        assert!(FigurePlan::for_distribution_over_seeds(&raft(), "answered", 0).is_err());
+        assert!(
+            FigurePlan::for_distribution_over_seeds(&raft(), "answered", MAX_RUNS_PER_FIGURE + 1).is_err()
+        );
         let along = |parameter: &str, values: &[&str]| {
             let values: Vec<String> = values.iter().map(|value| (*value).to_owned()).collect();
             FigurePlan::for_parameter_sweep(&raft(), "answered", parameter, &values, &[Statistic::Mean], 2)
@@ -744,14 +761,14 @@ mod tests {
         }
         let plan = FigurePlan {
             curve_names: vec!["a".to_owned(), "b".to_owned()],
-            kind: FigurePlanKind::DirectComputation { compute_points: part },
+            kind: FigurePlanKind::ComputedWithoutSimulation { compute_points: part },
             measure_index: 0,
             seed_count: 0,
             task_count: 3,
         };
         let mut making = FigureComputation::new(plan);
         assert!(!making.advance_and_check_done(1));
-        while !making.advance_and_check_done(EVENT_EQUIVALENTS_PER_COMPUTATION) {}
+        while !making.advance_and_check_done(COMPUTATION_COST_IN_EVENTS) {}
         assert_eq!(making.curves()[0].points, [(8.0, 1.0), (9.0, 1.0), (10.0, 1.0)]);
         assert_eq!(making.fraction_done(), 1.0);
     }

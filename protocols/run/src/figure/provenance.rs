@@ -1,44 +1,46 @@
 //! Describes where a figure's reference values come from, in the same words for the window, the terminal and exports.
 
-use sim::figure::{Figure, Provenance};
+use sim::figure::{CurveDataSource, Figure};
 use sim::lab::Lab;
 
 /// Returns the provenance of a curve. A curve without reference values is entirely ours. Returns `None` for a reference
 /// curve whose lab declares no provenance.
-pub fn curve_provenance(lab: &dyn Lab, figure: &Figure, curve: &str) -> Option<Provenance> {
+pub fn curve_provenance(lab: &dyn Lab, figure: &Figure, curve: &str) -> Option<CurveDataSource> {
     if figure.published.iter().any(|reference| reference.name == curve) {
         lab.provenance(figure.id, curve)
     } else {
-        Some(Provenance::OwnMeasurement)
+        Some(CurveDataSource::OwnMeasurement)
     }
 }
 
 /// Returns the one-word label of a provenance: `published`, `derived`, `ours` or `undeclared`.
-pub fn provenance_label(provenance: Option<Provenance>) -> &'static str {
+pub fn provenance_label(provenance: Option<CurveDataSource>) -> &'static str {
     match provenance {
-        Some(Provenance::Published) => "published",
-        Some(Provenance::DerivedFromPublishedFormula) => "derived",
-        Some(Provenance::OwnMeasurement) => "ours",
+        Some(CurveDataSource::Published) => "published",
+        Some(CurveDataSource::DerivedFromPublishedFormula) => "derived",
+        Some(CurveDataSource::OwnMeasurement) => "ours",
         None => "undeclared",
     }
 }
 
-fn provenance_explanation(provenance: Option<Provenance>) -> &'static str {
+fn provenance_explanation(provenance: Option<CurveDataSource>) -> &'static str {
     match provenance {
-        Some(Provenance::Published) => "the numbers appear in the cited source",
-        Some(Provenance::DerivedFromPublishedFormula) => {
+        Some(CurveDataSource::Published) => "the numbers appear in the cited source",
+        Some(CurveDataSource::DerivedFromPublishedFormula) => {
             "we calculated the numbers from a formula or rule in the source"
         }
-        Some(Provenance::OwnMeasurement) => "we calculated the numbers ourselves, and no source reports them",
+        Some(CurveDataSource::OwnMeasurement) => {
+            "we calculated the numbers ourselves, and no source reports them"
+        }
         None => "the lab does not say where the numbers come from",
     }
 }
 
 /// Groups curve names by provenance, in order of first appearance.
 pub fn group_by_provenance<'a>(
-    curves: impl IntoIterator<Item = (&'a str, Option<Provenance>)>,
-) -> Vec<(Option<Provenance>, Vec<&'a str>)> {
-    let mut groups: Vec<(Option<Provenance>, Vec<&str>)> = Vec::new();
+    curves: impl IntoIterator<Item = (&'a str, Option<CurveDataSource>)>,
+) -> Vec<(Option<CurveDataSource>, Vec<&'a str>)> {
+    let mut groups: Vec<(Option<CurveDataSource>, Vec<&str>)> = Vec::new();
     for (name, provenance) in curves {
         match groups.iter_mut().find(|(known, _)| *known == provenance) {
             Some((_, names)) => names.push(name),
@@ -59,7 +61,7 @@ pub fn provenance_notes(lab: &dyn Lab, figure: &Figure) -> Vec<String> {
             "This figure has no reference values. Every curve comes from the simulation.".to_owned(),
         ];
     }
-    let note = |(provenance, names): &(Option<Provenance>, Vec<&str>)| {
+    let note = |(provenance, names): &(Option<CurveDataSource>, Vec<&str>)| {
         let scope = if groups.len() > 1 {
             format!(
                 " for “{}”",

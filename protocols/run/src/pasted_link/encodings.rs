@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
 /// How many redirects may be nested in each other.
-const MAX_REDIRECTS: usize = 3;
+const MAX_NESTED_REDIRECTS: usize = 3;
 
 /// Markup that stands for something else in an address, and what it stands for.
 const MARKUP_REPLACEMENTS: &[(&str, &str)] = &[
@@ -64,7 +64,7 @@ pub(super) fn candidate_decodings(text: &str) -> Vec<String> {
         let layers = successors(outermost, |outer| {
             unwrap_proofpoint_v3(outer).or_else(|| decode_redirect_parameters(outer))
         });
-        let layers: Vec<String> = layers.take(1 + MAX_REDIRECTS).collect();
+        let layers: Vec<String> = layers.take(1 + MAX_NESTED_REDIRECTS).collect();
         readings.extend(layers.into_iter().rev());
     }
     readings
@@ -128,7 +128,7 @@ fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
     let joined = without_whitespace(text);
     let addresses = joined.split("/v3/__").skip(1).filter_map(|wrapped| {
         let (address, tail) = wrapped.split_once("__;")?;
-        let replaced = URL_SAFE_NO_PAD.decode(super::base64_prefix(tail)).ok()?;
+        let replaced = URL_SAFE_NO_PAD.decode(super::leading_base64_chars(tail)).ok()?;
         Some(restore_proofpoint_chars(address, &String::from_utf8_lossy(&replaced)))
     });
     let addresses: Vec<String> = addresses.collect();

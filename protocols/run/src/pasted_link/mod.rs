@@ -19,7 +19,7 @@ use crate::text_format::MAX_TEXT_BYTES;
 /// The link options that take no value, such as `&embed`.
 const VALUELESS_LINK_OPTIONS: &[&str] = &["embed", "present", "play"];
 /// The link options that take a value, each with its `=`.
-const VALUED_LINK_OPTIONS: &[&str] = &[
+const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "assignment=",
     "beside=",
     "faults=",
@@ -39,13 +39,13 @@ const VALUED_LINK_OPTIONS: &[&str] = &[
     "range=",
 ];
 /// Options whose value is a sentence, so that its final punctuation may belong to it.
-const OPTIONS_WITH_SENTENCE_VALUES: &[&str] = &["say=", "stop=", "task="];
+const LINK_PARAMS_WITH_SENTENCE_VALUES: &[&str] = &["say=", "stop=", "task="];
 /// Options whose value may contain spaces in a hand-written link.
-const OPTIONS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
+const LINK_PARAMS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
 /// The minimum length of an encoded run, in characters.
 const MIN_ENCODED_RUN_CHARS: usize = 12;
 /// How many characters one search may examine, so that its time is bounded for any text.
-const MAX_SCANNED_CHARS: usize = 16 * MAX_LINK_CHARS;
+const MAX_CHARS_SCANNED_FOR_LINKS: usize = 16 * MAX_LINK_CHARS;
 
 /// Why a text does not yield exactly one link.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -73,12 +73,12 @@ pub fn extract_link(text: &str) -> Result<String, ExtractLinkError> {
     let mut search = LinkScanner {
         found_links: Vec::new(),
         first_decode_error: None,
-        remaining_char_budget: MAX_SCANNED_CHARS,
+        remaining_char_budget: MAX_CHARS_SCANNED_FOR_LINKS,
     };
     for reading in encodings::candidate_decodings(text) {
         let (first_decode_error, is_read) =
             (search.first_decode_error.clone(), !search.found_links.is_empty());
-        search.scan(&reading, reading == text.trim());
+        search.collect_links(&reading, reading == text.trim());
         if is_read {
             // In a less likely reading, a link that is still encoded looks damaged.
             search.first_decode_error = first_decode_error;
@@ -124,7 +124,7 @@ enum PastedLinkKind {
 struct FoundLink {
     kind: PastedLinkKind,
     /// The run or, without one, the assignment or lesson. Links with the same subject are copies of each other.
-    deduplication_key: Option<String>,
+    subject_for_deduplication: Option<String>,
     /// The run and the options, in their order.
     run_and_options: Vec<String>,
     /// How many parts were read without damage. Of several copies, the one with the most is kept.
@@ -139,7 +139,7 @@ struct LinkScanner {
 
 impl LinkScanner {
     /// Collects the links in one reading of the text. `is_original_text` says that this reading is the text itself.
-    fn scan(&mut self, text: &str, is_original_text: bool) {
+    fn collect_links(&mut self, text: &str, is_original_text: bool) {
         // A link that starts before any space or bracket is all there is on the line.
         let surrounds = |c: char| c.is_whitespace() || "<([{\"'`*“‘«".contains(c);
         let address_end =
@@ -167,7 +167,11 @@ impl LinkScanner {
     }
 
     fn add_or_replace_link(&mut self, link: FoundLink) {
-        match self.found_links.iter_mut().find(|known| known.deduplication_key == link.deduplication_key) {
+        match self
+            .found_links
+            .iter_mut()
+            .find(|known| known.subject_for_deduplication == link.subject_for_deduplication)
+        {
             Some(known) if known.undamaged_part_count < link.undamaged_part_count => *known = link,
             Some(_) => {}
             None => self.found_links.push(link),
@@ -175,7 +179,7 @@ impl LinkScanner {
     }
 
     fn record_decode_error(&mut self, text: &str) {
-        let word = base64_prefix(text);
+        let word = leading_base64_chars(text);
         if self.first_decode_error.is_none()
             && word.starts_with(['1', '2'])
             && word.len() >= MIN_ENCODED_RUN_CHARS
@@ -187,10 +191,10 @@ impl LinkScanner {
     /// Reads the link that starts `text`, and returns it with its length in bytes. `is_whole_input` says that the link is all there is.
     fn parse_link(&mut self, text: &str, is_whole_input: bool) -> Option<(FoundLink, usize)> {
         let mut link = FoundLink::default();
-        let mut rest = self.parse_link_part(text, is_whole_input, &mut link)?;
-        while let Some(next) = strip_wrapped_prefix(rest, "&") {
+        let mut rest = self.consume_run_or_option(text, is_whole_input, &mut link)?;
+        while let Some(next) = strip_prefix_across_line_breaks(rest, "&") {
             let next = skip_line_break(next);
-            rest = match self.parse_link_part(next, is_whole_input, &mut link) {
+            rest = match self.consume_run_or_option(next, is_whole_input, &mut link) {
                 Some(rest) => rest,
                 // A damaged run after an option must not leave a link that opens without it.
                 None if link.kind <= PastedLinkKind::HomeworkAssignmentOrLesson
@@ -203,30 +207,31 @@ impl LinkScanner {
                 None => next.trim_start_matches(|c: char| is_base64(c) || "=%.~+".contains(c)),
             };
         }
-        link.deduplication_key.is_some().then_some((link, text.len() - rest.len()))
+        link.subject_for_deduplication.is_some().then_some((link, text.len() - rest.len()))
     }
 
     /// Adds the run or option that starts `text` to the link, and returns the text after it.
-    fn parse_link_part<'t>(
+    fn consume_run_or_option<'t>(
         &mut self,
         text: &'t str,
         is_whole_input: bool,
         link: &mut FoundLink,
     ) -> Option<&'t str> {
         if link.kind <= PastedLinkKind::HomeworkAssignmentOrLesson
-            && let Some((word, run, rest)) = self.parse_encoded_run(text)
+            && let Some((word, run, rest)) = self.parse_run_across_line_breaks(text)
             && run.contains("potholes")
         {
             let is_whole = word.starts_with('2') || crate::text_format::has_shown_moment_line(&run);
             link.kind = if is_whole { PastedLinkKind::Run } else { PastedLinkKind::TruncatedRun };
-            link.deduplication_key = Some(word.clone());
+            link.subject_for_deduplication = Some(word.clone());
             link.run_and_options.push(word);
             link.undamaged_part_count += 1;
             return Some(rest);
         }
         let (name, rest) = parse_option_name(text)?;
         let may_be_packed = matches!(name, "assignment=" | "text=");
-        let packed = if may_be_packed { self.parse_encoded_run(skip_line_break(rest)) } else { None };
+        let packed =
+            if may_be_packed { self.parse_run_across_line_breaks(skip_line_break(rest)) } else { None };
         let (value, rest, intact) = match packed {
             Some((word, _, rest)) => (word, rest, true),
             None if VALUELESS_LINK_OPTIONS.contains(&name) => (String::new(), rest, true),
@@ -238,8 +243,8 @@ impl LinkScanner {
             }
         };
         let part = format!("{name}{value}");
-        if matches!(name, "assignment=" | "lesson=") && link.deduplication_key.is_none() {
-            link.deduplication_key = Some(part.clone());
+        if matches!(name, "assignment=" | "lesson=") && link.subject_for_deduplication.is_none() {
+            link.subject_for_deduplication = Some(part.clone());
             link.kind = if intact {
                 PastedLinkKind::HomeworkAssignmentOrLesson
             } else {
@@ -252,13 +257,13 @@ impl LinkScanner {
     }
 
     /// Reads the packed word that starts `text`, across line breaks. Returns the word, what it unpacks to, and the rest.
-    fn parse_encoded_run<'t>(&mut self, text: &'t str) -> Option<(String, String, &'t str)> {
+    fn parse_run_across_line_breaks<'t>(&mut self, text: &'t str) -> Option<(String, String, &'t str)> {
         if !text.starts_with(['1', '2']) {
             return None;
         }
         let (mut letters, mut rest) = (String::new(), text);
         while rest.starts_with(is_base64) && letters.len() <= MAX_LINK_CHARS {
-            let piece = base64_prefix(rest);
+            let piece = leading_base64_chars(rest);
             letters.push_str(piece);
             rest = skip_line_break(&rest[piece.len()..]);
         }
@@ -266,20 +271,20 @@ impl LinkScanner {
             return None;
         }
         self.remaining_char_budget = self.remaining_char_budget.saturating_sub(letters.len() + 1_000);
-        let first_piece = base64_prefix(text);
-        let length = encoded_run_length(&letters).filter(|length| *length <= letters.len());
+        let first_piece = leading_base64_chars(text);
+        let length = leading_packed_run_char_count(&letters).filter(|length| *length <= letters.len());
         // A hand-made undeflated link may have lines after “shown”, or no such line.
         let unwrapped = text.starts_with('1') && length.is_none_or(|length| length < first_piece.len());
         let word =
             if unwrapped && decode_run_text(first_piece).is_ok() { first_piece } else { &letters[..length?] };
         let unpacked = decode_run_text(word).ok()?;
         self.remaining_char_budget = self.remaining_char_budget.saturating_sub(unpacked.len());
-        Some((word.to_owned(), unpacked, strip_wrapped_prefix(text, word)?))
+        Some((word.to_owned(), unpacked, strip_prefix_across_line_breaks(text, word)?))
     }
 }
 
 /// The length in characters of the packed word that starts `base64_text`, which may go on with unrelated text.
-fn encoded_run_length(base64_text: &str) -> Option<usize> {
+fn leading_packed_run_char_count(base64_text: &str) -> Option<usize> {
     let (version, body) = base64_text.split_at(1);
     let padding = "A".repeat(body.len().next_multiple_of(4) - body.len());
     let bytes = URL_SAFE_NO_PAD.decode(format!("{body}{padding}")).ok()?;
@@ -301,11 +306,13 @@ fn encoded_run_length(base64_text: &str) -> Option<usize> {
 
 /// The name of the option that starts `text`, with its `=`, and the text after it.
 fn parse_option_name(text: &str) -> Option<(&'static str, &str)> {
-    let key = VALUED_LINK_OPTIONS.iter().find_map(|key| Some((*key, strip_wrapped_prefix(text, key)?)));
+    let key = LINK_OPTIONS_TAKING_VALUES
+        .iter()
+        .find_map(|key| Some((*key, strip_prefix_across_line_breaks(text, key)?)));
     key.or_else(|| {
         let (flag, rest) = VALUELESS_LINK_OPTIONS
             .iter()
-            .find_map(|flag| Some((*flag, strip_wrapped_prefix(text, flag)?)))?;
+            .find_map(|flag| Some((*flag, strip_prefix_across_line_breaks(text, flag)?)))?;
         (!rest.starts_with(|c: char| c.is_alphanumeric())).then_some((flag, rest))
     })
 }
@@ -319,19 +326,19 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
         next.strip_prefix('&').is_some_and(|next| parse_option_name(skip_line_break(next)).is_some());
     let (value, rest) = if has_next && (is_whole_input || !leaves_link) {
         return (stretch.replace('\n', "").replace('#', "%23"), next);
-    } else if is_whole_input && OPTIONS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
+    } else if is_whole_input && LINK_PARAMS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
         (stretch.trim_end_matches('#').replace('#', "%23"), next)
     } else {
-        parse_last_option_value(text)
+        parse_last_link_param_value(text)
     };
-    if is_whole_input && OPTIONS_WITH_SENTENCE_VALUES.contains(&name) {
+    if is_whole_input && LINK_PARAMS_WITH_SENTENCE_VALUES.contains(&name) {
         return (value, rest);
     }
     (trim_trailing_punctuation(&value).to_owned(), rest)
 }
 
 /// Reads a link's last value. It continues on the next line only if that line looks like part of an address.
-fn parse_last_option_value(text: &str) -> (String, &str) {
+fn parse_last_link_param_value(text: &str) -> (String, &str) {
     let piece_length = |text: &str| {
         text.find(|c: char| c.is_whitespace() || "&#<>\"[]{}|`“”«»".contains(c)).unwrap_or(text.len())
     };
@@ -368,7 +375,7 @@ fn is_base64(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '-' || c == '_'
 }
 
-fn base64_prefix(text: &str) -> &str {
+fn leading_base64_chars(text: &str) -> &str {
     &text[..text.find(|c| !is_base64(c)).unwrap_or(text.len())]
 }
 
@@ -382,6 +389,6 @@ fn skip_line_break(text: &str) -> &str {
 }
 
 /// Like `strip_prefix`, for a prefix that may be wrapped anywhere.
-fn strip_wrapped_prefix<'t>(text: &'t str, prefix: &str) -> Option<&'t str> {
+fn strip_prefix_across_line_breaks<'t>(text: &'t str, prefix: &str) -> Option<&'t str> {
     prefix.chars().try_fold(text, |rest, c| skip_line_break(rest).strip_prefix(c))
 }

@@ -77,7 +77,7 @@ impl TimelineBranch {
 #[derive(Clone, Debug)]
 pub(super) struct UndoEntry {
     label: String,
-    branch_and_run_before: (u64, Run),
+    previous_branch_id_and_run: (u64, Run),
     branch_and_run_after: (u64, Run),
     /// The branch that the edit created, in its initial state.
     created_branch: Option<TimelineBranch>,
@@ -103,7 +103,7 @@ impl Playback {
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
     pub fn issue_command(&mut self, mut command: Command) -> Result<IssuedCommand, RunEditError> {
         self.lab().names().resolve_aliases(&mut command);
-        self.finish_seek_if_shown_stale();
+        self.finish_seek_if_view_stale();
         self.validate_command(&command)?;
         if self.run.commands.len() >= MAX_COMMANDS {
             return Err(RunEditError::TooManyCommands);
@@ -112,10 +112,10 @@ impl Playback {
         if !self.run.fits_size_limit(command.to_string().len()) {
             return Err(RunEditError::RunTooLong);
         }
-        let at = self.next_command_moment();
+        let at = self.position_for_new_command();
         let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
         let branched = later || self.is_showing_past();
-        let branch_and_run_before = (self.branches[self.current_branch_index].id, self.run.clone());
+        let previous_branch_id_and_run = (self.branches[self.current_branch_index].id, self.run.clone());
         if branched {
             self.save_branch_position();
             self.run.commands.retain(|timed| timed.at <= self.shown_moment);
@@ -128,19 +128,19 @@ impl Playback {
         let branch_and_run_after = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: text.clone(),
-            branch_and_run_before,
+            previous_branch_id_and_run,
             branch_and_run_after,
             created_branch,
             redo_branch_id: None,
         });
         // If the command is scheduled at exactly the moment shown, that moment is complete only after this advance.
-        self.simulate_latest_world_slice(self.shown_moment.max(at), u64::MAX);
+        self.advance_latest_world_toward(self.shown_moment.max(at), u64::MAX);
         self.jump_to(self.latest_simulated_moment);
         Ok(IssuedCommand { at, branched, text })
     }
 
     /// The moment at which to schedule a command issued now. It is never before a command that has already run.
-    fn next_command_moment(&mut self) -> RunPosition {
+    fn position_for_new_command(&mut self) -> RunPosition {
         let at = self.shown_world_mut().hand_moment();
         let ran = self
             .enabled_commands
@@ -154,9 +154,9 @@ impl Playback {
     /// Makes the state shown the new frontier, with the run's current commands, and discards everything after it.
     fn truncate_to_shown_moment(&mut self) {
         self.enabled_commands = enabled_commands(&self.run.commands).into();
-        if let Some(shown_state) = self.shown_state.take() {
+        if let Some(shown_state) = self.shown_past_simulation.take() {
             self.latest_world = shown_state;
-            self.discard_trace_beyond_simulated();
+            self.truncate_trace_to_frontier();
             self.keyframes.retain_up_to(self.shown_moment, self.latest_world.events().0);
             self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
             self.stop_reason = None;
@@ -167,7 +167,7 @@ impl Playback {
     }
 
     /// Discards the trace records beyond the frontier.
-    fn discard_trace_beyond_simulated(&mut self) {
+    fn truncate_trace_to_frontier(&mut self) {
         self.trace_version = self.trace_version.wrapping_add(1);
         let Self { trace, latest_world, .. } = self;
         trace.truncate(latest_world.events(), latest_world.messages(), latest_world.moment().at);
@@ -175,8 +175,8 @@ impl Playback {
 
     fn cancel_seek(&mut self) {
         self.seek_target = None;
-        self.unfinished_replay = None;
-        self.resimulation_target = RunPosition::START;
+        self.unfinished_seek_world = None;
+        self.previously_simulated_until = RunPosition::START;
         self.expected_position_and_digest = None;
         self.shown_moment_cache = ShownMomentCache::default();
     }
@@ -187,7 +187,7 @@ impl Playback {
     /// # Errors
     /// Fails if the parameter is unknown or the value is invalid.
     pub fn set_parameter(&mut self, assignment: &str) -> Result<IssuedCommand, RunEditError> {
-        self.finish_seek_if_shown_stale();
+        self.finish_seek_if_view_stale();
         let mut parameters = self.parameters().clone();
         parameters.assign(assignment)?;
         let (id, value) = assignment.split_once('=').unwrap_or((assignment, ""));
@@ -309,7 +309,7 @@ impl Playback {
 
     /// Replaces the run as an undoable edit, on a new branch if `on_new_branch` is true.
     pub(super) fn replace_run(&mut self, run: Run, label: &str, on_new_branch: bool) {
-        let branch_and_run_before = (self.branches[self.current_branch_index].id, self.run.clone());
+        let previous_branch_id_and_run = (self.branches[self.current_branch_index].id, self.run.clone());
         if on_new_branch {
             self.save_branch_position();
             self.add_branch(label);
@@ -319,7 +319,7 @@ impl Playback {
         let branch_and_run_after = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: label.to_owned(),
-            branch_and_run_before,
+            previous_branch_id_and_run,
             branch_and_run_after,
             created_branch,
             redo_branch_id: None,
@@ -329,9 +329,9 @@ impl Playback {
     /// Undoes the last edit and forgets it, together with any branch that it created.
     pub fn discard_last_edit(&mut self) {
         let Some(edit) = self.undo_stack.pop() else { return };
-        self.restore_branch_and_run(&edit.branch_and_run_before);
+        self.restore_branch_and_run(&edit.previous_branch_id_and_run);
         self.branches.retain(|branch| edit.created_branch.as_ref().is_none_or(|new| new.id != branch.id));
-        self.select_branch_by_id(edit.branch_and_run_before.0);
+        self.select_branch_by_id(edit.previous_branch_id_and_run.0);
     }
 
     /// Switches to `run`, reusing the shared prefix, and starts seeking back to the moment shown.
@@ -343,11 +343,11 @@ impl Playback {
         let commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         self.view();
         self.run = run;
-        self.unfinished_replay = None;
-        self.resimulation_target = RunPosition::START;
+        self.unfinished_seek_world = None;
+        self.previously_simulated_until = RunPosition::START;
         self.expected_position_and_digest = None;
         if same_start {
-            self.rewind_to_changed_command(commands);
+            self.rewind_and_install_commands(commands);
         } else {
             self.enabled_commands = commands;
             self.restart();
@@ -357,11 +357,11 @@ impl Playback {
 
     /// Restarts the simulation. The old state stays on screen until `work` reaches its target.
     fn restart(&mut self) {
-        self.copy_latest_world_to_shown();
-        self.is_shown_state_stale = true;
+        self.ensure_shown_world_forked();
+        self.shown_state_predates_edit = true;
         let start = self.run.lab().start(self.run.kernel_setup());
         self.latest_world = start.fork();
-        self.keyframes.restart(start);
+        self.keyframes.discard_all_and_start_from(start);
         self.reset_trace();
     }
 
@@ -371,23 +371,23 @@ impl Playback {
         self.trace_version = self.trace_version.wrapping_add(1);
         self.checker = LiveChecker::new(self.run.lab(), &self.run.parameters);
         self.stop_reason = None;
-        self.run_initial_events();
+        self.simulate_events_at_time_zero();
     }
 
     /// Runs whatever is scheduled at the very start, so that the frontier is always the complete state of some moment.
-    fn run_initial_events(&mut self) {
+    fn simulate_events_at_time_zero(&mut self) {
         let mut budget = u64::MAX;
-        self.simulate_latest_world_towards(RunPosition::START, &mut budget);
+        self.advance_frontier_towards(RunPosition::START, &mut budget);
     }
 
-    fn copy_latest_world_to_shown(&mut self) {
-        if self.shown_state.is_none() {
-            self.shown_state = Some(self.latest_world.fork());
+    fn ensure_shown_world_forked(&mut self) {
+        if self.shown_past_simulation.is_none() {
+            self.shown_past_simulation = Some(self.latest_world.fork());
         }
     }
 
     /// Rewinds to before the first command that differs and installs the new commands.
-    fn rewind_to_changed_command(&mut self, commands: Arc<[TimedCommand]>) {
+    fn rewind_and_install_commands(&mut self, commands: Arc<[TimedCommand]>) {
         let same =
             self.enabled_commands.iter().zip(commands.iter()).take_while(|(old, new)| old == new).count();
         let at = |list: &[TimedCommand]| list.get(same).map(|timed| timed.at);
@@ -405,13 +405,13 @@ impl Playback {
         let Some(first) = first else { return };
         if first > self.latest_simulated_moment {
             self.latest_world.set_commands(Arc::clone(&self.enabled_commands));
-            if let Some(shown_state) = &mut self.shown_state {
+            if let Some(shown_state) = &mut self.shown_past_simulation {
                 shown_state.set_commands(Arc::clone(&self.enabled_commands));
             }
             return;
         }
-        self.copy_latest_world_to_shown();
-        self.is_shown_state_stale = true;
+        self.ensure_shown_world_forked();
+        self.shown_state_predates_edit = true;
         self.keyframes.retain_before(first);
         let (bound, mut frontier) = self.keyframes.clone_latest_keyframe();
         frontier.set_commands(Arc::clone(&self.enabled_commands));
@@ -420,7 +420,7 @@ impl Playback {
             self.reset_trace();
             return;
         };
-        self.discard_trace_beyond_simulated();
+        self.truncate_trace_to_frontier();
         self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
         self.stop_reason = None;
         self.latest_simulated_moment = bound;
@@ -463,7 +463,7 @@ impl Playback {
         if edit.created_branch.is_none() && !self.is_prefix_of_another_branch() {
             edit.redo_branch_id = Some(self.save_as_branch(&edit.label));
         }
-        self.restore_branch_and_run(&edit.branch_and_run_before);
+        self.restore_branch_and_run(&edit.previous_branch_id_and_run);
         let label = edit.label.clone();
         self.redo_stack.push(edit);
         Some(label)
@@ -498,7 +498,7 @@ impl Playback {
         self.select_branch_by_id(*id);
         self.switch_to_run(run.clone());
         if let (true, Some(reached)) = (other, reached) {
-            self.resimulation_target = reached;
+            self.previously_simulated_until = reached;
         }
     }
 
@@ -600,7 +600,7 @@ impl Playback {
         self.current_branch_index = branch_index;
         let TimelineBranch { run, shown, reached, .. } = self.branches[branch_index].clone();
         self.switch_to_run(run);
-        self.resimulation_target = reached;
+        self.previously_simulated_until = reached;
         self.seek(shown);
     }
 

@@ -44,7 +44,7 @@ impl Playback {
         let invariants = standings.filter_map(|(invariant, standing)| {
             let (event, at, _) = *standing.broken.as_ref()?;
             Some((
-                !self.is_violation_a_failure(invariant.name, event),
+                !self.violation_counts_as_failure(invariant.name, event),
                 event,
                 Violation { id: invariant.name, at, operations: &[] },
             ))
@@ -67,7 +67,9 @@ impl Playback {
             let names_responses =
                 responses.len() > 1 && responses.last().is_some_and(|it| it.end_event == step.event);
             let mut events: Vec<EventId> = match names_responses {
-                true => responses.iter().rev().flat_map(|arrow| self.message_origin_events(arrow)).collect(),
+                true => {
+                    responses.iter().rev().flat_map(|arrow| self.send_and_sync_start_events(arrow)).collect()
+                }
                 false => vec![step.event],
             };
             events.retain(|event| !explained.contains(event));
@@ -82,7 +84,7 @@ impl Playback {
 
     /// The events in which a message may have been decided on: the one that sent it and, if it waited for a sync, the one that
     /// started the sync.
-    fn message_origin_events(&self, message: &MessageArrow) -> Vec<EventId> {
+    fn send_and_sync_start_events(&self, message: &MessageArrow) -> Vec<EventId> {
         let sync = self.trace.event(message.sent_by).filter(|record| record.kind == EventKind::DiskSynced);
         sync.map(|record| record.trigger).into_iter().chain([message.sent_by]).collect()
     }

@@ -13,7 +13,7 @@ pub const EVENTS_PER_KEYFRAME: u64 = 2_000;
 /// The default memory limit for keyframes, in bytes.
 pub const DEFAULT_MEMORY_BUDGET_BYTES: u64 = 192 << 20;
 /// The number of bytes that can be copied in the time of one event. Used to space large snapshots further apart.
-const BYTES_COPYABLE_PER_EVENT_TIME: u64 = 2_048;
+const SNAPSHOT_BYTES_COSTING_ONE_EVENT: u64 = 2_048;
 
 /// A snapshot of the simulation.
 struct Keyframe {
@@ -47,7 +47,7 @@ impl Keyframes {
     }
 
     /// Discards all keyframes and starts over from `start`, keeping the interval and the budget.
-    pub fn restart(&mut self, start: Box<dyn Running>) {
+    pub fn discard_all_and_start_from(&mut self, start: Box<dyn Running>) {
         *self = Self {
             events_per_keyframe: self.events_per_keyframe,
             budget_bytes: self.budget_bytes,
@@ -80,7 +80,8 @@ impl Keyframes {
 
     /// The number of events until the next keyframe is due, given the current event count. Always at least 1.
     pub fn events_until_next_keyframe(&self, events: u64) -> u64 {
-        let distance = self.events_per_keyframe.max(self.last().size_bytes / BYTES_COPYABLE_PER_EVENT_TIME);
+        let distance =
+            self.events_per_keyframe.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);
         (self.last().event_count + distance).saturating_sub(events).max(1)
     }
 

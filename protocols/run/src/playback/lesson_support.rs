@@ -9,7 +9,7 @@ use sim::time::{RunPosition, Time};
 impl Playback {
     /// Shows `run` at the moment `shown`, keeping the current run as a branch. If the run is unchanged, only the moment
     /// changes.
-    pub fn show_run_on_branch(&mut self, run: Run, shown: RunPosition) {
+    pub fn switch_run_keeping_old_branch(&mut self, run: Run, shown: RunPosition) {
         if run != self.run {
             self.replace_run(run, "return to an earlier run", true);
         }

@@ -25,7 +25,7 @@ mod seek;
 pub use crate::run::DEFAULT_MAX_EVENTS;
 pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
-pub use seek::{PlaybackProgress, SignificantEvent};
+pub use seek::{PlaybackProgress, SignificantEventReached};
 
 use crate::blame;
 use crate::counterfactual::{CounterfactualCauses, CounterfactualSearch};
@@ -70,17 +70,17 @@ pub struct Playback {
     trace_version: u64,
     keyframes: Keyframes,
     /// The state shown, or `None` if the frontier is shown.
-    shown_state: Option<Box<dyn Running>>,
+    shown_past_simulation: Option<Box<dyn Running>>,
     shown_moment: RunPosition,
     /// True from an edit until `work` reaches the target in the edited run. Until then, the state shown predates the
     /// edit.
-    is_shown_state_stale: bool,
+    shown_state_predates_edit: bool,
     /// The moment that `work` is seeking to.
     seek_target: Option<RunPosition>,
     /// The state of an unfinished replay towards `seek_target`.
-    unfinished_replay: Option<Box<dyn Running>>,
+    unfinished_seek_world: Option<Box<dyn Running>>,
     /// The moment that the frontier must reach again after returning to a branch that had been computed further.
-    resimulation_target: RunPosition,
+    previously_simulated_until: RunPosition,
     /// The reason why the simulation cannot continue, if it has stopped.
     stop_reason: Option<Arc<str>>,
     max_events: u64,
@@ -95,7 +95,7 @@ pub struct Playback {
     expected_position_and_digest: Option<(RunPosition, u64)>,
     replay_warning: Option<String>,
     /// The parameters of the last failure search that found no violation, and the number of runs that it tried.
-    violation_free_parameters_and_runs: Option<(Parameters, u64)>,
+    clean_search_parameters_and_count: Option<(Parameters, u64)>,
 }
 
 /// Values derived lazily from the moment shown. Reset whenever that moment changes.
@@ -112,7 +112,7 @@ struct ShownMomentCache {
 }
 
 /// The maximum number of violations per run for which the decisive step is searched.
-const MAX_DECISIVE_STEP_SEARCHES: usize = 6;
+const MAX_COUNTERFACTUAL_SEARCHES_PER_RUN: usize = 6;
 
 /// The results and current state of the search for the steps that caused violations.
 #[derive(Default)]
@@ -149,12 +149,12 @@ impl Playback {
             trace: Trace::default(),
             trace_version: sim::digest::hash_of(&run.to_text(None, None)),
             keyframes: Keyframes::new(start),
-            shown_state: None,
+            shown_past_simulation: None,
             shown_moment: RunPosition::START,
-            is_shown_state_stale: false,
+            shown_state_predates_edit: false,
             seek_target: None,
-            unfinished_replay: None,
-            resimulation_target: RunPosition::START,
+            unfinished_seek_world: None,
+            previously_simulated_until: RunPosition::START,
             stop_reason: None,
             max_events: DEFAULT_MAX_EVENTS,
             checker,
@@ -166,7 +166,7 @@ impl Playback {
             redo_stack: Vec::new(),
             expected_position_and_digest: None,
             replay_warning: None,
-            violation_free_parameters_and_runs: None,
+            clean_search_parameters_and_count: None,
             run,
         };
         playback.jump_to(RunPosition::START);
@@ -186,7 +186,7 @@ impl Playback {
 
     /// A warning that explains why this replay may differ from what the link's sender saw. A digest mismatch is
     /// detected only once the saved moment has been reached.
-    pub fn replay_warning(&self) -> Option<&str> {
+    pub fn replay_mismatch_warning(&self) -> Option<&str> {
         self.replay_warning.as_deref()
     }
 
@@ -209,11 +209,11 @@ impl Playback {
 
     /// The state shown.
     fn shown_world(&self) -> &dyn Running {
-        self.shown_state.as_deref().unwrap_or(self.latest_world.as_ref())
+        self.shown_past_simulation.as_deref().unwrap_or(self.latest_world.as_ref())
     }
 
     fn shown_world_mut(&mut self) -> &mut dyn Running {
-        match &mut self.shown_state {
+        match &mut self.shown_past_simulation {
             Some(shown_state) => shown_state.as_mut(),
             None => self.latest_world.as_mut(),
         }
@@ -271,14 +271,14 @@ impl Playback {
 
     /// Records that `runs` runs were tried with these parameters and none violated a guarantee.
     pub fn record_violation_free_runs(&mut self, parameters: &Parameters, runs: u64) {
-        self.violation_free_parameters_and_runs = Some((parameters.clone(), runs));
+        self.clean_search_parameters_and_count = Some((parameters.clone(), runs));
     }
 
     /// How many other runs were tried under the parameters in force, program included, without breaking a guarantee. Zero
     /// while this run itself is broken.
-    pub fn violation_free_run_count(&self) -> u64 {
+    pub fn other_runs_without_violation_count(&self) -> u64 {
         let noted = self
-            .violation_free_parameters_and_runs
+            .clean_search_parameters_and_count
             .as_ref()
             .filter(|(of, _)| of == self.parameters() && !self.has_violation());
         noted.map_or(0, |(_, runs)| *runs)
@@ -357,14 +357,14 @@ impl Playback {
 
     /// Returns the guarantee that [`Self::verdict`] reports on, and whether the lab claims it. This is the first of the
     /// lab's guarantees that can be checked from the history.
-    pub fn main_guarantee_and_is_claimed(&self) -> (check::names::Guarantee, bool) {
+    pub fn main_guarantee_and_whether_claimed(&self) -> (check::names::Guarantee, bool) {
         (self.checker.main(), self.checker.is_main_guarantee_claimed())
     }
 
     /// Whether a history checker provides this lab's main verdict. If not, ignore [`Self::verdict`] and use
     /// [`Self::promises`].
     pub fn has_history_verdict(&self) -> bool {
-        self.checker.is_history_verdict_main_result()
+        self.checker.is_history_verdict_the_headline()
     }
 
     /// The reason why the history cannot be checked, if there is one.
@@ -376,7 +376,7 @@ impl Playback {
     pub fn main_verdict(&self) -> &LiveVerdict {
         self.shown_moment_cache
             .verdict
-            .get_or_init(|| self.checker.main_verdict(&self.trace, self.shown_event_count()))
+            .get_or_init(|| self.checker.main_guarantee_verdict(&self.trace, self.shown_event_count()))
     }
 
     /// The status of each of the lab's guarantees at the moment shown. Those offered under the run's settings come
@@ -411,7 +411,7 @@ impl Playback {
         let always =
             |at: usize| self.lab().invariants().get(at).is_some_and(|i| i.mode == InvariantMode::Always);
         let counts = |at: usize, event: EventId| {
-            self.lab().invariants().get(at).is_some_and(|i| self.is_violation_a_failure(i.name, event))
+            self.lab().invariants().get(at).is_some_and(|i| self.violation_counts_as_failure(i.name, event))
         };
         let violations = self.trace().violations.iter().filter(|v| v.event < events && always(v.invariant));
         let violations = violations.filter(|v| counts(v.invariant, v.event));
@@ -437,16 +437,15 @@ impl Playback {
 
     /// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee
     /// that the settings do not offer.
-    pub fn is_violation_a_failure(&self, invariant: &str, event: EventId) -> bool {
+    pub fn violation_counts_as_failure(&self, invariant: &str, event: EventId) -> bool {
         crate::guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
 
     /// Whether an invariant that has not been violated is guaranteed at the moment shown.
     pub fn invariant_applicability(&self, invariant: &str) -> InvariantApplicability {
-        let dues = self
-            .shown_moment_cache
-            .invariant_applicability
-            .get_or_init(|| blame::invariant_applicability(&self.run, &self.trace, self.shown_event_count()));
+        let dues = self.shown_moment_cache.invariant_applicability.get_or_init(|| {
+            blame::invariant_applicability_after_events(&self.run, &self.trace, self.shown_event_count())
+        });
         let index = self.lab().invariants().iter().position(|known| known.name == invariant);
         index.and_then(|index| dues.get(index)).copied().unwrap_or(InvariantApplicability::NotGuaranteed)
     }
@@ -488,7 +487,7 @@ impl Playback {
     /// Continues the search for the steps that caused the violations at the moment shown, simulating about `max_events`
     /// events of alternative runs. Returns false when there is nothing left to search. [`Playback::counterexample`] and
     /// [`Playback::explain_event`] include each step as soon as it is found.
-    pub fn advance_decisive_step_search(&mut self, max_events: u64) -> bool {
+    pub fn advance_counterfactual_searches(&mut self, max_events: u64) -> bool {
         if self.counterfactual_searches.trace_version != self.trace_version {
             self.counterfactual_searches = CounterfactualSearches {
                 trace_version: self.trace_version,
@@ -504,14 +503,14 @@ impl Playback {
                 });
                 let next = broken.into_iter().min_by_key(|(_, _, event)| *event);
                 match next.filter(|_| {
-                    self.counterfactual_searches.finished_searches.len() < MAX_DECISIVE_STEP_SEARCHES
+                    self.counterfactual_searches.finished_searches.len() < MAX_COUNTERFACTUAL_SEARCHES_PER_RUN
                 }) {
                     Some((goal, at, event)) => CounterfactualSearch::new(self, goal, at, event),
                     None => return false,
                 }
             }
         };
-        if search.advance_and_check_done(self, max_events) {
+        if search.simulate_and_report_if_done(self, max_events) {
             self.counterfactual_searches.finished_searches.push(search.into_causes());
             self.shown_moment_cache.counterexample.take();
         } else {
@@ -605,18 +604,18 @@ impl Playback {
     /// field got its current value.
     pub fn latest_fact_occurrence(&self, actor: ActorId, fact: &str) -> Option<(Time, EventId)> {
         let last = EventId(self.shown_event_count().0.checked_sub(1)?);
-        let mut facts = self.trace.facts_before(last, fact);
+        let mut facts = self.trace.named_facts_at_or_before(last, fact);
         facts.find(|fact| fact.actor == actor).map(|fact| (fact.at, fact.event))
     }
 
     /// Returns the nodes' notes on why they acted, after `from` and up to `to`. This replays that part of the run.
     pub fn decision_notes_between(&mut self, from: RunPosition, to: RunPosition) -> Vec<DecisionNote> {
-        self.replay_for_decision_notes(from, to.min(self.latest_simulated_moment))
+        self.collect_decision_notes_by_replay(from, to.min(self.latest_simulated_moment))
     }
 
     fn decision_notes_of_event(&self, event: EventId) -> Vec<DecisionNote> {
         let Some((before, at)) = self.moments_before_and_after(event) else { return Vec::new() };
-        let mut notes = self.replay_for_decision_notes(before, at);
+        let mut notes = self.collect_decision_notes_by_replay(before, at);
         notes.retain(|note| note.event == event);
         notes
     }
@@ -636,12 +635,12 @@ impl Playback {
         world
     }
 
-    fn replay_for_decision_notes(&self, from: RunPosition, to: RunPosition) -> Vec<DecisionNote> {
+    fn collect_decision_notes_by_replay(&self, from: RunPosition, to: RunPosition) -> Vec<DecisionNote> {
         let mut notes = Vec::new();
         self.replay_to(from).advance(
             to,
             MAX_EXPLANATION_REPLAY_EVENTS,
-            &mut TraceRecorder::notes_only(&mut notes),
+            &mut TraceRecorder::recording_only_decision_notes(&mut notes),
         );
         notes
     }

@@ -20,7 +20,7 @@ pub enum PlaybackProgress {
 
 /// The kind of significant event at which [`Playback::seek_next_significant_event`] stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SignificantEvent {
+pub enum SignificantEventReached {
     /// An actor recorded a significant fact. Holds its index in [`sim::Trace::facts`].
     Fact(u32),
     /// A command ran. Holds its index in [`sim::TimelineData::marks`].
@@ -32,7 +32,7 @@ pub enum SignificantEvent {
 }
 
 /// The maximum number of events simulated in one search for the next significant event.
-const MAX_SIGNIFICANT_SEARCH_EVENTS: u64 = 1_000_000;
+const MAX_EVENTS_PER_SIGNIFICANT_SEEK: u64 = 1_000_000;
 /// The checkers' step budget after each event in [`Playback::run_until`].
 const CHECKER_STEPS_PER_EVENT: u64 = 100_000;
 
@@ -42,7 +42,7 @@ impl Playback {
     /// Starts seeking to `to`. [`Playback::advance_pending_work`] does the seeking, and the state shown changes only on arrival.
     pub fn seek(&mut self, to: RunPosition) {
         self.seek_target = Some(self.clamp_to_end(to));
-        self.unfinished_replay = None;
+        self.unfinished_seek_world = None;
     }
 
     /// The target of the seek in progress, if any.
@@ -54,14 +54,14 @@ impl Playback {
     /// and finding a counterexample.
     pub fn advance_pending_work(&mut self, max_events: u64) -> PlaybackProgress {
         let mut budget = max_events;
-        if self.latest_simulated_moment < self.resimulation_target && self.stop_reason.is_none() {
-            let to = self.clamp_to_end(self.resimulation_target);
-            self.detach_shown_state();
-            if !self.simulate_latest_world_towards(to, &mut budget) {
+        if self.latest_simulated_moment < self.previously_simulated_until && self.stop_reason.is_none() {
+            let to = self.clamp_to_end(self.previously_simulated_until);
+            self.fork_shown_state_from_frontier();
+            if !self.advance_frontier_towards(to, &mut budget) {
                 return self.progress_towards(to);
             }
         }
-        self.resimulation_target = RunPosition::START;
+        self.previously_simulated_until = RunPosition::START;
         if let Some(to) = self.seek_target
             && !self.seek_within_budget(to, &mut budget, true)
         {
@@ -82,7 +82,7 @@ impl Playback {
     }
 
     fn progress_towards(&self, to: RunPosition) -> PlaybackProgress {
-        let (done, all) = match &self.unfinished_replay {
+        let (done, all) = match &self.unfinished_seek_world {
             Some(replaying) => (replaying.events().0, self.event_count_until(to)),
             None => (self.latest_world.moment().at.0, to.at.0),
         };
@@ -104,7 +104,7 @@ impl Playback {
     /// Moves to `to` immediately, however long the simulation takes.
     pub fn jump_to(&mut self, to: RunPosition) {
         let to = self.clamp_to_end(to);
-        self.unfinished_replay = None;
+        self.unfinished_seek_world = None;
         let mut unlimited = u64::MAX;
         self.seek_within_budget(to, &mut unlimited, false);
         self.checker.feed_new_history_steps(&self.trace);
@@ -116,8 +116,8 @@ impl Playback {
     }
 
     /// If an edit has made the state shown stale, completes the pending seek immediately.
-    pub(super) fn finish_seek_if_shown_stale(&mut self) {
-        if self.is_shown_state_stale {
+    pub(super) fn finish_seek_if_view_stale(&mut self) {
+        if self.shown_state_predates_edit {
             self.jump_to(self.seek_target.unwrap_or(self.shown_moment));
         }
     }
@@ -126,45 +126,45 @@ impl Playback {
     /// remain valid when the budget runs out first.
     fn seek_within_budget(&mut self, to: RunPosition, budget: &mut u64, keep_shown_state: bool) -> bool {
         self.seek_target = Some(to);
-        if to >= self.latest_simulated_moment && self.unfinished_replay.is_none() {
+        if to >= self.latest_simulated_moment && self.unfinished_seek_world.is_none() {
             if keep_shown_state {
-                self.detach_shown_state();
+                self.fork_shown_state_from_frontier();
             }
-            if !self.simulate_latest_world_towards(to, budget) {
+            if !self.advance_frontier_towards(to, budget) {
                 return false;
             }
-            self.shown_state = None;
+            self.shown_past_simulation = None;
             self.finish_seek(self.latest_simulated_moment);
             return true;
         }
-        let mut replaying = match self.unfinished_replay.take() {
+        let mut replaying = match self.unfinished_seek_world.take() {
             Some(replaying) => replaying,
-            None => self.closest_replay_start(to, keep_shown_state),
+            None => self.nearest_state_to_replay_from(to, keep_shown_state),
         };
         let before = replaying.events().0;
         let stop = replaying.advance(to, *budget, &mut TraceRecorder::discarding());
         if stop == StopReason::EventLimit {
             *budget = 0;
-            self.unfinished_replay = Some(replaying);
+            self.unfinished_seek_world = Some(replaying);
             return false;
         }
         *budget = budget.saturating_sub(replaying.events().0 - before);
-        self.shown_state = Some(replaying);
+        self.shown_past_simulation = Some(replaying);
         self.finish_seek(to);
         true
     }
 
     /// Returns the latest state from which a replay can reach `to`: either the state shown or a keyframe.
-    fn closest_replay_start(&mut self, to: RunPosition, keep_shown_state: bool) -> Box<dyn Running> {
+    fn nearest_state_to_replay_from(&mut self, to: RunPosition, keep_shown_state: bool) -> Box<dyn Running> {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
-        if !self.is_shown_state_stale
+        if !self.shown_state_predates_edit
             && self.shown_moment <= to
-            && self.shown_state.as_ref().is_some_and(|shown_state| shown_state.events().0 >= events)
+            && self.shown_past_simulation.as_ref().is_some_and(|shown_state| shown_state.events().0 >= events)
         {
             let shown_state = if keep_shown_state {
-                self.shown_state.as_ref().map(|shown_state| shown_state.fork())
+                self.shown_past_simulation.as_ref().map(|shown_state| shown_state.fork())
             } else {
-                self.shown_state.take()
+                self.shown_past_simulation.take()
             };
             if let Some(mut shown_state) = shown_state {
                 shown_state.set_commands(self.enabled_commands.clone());
@@ -177,22 +177,22 @@ impl Playback {
     }
 
     /// Copies the state shown if it is the frontier, so that the frontier can move without affecting it.
-    fn detach_shown_state(&mut self) {
-        if self.shown_state.is_none() {
-            self.shown_state = Some(self.latest_world.fork());
+    fn fork_shown_state_from_frontier(&mut self) {
+        if self.shown_past_simulation.is_none() {
+            self.shown_past_simulation = Some(self.latest_world.fork());
         }
     }
 
     fn finish_seek(&mut self, at: RunPosition) {
         self.shown_moment = at;
-        self.is_shown_state_stale = false;
+        self.shown_state_predates_edit = false;
         self.seek_target = None;
         self.shown_moment_cache = ShownMomentCache::default();
         self.warn_on_digest_mismatch();
     }
 
     /// Advances the frontier towards `to`, saving keyframes. Returns true if it arrived or can go no further.
-    pub(super) fn simulate_latest_world_towards(&mut self, to: RunPosition, budget: &mut u64) -> bool {
+    pub(super) fn advance_frontier_towards(&mut self, to: RunPosition, budget: &mut u64) -> bool {
         while to > self.latest_simulated_moment || self.latest_world.events().0 == 0 {
             if self.stop_reason.is_some() {
                 return true;
@@ -210,7 +210,7 @@ impl Playback {
                 return false;
             }
             let slice = self.keyframes.events_until_next_keyframe(events).min(left).min(*budget);
-            let done = self.simulate_latest_world_slice(to, slice);
+            let done = self.advance_latest_world_toward(to, slice);
             // If the slice ran out, charge all of it: slow handlers count as several events.
             let used = if done { self.latest_world.events().0 - events } else { slice };
             *budget = budget.saturating_sub(used);
@@ -223,7 +223,7 @@ impl Playback {
 
     /// Advances the frontier by one slice of at most `events` events. Returns true if it reached `to` or can go no
     /// further.
-    pub(super) fn simulate_latest_world_slice(&mut self, to: RunPosition, events: u64) -> bool {
+    pub(super) fn advance_latest_world_toward(&mut self, to: RunPosition, events: u64) -> bool {
         let stop = self.latest_world.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         let done = match stop {
             StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
@@ -231,7 +231,7 @@ impl Playback {
                 true
             }
             StopReason::EventLimit => {
-                self.run_commands_due_in_latest();
+                self.run_commands_due_at_frontier();
                 false
             }
             StopReason::Stuck(reason) => {
@@ -246,7 +246,7 @@ impl Playback {
     }
 
     /// Runs any commands still due at the frontier's moment after it was stopped by the event budget.
-    fn run_commands_due_in_latest(&mut self) {
+    fn run_commands_due_at_frontier(&mut self) {
         let bound = self.moment_after_events(self.latest_world.events().0);
         self.latest_world.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
         self.latest_simulated_moment = self.latest_simulated_moment.max(bound);
@@ -302,24 +302,24 @@ impl Playback {
 
     /// The time of the first event after the moment shown, if there is one before the run ends.
     pub fn next_event_time(&mut self) -> Option<Time> {
-        self.finish_seek_if_shown_stale();
+        self.finish_seek_if_view_stale();
         let end = self.run.end;
         self.shown_world_mut().next().map(|next| next.at).filter(|at| *at <= end)
     }
 
     /// Moves to just after the next event. Returns false if there is none.
-    pub fn step(&mut self) -> bool {
+    pub fn step_one_event(&mut self) -> bool {
         let stepped = self.step_without_checkers();
         self.checker.feed_new_history_steps(&self.trace);
         stepped
     }
 
     fn step_without_checkers(&mut self) -> bool {
-        self.finish_seek_if_shown_stale();
+        self.finish_seek_if_view_stale();
         let events = self.shown_event_count().0;
         if events < self.latest_world.events().0 {
             let to = self.moment_after_events(events + 1);
-            self.unfinished_replay = None;
+            self.unfinished_seek_world = None;
             let mut unlimited = u64::MAX;
             self.seek_within_budget(to, &mut unlimited, false);
             return true;
@@ -331,10 +331,10 @@ impl Playback {
             Some(next) if next.at <= self.run.end => {}
             _ => return false,
         }
-        self.simulate_latest_world_slice(RunPosition::end_of(self.run.end), 1);
+        self.advance_latest_world_toward(RunPosition::end_of(self.run.end), 1);
         let stepped = self.latest_world.events().0 > events;
-        self.shown_state = None;
-        self.unfinished_replay = None;
+        self.shown_past_simulation = None;
+        self.unfinished_seek_world = None;
         self.finish_seek(self.latest_simulated_moment);
         stepped
     }
@@ -342,7 +342,7 @@ impl Playback {
     /// Moves back one event. From a time between two events, moves to just after the earlier one. Returns false if
     /// there is nothing to go back to.
     pub fn step_back(&mut self) -> bool {
-        self.finish_seek_if_shown_stale();
+        self.finish_seek_if_view_stale();
         let events = self.shown_event_count().0;
         let last = self.moment_after_events(events);
         if last.at < self.shown_moment.at {
@@ -363,30 +363,34 @@ impl Playback {
     }
 
     /// Returns the first significant event at or after `from`, and its kind.
-    fn first_significant_event(&self, from: EventId) -> Option<(EventId, SignificantEvent)> {
+    fn first_significant_event(&self, from: EventId) -> Option<(EventId, SignificantEventReached)> {
         let trace = &self.trace;
-        let fact = trace.facts.next_significant_index(trace.facts.first_index_from_event(from));
-        let fact = fact.and_then(|at| Some((trace.facts.get(at)?.event, SignificantEvent::Fact(at as u32))));
+        let fact = trace.facts.next_significant_fact_index(trace.facts.first_index_at_or_after(from));
+        let fact =
+            fact.and_then(|at| Some((trace.facts.get(at)?.event, SignificantEventReached::Fact(at as u32))));
         let marks = trace.story.marks.partition_point(|mark| mark.event < from);
-        let mark =
-            trace.story.marks.get(marks).map(|mark| (mark.event, SignificantEvent::Command(marks as u32)));
+        let mark = trace
+            .story
+            .marks
+            .get(marks)
+            .map(|mark| (mark.event, SignificantEventReached::Command(marks as u32)));
         let steps = trace.history.partition_point(|(event, _)| *event < from);
         let answer =
             trace.history[steps..].iter().position(|(_, step)| matches!(step, HistoryStep::Completed(_)));
-        let answer =
-            answer.map(|at| (trace.history[steps + at].0, SignificantEvent::Answer((steps + at) as u32)));
+        let answer = answer
+            .map(|at| (trace.history[steps + at].0, SignificantEventReached::Answer((steps + at) as u32)));
         let broken = trace.violations.partition_point(|violation| violation.event < from);
         let violation = trace
             .violations
             .get(broken)
-            .map(|violation| (violation.event, SignificantEvent::Violation(broken as u32)));
+            .map(|violation| (violation.event, SignificantEventReached::Violation(broken as u32)));
         [violation, fact, mark, answer].into_iter().flatten().min_by_key(|(event, _)| *event)
     }
 
     /// Returns the last significant event before `before`.
     fn last_significant_event(&self, before: EventId) -> Option<EventId> {
         let trace = &self.trace;
-        let fact = trace.facts.previous_significant_index(trace.facts.first_index_from_event(before));
+        let fact = trace.facts.previous_significant_index(trace.facts.first_index_at_or_after(before));
         let fact = fact.and_then(|at| trace.facts.get(at)).map(|fact| fact.event);
         let marks = &trace.story.marks[..trace.story.marks.partition_point(|mark| mark.event < before)];
         let history = &trace.history[..trace.history.partition_point(|(event, _)| *event < before)];
@@ -405,8 +409,8 @@ impl Playback {
 
     /// Moves to just after the next significant event: a fact that the lab marks as significant, a command, a completed
     /// operation or a violation. Returns its kind, or `None` if none was found.
-    pub fn seek_next_significant_event(&mut self) -> Option<SignificantEvent> {
-        self.finish_seek_if_shown_stale();
+    pub fn seek_next_significant_event(&mut self) -> Option<SignificantEventReached> {
+        self.finish_seek_if_view_stale();
         let from = self.shown_event_count();
         if let Some((event, what)) = self.first_significant_event(from) {
             self.jump_to(self.moment_after_events(event.0 + 1));
@@ -414,7 +418,7 @@ impl Playback {
         }
         self.jump_to(self.latest_simulated_moment);
         let mut from = self.shown_event_count();
-        for _ in 0..MAX_SIGNIFICANT_SEARCH_EVENTS {
+        for _ in 0..MAX_EVENTS_PER_SIGNIFICANT_SEEK {
             if !self.step_without_checkers() {
                 break;
             }
@@ -429,13 +433,13 @@ impl Playback {
     }
 
     /// Like [`Playback::seek_next_significant_event`], but returns only whether an event was found.
-    pub fn step_to_next_significant(&mut self) -> bool {
+    pub fn try_seek_next_significant_event(&mut self) -> bool {
         self.seek_next_significant_event().is_some()
     }
 
     /// Moves back to just after the previous significant event. Returns false if there is none.
-    pub fn step_to_previous_significant(&mut self) -> bool {
-        self.finish_seek_if_shown_stale();
+    pub fn step_to_previous_significant_event(&mut self) -> bool {
+        self.finish_seek_if_view_stale();
         let mut before = self.shown_event_count();
         while let Some(event) = self.last_significant_event(before) {
             let to = self.moment_after_events(event.0 + 1);
@@ -466,7 +470,7 @@ impl Playback {
                     return condition(self);
                 }
             }
-            if !self.step() {
+            if !self.step_one_event() {
                 return condition(self);
             }
         }

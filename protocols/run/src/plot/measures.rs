@@ -13,7 +13,7 @@ use sim::trace::{Trace, TraceRecorder};
 /// The number of samples over a whole run.
 const SAMPLES_PER_RUN: u64 = 150;
 /// The cost of measuring a thousand trace records, expressed in simulated events.
-const EVENT_EQUIVALENTS_PER_1000_RECORDS: u64 = 10;
+const EVENT_COST_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
     world: Box<dyn Running>,
@@ -31,7 +31,7 @@ impl MeasureSampler {
             world: run.lab().start(run.kernel_setup()),
             trace: Trace::default(),
             commands: enabled_commands(&run.commands),
-            series: run.lab().measures().iter().map(|_| TimeSeries::interpolated()).collect(),
+            series: run.lab().measures().iter().map(|_| TimeSeries::new_linearly_interpolated()).collect(),
             next_sample_number: 1,
             is_simulation_stuck: false,
         }
@@ -39,7 +39,7 @@ impl MeasureSampler {
 
     /// Simulates about `max_events` events, no further than `frontier`. Returns true if work remains. `run` must be
     /// unchanged up to the moment already reached, but later commands may differ.
-    pub fn advance_and_check_work_remains(
+    pub fn simulate_and_report_if_unfinished(
         &mut self,
         run: &Run,
         frontier: RunPosition,
@@ -82,7 +82,7 @@ impl MeasureSampler {
                     }
                     self.next_sample_number += 1;
                     let records = self.trace.facts.len() + self.trace.story.operations.len();
-                    left = left.saturating_sub(records as u64 * EVENT_EQUIVALENTS_PER_1000_RECORDS / 1_000);
+                    left = left.saturating_sub(records as u64 * EVENT_COST_PER_1000_RECORDS / 1_000);
                 }
             }
         }

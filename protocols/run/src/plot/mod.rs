@@ -115,10 +115,10 @@ impl Plot {
 
     /// Creates a plot of the field at index `field_index` of the named fact, with one curve per actor.
     pub fn for_fact_field(name: &'static str, field_index: u8) -> Self {
-        Self::for_fact_field_titled(DisplayNames::COMMON_ONLY, name, field_index)
+        Self::titled_plot_of_fact_field(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
     }
 
-    fn for_fact_field_titled(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
+    fn titled_plot_of_fact_field(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
         let event = names.title(NameKind::Fact, name);
         let title = format!("Field {} of “{event}” events", u16::from(field_index) + 1);
         let doc = format!(
@@ -181,7 +181,7 @@ pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {
     let measures = (0..lab.measures().len()).filter_map(|at| Plot::for_measure(lab, at));
     let facts = numeric_fact_fields(trace)
         .into_iter()
-        .map(|(name, value)| Plot::for_fact_field_titled(lab.names(), name, value));
+        .map(|(name, value)| Plot::titled_plot_of_fact_field(lab.names(), name, value));
     default_plots(lab).into_iter().chain(measures).chain(facts).collect()
 }
 
@@ -195,7 +195,7 @@ pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     }
     let (name, value) = id.strip_prefix("fact ")?.rsplit_once(' ')?;
     let fact = trace.facts.iter().rev().find(|fact| fact.name == name)?;
-    Some(Plot::for_fact_field_titled(lab.names(), fact.name, value.parse().ok()?))
+    Some(Plot::titled_plot_of_fact_field(lab.names(), fact.name, value.parse().ok()?))
 }
 
 /// Returns the name and index of each numeric fact field. Only recent facts are scanned, because every kind of fact
@@ -217,7 +217,7 @@ fn numeric_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
 #[derive(Default)]
 pub struct PlotDataCache {
     /// The run and the moment up to which the points have been computed.
-    computed_run_and_position: Option<(Run, RunPosition)>,
+    points_computed_up_to: Option<(Run, RunPosition)>,
     series_builders: Vec<QuantitySeriesBuilder>,
     measure_sampler: Option<MeasureSampler>,
 }
@@ -233,7 +233,7 @@ impl PlotDataCache {
     ) -> bool {
         let (run, frontier) = (playback.run(), playback.latest_simulated_moment());
         if self
-            .computed_run_and_position
+            .points_computed_up_to
             .as_ref()
             .is_some_and(|(fed, upto)| !have_same_inputs_until(fed, run, *upto))
         {
@@ -257,14 +257,14 @@ impl PlotDataCache {
             track.process_new_records(playback.trace(), frontier.at);
         }
         // Points beyond the current frontier are still valid, because the run's past has not changed.
-        let upto = self.computed_run_and_position.take().map_or(frontier, |(_, upto)| upto.max(frontier));
-        self.computed_run_and_position = Some((run.clone(), upto));
+        let upto = self.points_computed_up_to.take().map_or(frontier, |(_, upto)| upto.max(frontier));
+        self.points_computed_up_to = Some((run.clone(), upto));
         if !sources().any(|source| matches!(source, PlotLineSource::Measure(_))) {
             self.measure_sampler = None;
             return false;
         }
         let measures = self.measure_sampler.get_or_insert_with(|| MeasureSampler::new(run));
-        measures.advance_and_check_work_remains(run, frontier, max_events)
+        measures.simulate_and_report_if_unfinished(run, frontier, max_events)
     }
 
     /// Returns the curves of a plot. Per-actor curves are ordered by actor.

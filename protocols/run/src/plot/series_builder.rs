@@ -20,9 +20,9 @@ pub(super) struct QuantitySeriesBuilder {
 enum SeriesAccumulator {
     Rate(RateSeries),
     Latency(LatencySeries),
-    Fact(FactSeries),
+    Fact(FactFieldTimeSeries),
     /// Role versions, with the number of each node's bands processed so far.
-    TermsByNode(FactSeries, SortedMap<ActorId, usize>),
+    TermsByNode(FactFieldTimeSeries, SortedMap<ActorId, usize>),
 }
 
 impl QuantitySeriesBuilder {
@@ -33,10 +33,10 @@ impl QuantitySeriesBuilder {
             }
             PlottedQuantity::Latency(of) => SeriesAccumulator::Latency(LatencySeries::new(window, of)),
             PlottedQuantity::Fact { name, value: field_index, sum: with_sum } => {
-                SeriesAccumulator::Fact(FactSeries::new(name, field_index, with_sum))
+                SeriesAccumulator::Fact(FactFieldTimeSeries::new(name, field_index, with_sum))
             }
             PlottedQuantity::RoleTermOrView => {
-                SeriesAccumulator::TermsByNode(FactSeries::new("", 0, false), SortedMap::new())
+                SeriesAccumulator::TermsByNode(FactFieldTimeSeries::new("", 0, false), SortedMap::new())
             }
         };
         Self { quantity, processed_record_count: 0, accumulator }
@@ -55,7 +55,7 @@ impl QuantitySeriesBuilder {
         match accumulator {
             SeriesAccumulator::Rate(rate) => {
                 for (_, step) in trace.history.get(*processed_record_count..).unwrap_or_default() {
-                    if let Some(at) = rate_sample_time(*quantity, trace, *step) {
+                    if let Some(at) = time_counted_toward_rate(*quantity, trace, *step) {
                         rate.count_event(at);
                     }
                 }
@@ -100,7 +100,7 @@ impl QuantitySeriesBuilder {
     pub fn plot_lines(&self, name: &str) -> Vec<PlotLine<'_>> {
         let line = |series, tail| PlotLine { name: name.to_owned(), actor: None, series, tail };
         match &self.accumulator {
-            SeriesAccumulator::Rate(rate) => vec![line(&rate.series, rate.provisional_point())],
+            SeriesAccumulator::Rate(rate) => vec![line(&rate.series, rate.point_for_incomplete_bucket())],
             SeriesAccumulator::Latency(latency) => vec![line(&latency.series, latency.provisional_point())],
             SeriesAccumulator::Fact(facts) | SeriesAccumulator::TermsByNode(facts, _) => {
                 facts.plot_lines(name)
@@ -110,7 +110,7 @@ impl QuantitySeriesBuilder {
 }
 
 /// Returns the time at which a history step counts towards the rate `quantity`, if it counts.
-fn rate_sample_time(quantity: PlottedQuantity, trace: &Trace, step: HistoryStep) -> Option<Time> {
+fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: HistoryStep) -> Option<Time> {
     let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = step;
     let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
     match (quantity, step) {
@@ -181,7 +181,7 @@ struct RateSeries {
 
 impl RateSeries {
     fn new(window: Span) -> Self {
-        let mut series = TimeSeries::interpolated();
+        let mut series = TimeSeries::new_linearly_interpolated();
         series.push(0.0, 0.0);
         Self {
             buckets: TimeBuckets::new(window),
@@ -202,7 +202,7 @@ impl RateSeries {
     }
 
     /// The rate over the window that ends with `bucket`.
-    fn window_rate(&self, bucket: usize) -> f64 {
+    fn rate_in_window_ending_at(&self, bucket: usize) -> f64 {
         let counts =
             self.counts_by_bucket.get(TimeBuckets::window_start_bucket(bucket)..).unwrap_or_default();
         let count: u32 = counts.iter().take((bucket + 1).min(POINTS_PER_SLIDING_WINDOW as usize)).sum();
@@ -212,17 +212,17 @@ impl RateSeries {
     fn close_buckets_until(&mut self, up_to: Time) {
         self.processed_until = self.processed_until.max(up_to);
         for bucket in self.closed_bucket_count..self.buckets.completed_bucket_count_at(up_to) {
-            let rate = self.window_rate(bucket);
+            let rate = self.rate_in_window_ending_at(bucket);
             self.series.push(self.buckets.end_seconds(bucket), rate);
             self.closed_bucket_count = bucket + 1;
         }
     }
 
     /// The provisional point for the current bucket, if it has started but is not complete.
-    fn provisional_point(&self) -> Option<(f64, f64)> {
+    fn point_for_incomplete_bucket(&self) -> Option<(f64, f64)> {
         let at = self.processed_until.seconds();
         (at > self.buckets.end_seconds(self.closed_bucket_count) - Span(self.buckets.width_nanos).seconds())
-            .then(|| (at, self.window_rate(self.closed_bucket_count)))
+            .then(|| (at, self.rate_in_window_ending_at(self.closed_bucket_count)))
     }
 }
 
@@ -248,7 +248,7 @@ impl LatencySeries {
             percentile_basis_points,
             latencies_ms: Vec::new(),
             bucket_start_indices: vec![0],
-            series: TimeSeries::interpolated(),
+            series: TimeSeries::new_linearly_interpolated(),
             closed_bucket_count: 0,
             processed_until: Time::ZERO,
         }
@@ -296,7 +296,7 @@ impl LatencySeries {
 }
 
 /// The time series of one numeric fact field, per actor.
-struct FactSeries {
+struct FactFieldTimeSeries {
     fact_name: &'static str,
     field_index: u8,
     /// The sum over all actors, if the plot asks for it.
@@ -305,7 +305,7 @@ struct FactSeries {
     processed_until_seconds: f64,
 }
 
-impl FactSeries {
+impl FactFieldTimeSeries {
     fn new(fact_name: &'static str, field_index: u8, with_sum: bool) -> Self {
         Self {
             fact_name,

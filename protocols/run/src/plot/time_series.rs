@@ -14,7 +14,7 @@ const POINTS_PER_MIN_MAX_BLOCK: usize = 256;
 
 impl TimeSeries {
     /// Creates an empty series that is interpolated linearly between points.
-    pub fn interpolated() -> Self {
+    pub fn new_linearly_interpolated() -> Self {
         Self::default()
     }
 
@@ -162,13 +162,13 @@ mod tests {
             let slow = among.fold((f64::INFINITY, f64::NEG_INFINITY), |(l, h), v| (l.min(v), h.max(v)));
             assert_eq!(series.value_range(from, to), Some(slow), "{from} to {to}");
         }
-        assert_eq!(TimeSeries::interpolated().value_range(0.0, 1.0), None);
+        assert_eq!(TimeSeries::new_linearly_interpolated().value_range(0.0, 1.0), None);
     }
 
     #[test]
     fn values_are_held_or_interpolated() {
         let mut steps = TimeSeries::step_function();
-        let mut slope = TimeSeries::interpolated();
+        let mut slope = TimeSeries::new_linearly_interpolated();
         for series in [&mut steps, &mut slope] {
             series.push(1.0, 10.0);
             series.push(2.0, 20.0);

@@ -64,7 +64,7 @@ fn a_grown_cone_equals_one_from_the_whole_trace() {
     let messages = sim::MessageId(whole.story.arrows.len() as u64);
     short.truncate(EventId(whole.events.len() as u64 / 2), messages, whole.story.end);
     let mut cone = CausalCone::of_event(&short, event);
-    cone.extend_future(whole);
+    cone.add_new_events_to_future(whole);
     assert_eq!(cone, CausalCone::of_event(whole, event));
 }
 
@@ -128,7 +128,7 @@ fn an_isolated_node_is_concurrent_with_the_rest() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(testkit::quick_or_deep(3, 24)))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::pick_by_test_depth(3, 24)))]
     #[test]
     fn happens_before_is_antisymmetric(seed in 0u64..50, part in 0.0f64..1.0) {
         let playback = played("2pc", seed, 800, &[]);

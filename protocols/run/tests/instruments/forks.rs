@@ -3,7 +3,7 @@
 use super::played;
 use run::compare::RunComparison;
 use run::failure_forecast::{
-    self, FailureProbabilityEstimate, ForkedFuturesEstimator, ForkedFuturesPlan, PointOfNoReturn,
+    self, FailureProbabilityEstimate, ForkedFuturesEstimator, PointOfNoReturn, ReseededContinuationsPlan,
 };
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
 use run::{Playback, Run};
@@ -83,7 +83,7 @@ fn failure_probability_rises_towards_the_violation() {
     }
     let playback = lost_write();
     let (goal, broken, _) = failure_forecast::first_violation(&playback).unwrap();
-    let plan = ForkedFuturesPlan::new(&playback, 24).unwrap();
+    let plan = ReseededContinuationsPlan::new(&playback, 24).unwrap();
     assert!(
         plan.fork_points().len() >= 4 && plan.fork_points().len() <= failure_forecast::MAX_FORK_POINTS,
         "{}",
@@ -122,7 +122,7 @@ fn a_run_without_a_violation_has_no_plan() {
     let playback = played("raft", 1, 1_000, &[]);
     assert!(
         failure_forecast::first_violation(&playback).is_none()
-            && ForkedFuturesPlan::new(&playback, 10).is_none()
+            && ReseededContinuationsPlan::new(&playback, 10).is_none()
     );
 }
 
@@ -141,7 +141,7 @@ fn confidence_intervals_match_the_wilson_formula() {
 #[test]
 fn only_significant_jumps_are_reported() {
     let playback = lost_write();
-    let plan = ForkedFuturesPlan::new(&playback, 40).unwrap();
+    let plan = ReseededContinuationsPlan::new(&playback, 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |share: &dyn Fn(u64) -> u64| {
         let mut fate = ForkedFuturesEstimator::new(plan.clone());
@@ -159,7 +159,7 @@ fn only_significant_jumps_are_reported() {
 
 #[test]
 fn conclusions_need_enough_samples() {
-    let plan = ForkedFuturesPlan::new(&lost_write(), 40).unwrap();
+    let plan = ReseededContinuationsPlan::new(&lost_write(), 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |rounds: u64, share: &dyn Fn(u64) -> Option<u64>| {
         let mut fate = ForkedFuturesEstimator::new(plan.clone());
@@ -168,7 +168,7 @@ fn conclusions_need_enough_samples() {
             fate.record_result(number, share(step).map(|share| which < share));
         }
         assert_eq!(fate.finished_future_count(), rounds * steps);
-        fate.point_of_no_return()
+        fate.estimate_when_violation_became_likely()
     };
     assert_eq!(told(1, &|_| Some(40)), PointOfNoReturn::TooFewSamples, "one of one is not nearly every one");
     assert_eq!(
@@ -177,10 +177,10 @@ fn conclusions_need_enough_samples() {
         "what could not be told counts for nothing"
     );
     assert_eq!(told(40, &|_| Some(39)), PointOfNoReturn::BeforeRunStart);
-    assert_eq!(told(40, &|_| Some(1)), PointOfNoReturn::AtViolation);
+    assert_eq!(told(40, &|_| Some(1)), PointOfNoReturn::AvoidableUntilViolation);
     let gradual = |step: u64| Some(4 + 34 * step / (steps - 1).max(1));
     if steps > 8 {
-        assert_eq!(told(40, &gradual), PointOfNoReturn::GradualRise);
+        assert_eq!(told(40, &gradual), PointOfNoReturn::ProbabilityRisesGradually);
     }
     assert!(matches!(told(40, &|step| Some(if step < 2 { 4 } else { 38 })), PointOfNoReturn::At(_)));
 }

@@ -1,7 +1,8 @@
 //! Commands as sentences: "n1 is partitioned from the other nodes". For text that can be parsed again, see [`super::write`].
 
 use super::{
-    ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
+    MessageSelector,
 };
 use crate::english::{join_and, ordinal, pluralize};
 use crate::ids::ActorId;
@@ -12,7 +13,7 @@ use std::sync::Arc;
 /// Describes a command as a sentence in the present tense, without a full stop. [`DisplayNames::describe_command`] does the same with a lab's
 /// titles for its settings, messages and verbs.
 pub fn describe_command(command: &Command) -> String {
-    DisplayNames::COMMON_ONLY.describe_command(command)
+    DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.describe_command(command)
 }
 
 pub(crate) fn describe_with_names(names: DisplayNames, command: &Command) -> String {
@@ -266,12 +267,14 @@ impl CommandDescriber {
     }
 
     fn describe_lab_command(&self, verb: &str, target: &ActorSelector, words: &[Arc<str>]) -> String {
-        let (words, ends_with_node) = self.describe_arguments(words);
+        let (words, ends_with_node) = self.describe_verb_arguments(words);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let is_request = matches!(target, ActorSelector::Actor(id) if id.is_client());
         let (arguments, via) = match &words[..] {
             [arguments @ .., "to", node]
-                if is_request && ends_with_node && !self.0.sentence_uses_argument(verb, words.len()) =>
+                if is_request
+                    && ends_with_node
+                    && !self.0.command_description_mentions_argument(verb, words.len()) =>
             {
                 (arguments, format!(" via {node}"))
             }
@@ -290,7 +293,7 @@ impl CommandDescriber {
     }
 
     /// A verb's words, with each role as one phrase such as "the leader", and whether the last one names a node.
-    fn describe_arguments(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
+    fn describe_verb_arguments(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
         let (mut phrases, mut is_node) = (Vec::new(), false);
         while let [word, ..] = words {
             let role = ActorSelector::parse_leading_role(words);
@@ -336,14 +339,14 @@ fn describe_clock_change(change: &ClockChange) -> String {
     }
 }
 
-fn describe_disk_change(change: &DiskChange) -> String {
+fn describe_disk_change(change: &DiskFaultOrRepair) -> String {
     match change {
-        DiskChange::Slow(factor) => format!("runs {factor} times slower"),
-        DiskChange::Fail => "fails".to_owned(),
-        DiskChange::Full => "is full".to_owned(),
-        DiskChange::Wipe => "is wiped".to_owned(),
-        DiskChange::Corrupt => "corrupts its newest record".to_owned(),
-        DiskChange::Healthy => "works again".to_owned(),
+        DiskFaultOrRepair::Slow(factor) => format!("runs {factor} times slower"),
+        DiskFaultOrRepair::FailWritesAndSyncs => "fails".to_owned(),
+        DiskFaultOrRepair::Full => "is full".to_owned(),
+        DiskFaultOrRepair::Wipe => "is wiped".to_owned(),
+        DiskFaultOrRepair::CorruptLatestDurableWrite => "corrupts its newest record".to_owned(),
+        DiskFaultOrRepair::Healthy => "works again".to_owned(),
     }
 }
 

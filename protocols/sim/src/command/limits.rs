@@ -3,7 +3,7 @@
 /// The maximum length of a command, in bytes.
 pub const MAX_COMMAND_BYTES: usize = 16_384;
 /// The maximum number of actors named in a command.
-pub const MAX_NAMED_ACTORS: usize = 1_000;
+pub const MAX_ACTORS_PER_COMMAND: usize = 1_000;
 /// The maximum number of groups in a partition, and of sites in `apart`.
 pub const MAX_PARTITION_GROUPS: usize = 64;
 /// The maximum number of arguments after a verb's target.

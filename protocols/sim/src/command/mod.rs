@@ -18,13 +18,13 @@ pub use describe::describe_command;
 pub(crate) use describe::describe_with_names;
 pub use error::CommandError;
 pub use limits::{
-    MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS, MAX_MESSAGE_COUNT,
-    MAX_NAMED_ACTORS, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
+    MAX_ACTORS_PER_COMMAND, MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS,
+    MAX_MESSAGE_COUNT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
 };
 pub use parse::{parse_command, parse_timed_command};
 pub(crate) use syntax::resolve_roles_in_args;
 pub use syntax::{
-    ActorSelector, COMMAND_ALIASES, ClockChange, Command, DiskChange, KERNEL_COMMAND_IDS,
+    ActorSelector, COMMAND_ALIASES, ClockChange, Command, DiskFaultOrRepair, KERNEL_COMMAND_IDS,
     LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand, command_id_for_alias,
     display_name_for_command, kernel_command_display_names,
 };

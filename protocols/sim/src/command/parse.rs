@@ -8,8 +8,8 @@ use super::limits::{
 };
 use super::word_cursor::{WordCursor, is_valid_name};
 use super::{
-    ActorSelector, ClockChange, Command, CommandError, DiskChange, KERNEL_COMMAND_IDS, LinkQualityOverrides,
-    LinkSelector, MessageSelector, TimedCommand,
+    ActorSelector, ClockChange, Command, CommandError, DiskFaultOrRepair, KERNEL_COMMAND_IDS,
+    LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand,
 };
 use crate::spelling::closest_spelling;
 use crate::time::RunPosition;
@@ -158,14 +158,17 @@ fn parse_disk_command(words: &mut WordCursor<'_>) -> Result<Command, CommandErro
     let who = words.parse_selector()?;
     let kinds = ["slow", "fail", "full", "wipe", "corrupt", "ok"];
     let change = match words.parse_one_of(&kinds, "slow 10x, fail, full, wipe, corrupt or ok")? {
-        "slow" => DiskChange::Slow(words.parse_slowdown_factor()?),
-        "fail" => DiskChange::Fail,
-        "full" => DiskChange::Full,
-        "wipe" => DiskChange::Wipe,
-        "corrupt" => DiskChange::Corrupt,
-        _ => DiskChange::Healthy,
+        "slow" => DiskFaultOrRepair::Slow(words.parse_slowdown_factor()?),
+        "fail" => DiskFaultOrRepair::FailWritesAndSyncs,
+        "full" => DiskFaultOrRepair::Full,
+        "wipe" => DiskFaultOrRepair::Wipe,
+        "corrupt" => DiskFaultOrRepair::CorruptLatestDurableWrite,
+        _ => DiskFaultOrRepair::Healthy,
     };
-    let lasts = matches!(change, DiskChange::Slow(_) | DiskChange::Fail | DiskChange::Full);
+    let lasts = matches!(
+        change,
+        DiskFaultOrRepair::Slow(_) | DiskFaultOrRepair::FailWritesAndSyncs | DiskFaultOrRepair::Full
+    );
     let span = if lasts { words.parse_optional_duration()? } else { None };
     Ok(Command::Disk { who, change, span })
 }
@@ -272,7 +275,7 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
     if !is_valid_name(parameter) {
         return Err(wrong(parameter, "the name of a setting"));
     }
-    if !is_valid_argument(value) {
+    if !is_valid_free_form_argument(value) {
         return Err(wrong(value, "one value of at most 64 characters"));
     }
     Ok(Command::Set { parameter: parameter.into(), value: value.into() })
@@ -304,7 +307,7 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
                 most: MAX_LAB_COMMAND_ARGS,
             });
         }
-        if !is_valid_argument(word) {
+        if !is_valid_free_form_argument(word) {
             let expected = "a word of at most 64 characters, without “;”";
             let (command, found) = (name.to_owned(), excerpt(word));
             return Err(CommandError::Word { command, place, found, expected, near: None });
@@ -315,7 +318,7 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
 }
 
 /// Whether `word` is a valid free-form argument, such as a client's value. `;` is excluded because it separates commands.
-fn is_valid_argument(word: &str) -> bool {
+fn is_valid_free_form_argument(word: &str) -> bool {
     word.chars().count() <= MAX_ARG_CHARS
         && !word.chars().any(|c| c.is_whitespace() || c.is_control() || c == ';')
 }

@@ -47,17 +47,19 @@ pub struct MessageSelector {
 
 /// A disk fault, or its repair.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum DiskChange {
+pub enum DiskFaultOrRepair {
     /// `slow 10x`: multiplies the sync latency by this factor.
     Slow(u32),
     /// `fail`: each write and sync fails.
-    Fail,
+    #[serde(rename = "Fail")]
+    FailWritesAndSyncs,
     /// `full`: new writes are rejected, but earlier writes can still be synced.
     Full,
     /// `wipe`: crashes the node and erases its disk, so that it restarts empty.
     Wipe,
     /// `corrupt`: damages the latest durable write. The damage is reported to the node at recovery.
-    Corrupt,
+    #[serde(rename = "Corrupt")]
+    CorruptLatestDurableWrite,
     /// `ok`: no longer slow, failing or full.
     #[serde(rename = "Ok")]
     Healthy,
@@ -152,7 +154,7 @@ pub enum Command {
         /// The node whose disk is affected.
         who: ActorSelector,
         /// The fault or repair.
-        change: DiskChange,
+        change: DiskFaultOrRepair,
         /// The duration, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
@@ -273,7 +275,7 @@ impl Command {
             | Command::Hold(_)
             | Command::Fire { .. } => true,
             Command::Slow { factor, .. } => *factor > 1,
-            Command::Disk { change, .. } => *change != DiskChange::Healthy,
+            Command::Disk { change, .. } => *change != DiskFaultOrRepair::Healthy,
             Command::Lie { how, .. } => &**how != "off",
             Command::Link { quality, .. } => quality.is_some(),
             Command::Mend(_)

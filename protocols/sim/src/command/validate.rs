@@ -144,7 +144,7 @@ impl CommandValidator<'_> {
                 self.check_selector(who)?;
                 self.check_timer(timer)
             }
-            Command::Set { parameter, value } => self.check_assignment(parameter, value),
+            Command::Set { parameter, value } => self.check_parameter_assignment(parameter, value),
             Command::Redraw(_) => Ok(()),
             Command::Heal(names) => self.check_selectors(names),
             Command::Verb { verb, who, words } => self.check_lab_command(verb, who, words),
@@ -163,25 +163,27 @@ impl CommandValidator<'_> {
     /// Like a site, a program's timer must exist only in a newly typed command. A saved run stays valid when its program
     /// renames the timer.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
-        let Some(ProgramTimers { literal_names, has_computed_names }) =
+        let Some(ProgramTimers { names_given_as_string_literals, has_computed_names }) =
             (self.program_timers)(self.parameters)
         else {
             return self.check_known_name(NameKind::Timer, name, self.timer_ids);
         };
-        let literal_names: Vec<&str> = literal_names.iter().map(String::as_str).collect();
+        let names_given_as_string_literals: Vec<&str> =
+            names_given_as_string_literals.iter().map(String::as_str).collect();
         if self.site_names.is_none()
             || has_computed_names
-            || literal_names.contains(&name)
+            || names_given_as_string_literals.contains(&name)
             || self.timer_ids.contains(&name)
         {
             return Ok(());
         }
-        let known = if literal_names.is_empty() {
+        let known = if names_given_as_string_literals.is_empty() {
             "the program sets no timers".to_owned()
         } else {
-            format!("the program's timers are {}", literal_names.join(", "))
+            format!("the program's timers are {}", names_given_as_string_literals.join(", "))
         };
-        let near = closest_spelling(name, literal_names.iter().chain(self.timer_ids).copied());
+        let near =
+            closest_spelling(name, names_given_as_string_literals.iter().chain(self.timer_ids).copied());
         Err(CommandError::NoSuch { what: "timer", name: excerpt(name), known, near })
     }
 
@@ -264,7 +266,7 @@ impl CommandValidator<'_> {
         selector.from.iter().chain(&selector.to).try_for_each(|who| self.check_selector(who))
     }
 
-    fn check_assignment(&self, parameter: &str, value: &str) -> Result<(), CommandError> {
+    fn check_parameter_assignment(&self, parameter: &str, value: &str) -> Result<(), CommandError> {
         let (_, spec) = self.parameters.find(parameter)?;
         if !spec.live {
             return Err(ParameterError::Fixed(

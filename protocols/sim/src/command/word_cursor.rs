@@ -1,7 +1,7 @@
 //! A cursor over the words of a command. Each parsing method reports what it expected if the next word does not match.
 
 use super::error::excerpt;
-use super::limits::{MAX_MESSAGE_COUNT, MAX_NAMED_ACTORS, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
+use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_MESSAGE_COUNT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
 use crate::clock::MAX_DRIFT_PPB;
 use crate::ids::ActorId;
@@ -43,7 +43,7 @@ pub(super) struct WordCursor<'a> {
     command_name: &'a str,
     words: Vec<&'a str>,
     next_index: usize,
-    named_actor_count: usize,
+    parsed_actor_name_count: usize,
 }
 
 impl ActorSelector {
@@ -115,9 +115,9 @@ impl<'a> WordCursor<'a> {
             }
             words.extend((!word.is_empty()).then_some(word));
         }
-        let words = Self { command_name, words, next_index: 0, named_actor_count: 0 };
-        if words.words.len() > 3 * MAX_NAMED_ACTORS {
-            Err(words.too_many_items_error("words", 3 * MAX_NAMED_ACTORS))
+        let words = Self { command_name, words, next_index: 0, parsed_actor_name_count: 0 };
+        if words.words.len() > 3 * MAX_ACTORS_PER_COMMAND {
+            Err(words.too_many_items_error("words", 3 * MAX_ACTORS_PER_COMMAND))
         } else {
             Ok(words)
         }
@@ -243,8 +243,8 @@ impl<'a> WordCursor<'a> {
         while actors.is_empty() || self.peek().is_some() {
             actors.push(self.parse_next("a node or client, such as n1 or c1", |word| word.parse().ok())?);
         }
-        if actors.len() > MAX_NAMED_ACTORS {
-            Err(self.too_many_items_error("names", MAX_NAMED_ACTORS))
+        if actors.len() > MAX_ACTORS_PER_COMMAND {
+            Err(self.too_many_items_error("names", MAX_ACTORS_PER_COMMAND))
         } else {
             Ok(actors)
         }
@@ -256,9 +256,9 @@ impl<'a> WordCursor<'a> {
         while self.peek().is_some_and(|word| !ACTOR_LIST_TERMINATORS.contains(&word)) {
             names.push(self.parse_selector()?);
         }
-        self.named_actor_count += names.len();
-        if self.named_actor_count > MAX_NAMED_ACTORS {
-            Err(self.too_many_items_error("names", MAX_NAMED_ACTORS))
+        self.parsed_actor_name_count += names.len();
+        if self.parsed_actor_name_count > MAX_ACTORS_PER_COMMAND {
+            Err(self.too_many_items_error("names", MAX_ACTORS_PER_COMMAND))
         } else {
             Ok(names)
         }

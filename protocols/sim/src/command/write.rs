@@ -1,8 +1,8 @@
 //! Formats commands as text that [`super::parse`] parses back into the same command.
 
 use super::{
-    ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
-    TimedCommand,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
+    MessageSelector, TimedCommand,
 };
 use crate::time::Span;
 use std::fmt::{self, Display, Formatter};
@@ -60,15 +60,15 @@ impl Display for DropNextArgsDisplay<'_> {
     }
 }
 
-impl Display for DiskChange {
+impl Display for DiskFaultOrRepair {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            DiskChange::Slow(factor) => write!(f, "slow {factor}x"),
-            DiskChange::Fail => f.write_str("fail"),
-            DiskChange::Full => f.write_str("full"),
-            DiskChange::Wipe => f.write_str("wipe"),
-            DiskChange::Corrupt => f.write_str("corrupt"),
-            DiskChange::Healthy => f.write_str("ok"),
+            DiskFaultOrRepair::Slow(factor) => write!(f, "slow {factor}x"),
+            DiskFaultOrRepair::FailWritesAndSyncs => f.write_str("fail"),
+            DiskFaultOrRepair::Full => f.write_str("full"),
+            DiskFaultOrRepair::Wipe => f.write_str("wipe"),
+            DiskFaultOrRepair::CorruptLatestDurableWrite => f.write_str("corrupt"),
+            DiskFaultOrRepair::Healthy => f.write_str("ok"),
         }
     }
 }

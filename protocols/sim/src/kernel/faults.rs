@@ -1,13 +1,14 @@
 //! Injects and ends faults in nodes, links, messages, disks and clocks.
 //!
-//! [`Kernel::apply_command`] does the protocol-independent work, and returns the rest as [`ProtocolDependentAction`]s.
+//! [`Kernel::apply_command`] does the protocol-independent work, and returns the rest as [`CommandEffectForWorld`]s.
 
 use super::in_flight::{DeliveryStage, PlannedDeliveryOutcome};
 use super::links::{Partition, PendingDropCommand};
 use super::state::{ByzantineFault, ExpiringFault, QueuedActorInput};
 use super::{ActorIndex, Kernel};
 use crate::command::syntax::{
-    ActorSelector, ClockChange, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
+    MessageSelector,
 };
 use crate::ids::{ActorId, EventId};
 use crate::sites::Sites;
@@ -19,7 +20,7 @@ use std::sync::Arc;
 
 /// The protocol-dependent part of a command, which the world must carry out.
 #[derive(Clone, Debug)]
-pub(crate) enum ProtocolDependentAction {
+pub(crate) enum CommandEffectForWorld {
     /// Crash the node, keeping `keep` unsynced writes (a random number if `None`). `torn` reports a torn write at recovery.
     CrashActor { actor_index: ActorIndex, surviving_writes: Option<u32>, has_torn_write: bool },
     /// Start this actor.
@@ -29,7 +30,7 @@ pub(crate) enum ProtocolDependentAction {
     /// Copy the payload of message handle `of` to handle `to`.
     CopyMessagePayload { from_handle: u32, to_handle: u32 },
     /// A heal completed, for the whole cluster if `is_whole_cluster` is true.
-    NotifyHealed { is_whole_cluster: bool },
+    NotifyHealCompleted { is_whole_cluster: bool },
 }
 
 /// The maximum number of simultaneous partitions; further ones have no effect. Healing a subset of a large cluster can split
@@ -37,7 +38,7 @@ pub(crate) enum ProtocolDependentAction {
 const MAX_PARTITIONS: usize = 256;
 
 const PAUSE_FAULT_GENERATION_INDEX: usize = 0;
-const SLOWDOWN_FAULT_GENERATION_INDEX: usize = 1;
+const SLOWDOWN_FAULT_KIND_INDEX: usize = 1;
 const DRIFT_FAULT_GENERATION_INDEX: usize = 2;
 const BYZANTINE_FAULT_GENERATION_INDEX: usize = 3;
 
@@ -48,7 +49,7 @@ impl Kernel {
         command: &Command,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-    ) -> (bool, Vec<ProtocolDependentAction>) {
+    ) -> (bool, Vec<CommandEffectForWorld>) {
         let mut effects = Vec::new();
         let done = match command {
             Command::Cut { groups, span } => self.partition_into_groups(groups, *span),
@@ -60,7 +61,7 @@ impl Kernel {
             Command::Crash { who, keep, torn } => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if runs {
-                    effects.push(ProtocolDependentAction::CrashActor {
+                    effects.push(CommandEffectForWorld::CrashActor {
                         actor_index,
                         surviving_writes: *keep,
                         has_torn_write: *torn,
@@ -71,16 +72,16 @@ impl Kernel {
             Command::Restart(who) => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if !runs {
-                    effects.push(ProtocolDependentAction::StartActor(actor_index));
+                    effects.push(CommandEffectForWorld::StartActor(actor_index));
                 }
                 !runs
             }),
             Command::Pause { who, span } => {
                 self.apply_to_selected_actor(who, |k, actor_index| k.pause(actor_index, *span, event, trace))
             }
-            Command::Resume(who) => {
-                self.apply_to_selected_actor(who, |k, actor_index| k.resume(actor_index, event, trace))
-            }
+            Command::Resume(who) => self.apply_to_selected_actor(who, |k, actor_index| {
+                k.resume_paused_actor(actor_index, event, trace)
+            }),
             Command::Slow { who, factor, span } => self
                 .apply_to_selected_actor(who, |k, actor_index| k.set_slowdown(actor_index, *factor, *span)),
             Command::Clock { who, change, span } => self.apply_to_selected_actor(who, |k, actor_index| {
@@ -99,7 +100,7 @@ impl Kernel {
             Command::Hold(links) => self.hold_links(links),
             Command::Release(links) => self.release_links(links),
             Command::Redraw(number) => {
-                self.random_keys = self.random_keys.reseeded(*number);
+                self.random_keys = self.random_keys.reseeded_for_alternative_future(*number);
                 true
             }
             Command::Drop(which) => match self.resolve_message_handle(which) {
@@ -136,10 +137,8 @@ impl Kernel {
                     let arrives =
                         self.in_flight_messages.get(at).arrives_at.max(self.now()) + Span::millis(1);
                     let copy = self.duplicate_message(at, arrives, trace);
-                    effects.push(ProtocolDependentAction::CopyMessagePayload {
-                        from_handle: at,
-                        to_handle: copy,
-                    });
+                    effects
+                        .push(CommandEffectForWorld::CopyMessagePayload { from_handle: at, to_handle: copy });
                     true
                 }
             },
@@ -236,7 +235,7 @@ impl Kernel {
             return false;
         }
         let cut = Partition { fault_generation: self.next_schedule_generation(), sides, is_one_way };
-        self.links.set_partition_blocking(&cut, true);
+        self.links.set_partition_links_blocked(&cut, true);
         self.schedule_fault_end(span, ExpiringFault::Partition(cut.fault_generation));
         self.links.partitions.push(cut);
         true
@@ -246,7 +245,7 @@ impl Kernel {
         let (sides, one_way) = match partition {
             None => {
                 let cuts = std::mem::take(&mut self.links.partitions);
-                cuts.iter().for_each(|cut| self.links.set_partition_blocking(cut, false));
+                cuts.iter().for_each(|cut| self.links.set_partition_links_blocked(cut, false));
                 return !cuts.is_empty();
             }
             Some(Command::Cut { groups, .. }) => (self.resolve_partition_sides(groups), false),
@@ -259,7 +258,7 @@ impl Kernel {
             None => false,
             Some(at) => {
                 let cut = self.links.partitions.remove(at);
-                self.links.set_partition_blocking(&cut, false);
+                self.links.set_partition_links_blocked(&cut, false);
                 true
             }
         }
@@ -267,9 +266,9 @@ impl Kernel {
 
     // --- pauses, slowdowns, clocks and Byzantine faults ---
 
-    fn renew_fault_generation(&mut self, slot: ActorIndex, fault_index: usize) -> u32 {
+    fn start_new_fault_generation(&mut self, slot: ActorIndex, fault_index: usize) -> u32 {
         let generation = self.next_schedule_generation();
-        self.actor_mut(slot).generation_by_fault_kind[fault_index] = generation;
+        self.actor_mut(slot).active_fault_generation_by_kind[fault_index] = generation;
         generation
     }
 
@@ -283,7 +282,7 @@ impl Kernel {
         if !self.is_running(slot) {
             return false;
         }
-        let generation = self.renew_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
+        let generation = self.start_new_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
         if self.actor(slot).status == ActorStatus::Up {
             self.actor_mut(slot).status = ActorStatus::Paused;
             self.start_timeline_band(slot, TimelineState::Paused, event, trace);
@@ -292,11 +291,16 @@ impl Kernel {
         true
     }
 
-    fn resume(&mut self, slot: ActorIndex, event: EventId, trace: &mut TraceRecorder<'_>) -> bool {
+    fn resume_paused_actor(
+        &mut self,
+        slot: ActorIndex,
+        event: EventId,
+        trace: &mut TraceRecorder<'_>,
+    ) -> bool {
         if self.actor(slot).status != ActorStatus::Paused {
             return false;
         }
-        self.renew_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
+        self.start_new_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
         self.actor_mut(slot).status = ActorStatus::Up;
         let state = self.actor(slot).role.map_or(TimelineState::Up, TimelineState::Role);
         self.start_timeline_band(slot, state, event, trace);
@@ -305,7 +309,7 @@ impl Kernel {
     }
 
     fn set_slowdown(&mut self, slot: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.renew_fault_generation(slot, SLOWDOWN_FAULT_GENERATION_INDEX);
+        let generation = self.start_new_fault_generation(slot, SLOWDOWN_FAULT_KIND_INDEX);
         let before = std::mem::replace(&mut self.actor_mut(slot).slowdown_factor, factor.max(1));
         self.schedule_fault_end(span, ExpiringFault::Slowdown(slot, generation));
         before != factor
@@ -320,7 +324,7 @@ impl Kernel {
                 *nanos != 0
             }
             ClockChange::Drift(ppb) => {
-                let generation = self.renew_fault_generation(slot, DRIFT_FAULT_GENERATION_INDEX);
+                let generation = self.start_new_fault_generation(slot, DRIFT_FAULT_GENERATION_INDEX);
                 self.set_clock_drift(slot, *ppb);
                 self.schedule_fault_end(span, ExpiringFault::ClockDrift(slot, generation));
                 true
@@ -341,7 +345,7 @@ impl Kernel {
         targets: &[ActorIndex],
         span: Option<Span>,
     ) -> bool {
-        let generation = self.renew_fault_generation(slot, BYZANTINE_FAULT_GENERATION_INDEX);
+        let generation = self.start_new_fault_generation(slot, BYZANTINE_FAULT_GENERATION_INDEX);
         let lie = (behaviour.as_ref() != "off")
             .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
         let before = std::mem::replace(&mut self.actor_mut(slot).byzantine_fault, lie);
@@ -364,7 +368,7 @@ impl Kernel {
 
     /// Whether a Byzantine node that censors clients censors `client`. It censors the clients that its `lie` command names, or
     /// c1 if the command names none.
-    pub(crate) fn is_censoring(&self, liar: ActorIndex, client: ActorId) -> bool {
+    pub(crate) fn byzantine_node_censors_client(&self, liar: ActorIndex, client: ActorId) -> bool {
         let Some(lie) = &self.actor(liar).byzantine_fault else { return false };
         let mut named =
             lie.targets.iter().map(|slot| self.actor_id(*slot)).filter(|id| id.is_client()).peekable();
@@ -376,35 +380,37 @@ impl Kernel {
     fn apply_disk_change(
         &mut self,
         actor_index: ActorIndex,
-        change: &DiskChange,
+        change: &DiskFaultOrRepair,
         span: Option<Span>,
-        effects: &mut Vec<ProtocolDependentAction>,
+        effects: &mut Vec<CommandEffectForWorld>,
     ) -> bool {
         let generation = self.next_schedule_generation();
         let runs = self.is_running(actor_index);
         let disk = &mut self.actor_mut(actor_index).disk;
         // Wiping and corrupting are instantaneous, and must not cancel the scheduled end of another disk fault.
-        if !matches!(change, DiskChange::Wipe | DiskChange::Corrupt) {
-            disk.fault_generation = generation;
+        if !matches!(change, DiskFaultOrRepair::Wipe | DiskFaultOrRepair::CorruptLatestDurableWrite) {
+            disk.active_fault_generation = generation;
         }
         match change {
-            DiskChange::Slow(factor) => disk.slowdown_factor = (*factor).max(1),
-            DiskChange::Fail => disk.is_failing = true,
-            DiskChange::Full => disk.is_full = true,
-            DiskChange::Healthy => (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false),
-            DiskChange::Corrupt => {
+            DiskFaultOrRepair::Slow(factor) => disk.slowdown_factor = (*factor).max(1),
+            DiskFaultOrRepair::FailWritesAndSyncs => disk.is_failing = true,
+            DiskFaultOrRepair::Full => disk.is_full = true,
+            DiskFaultOrRepair::Healthy => {
+                (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false)
+            }
+            DiskFaultOrRepair::CorruptLatestDurableWrite => {
                 disk.is_corrupt = true;
                 return true;
             }
-            DiskChange::Wipe => {
+            DiskFaultOrRepair::Wipe => {
                 if runs {
-                    effects.push(ProtocolDependentAction::CrashActor {
+                    effects.push(CommandEffectForWorld::CrashActor {
                         actor_index,
                         surviving_writes: Some(0),
                         has_torn_write: false,
                     });
                 }
-                effects.push(ProtocolDependentAction::WipeDisk(actor_index));
+                effects.push(CommandEffectForWorld::WipeDisk(actor_index));
                 return true;
             }
         }
@@ -442,7 +448,7 @@ impl Kernel {
     fn hold_links(&mut self, links: &LinkSelector) -> bool {
         let directions = self.resolve_links(links);
         for (from, to) in &directions {
-            self.links.get_mut(*from, *to).is_held = true;
+            self.links.get_mut(*from, *to).is_holding_messages = true;
         }
         !directions.is_empty()
     }
@@ -451,7 +457,7 @@ impl Kernel {
         let directions = self.resolve_links(links);
         let mut any = false;
         for (from, to) in &directions {
-            any |= std::mem::take(&mut self.links.get_mut(*from, *to).is_held);
+            any |= std::mem::take(&mut self.links.get_mut(*from, *to).is_holding_messages);
         }
         self.deliver_held_messages(&directions) || any
     }
@@ -476,8 +482,8 @@ impl Kernel {
         let flight = *self.in_flight_messages.get(handle);
         self.reschedule_arrival(handle, self.now(), PlannedDeliveryOutcome::Deliver);
         // Exempt only this message from the hold.
-        if self.links.get(flight.from, flight.to).is_held {
-            self.in_flight_messages.get_mut(handle).bypasses_hold = true;
+        if self.links.get(flight.from, flight.to).is_holding_messages {
+            self.in_flight_messages.get_mut(handle).is_exempt_from_hold = true;
         }
     }
 
@@ -489,12 +495,12 @@ impl Kernel {
         }
         if count == 0 {
             // A count of 0 cancels the pending drops.
-            let before = self.links.pending_drops.len();
+            let before = self.links.pending_drop_commands.len();
             let same = |drop: &PendingDropCommand| {
                 (drop.from, drop.to, &drop.message_kind) == (from.flatten(), to.flatten(), &selector.kind)
             };
-            self.links.pending_drops.retain(|drop| !same(drop));
-            return self.links.pending_drops.len() < before;
+            self.links.pending_drop_commands.retain(|drop| !same(drop));
+            return self.links.pending_drop_commands.len() < before;
         }
         let drop = PendingDropCommand {
             drops_remaining: count,
@@ -502,30 +508,33 @@ impl Kernel {
             to: to.flatten(),
             message_kind: selector.kind.clone(),
         };
-        self.links.pending_drops.push(drop);
+        self.links.pending_drop_commands.push(drop);
         true
     }
 
     // --- fault expiry ---
 
-    pub(crate) fn is_scheduled_fault_end_valid(&self, ending: ExpiringFault) -> bool {
+    pub(crate) fn is_expiring_fault_still_active(&self, ending: ExpiringFault) -> bool {
         match ending {
             ExpiringFault::Partition(generation) => {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
             ExpiringFault::Pause(slot, generation) => {
-                self.actor(slot).generation_by_fault_kind[PAUSE_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).active_fault_generation_by_kind[PAUSE_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::Slowdown(slot, generation) => {
-                self.actor(slot).generation_by_fault_kind[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).active_fault_generation_by_kind[SLOWDOWN_FAULT_KIND_INDEX] == generation
             }
             ExpiringFault::ClockDrift(slot, generation) => {
-                self.actor(slot).generation_by_fault_kind[DRIFT_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).active_fault_generation_by_kind[DRIFT_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::Byzantine(slot, generation) => {
-                self.actor(slot).generation_by_fault_kind[BYZANTINE_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).active_fault_generation_by_kind[BYZANTINE_FAULT_GENERATION_INDEX]
+                    == generation
             }
-            ExpiringFault::Disk(slot, generation) => self.actor(slot).disk.fault_generation == generation,
+            ExpiringFault::Disk(slot, generation) => {
+                self.actor(slot).disk.active_fault_generation == generation
+            }
             ExpiringFault::LinkQualityOverride(generation) => {
                 !self.links.links_overridden_by(generation).is_empty()
             }
@@ -549,11 +558,11 @@ impl Kernel {
                     self.links.partitions.iter().position(|cut| cut.fault_generation == generation)
                 {
                     let cut = self.links.partitions.remove(at);
-                    self.links.set_partition_blocking(&cut, false);
+                    self.links.set_partition_links_blocked(&cut, false);
                 }
             }
             ExpiringFault::Pause(slot, _) => {
-                self.resume(slot, event, trace);
+                self.resume_paused_actor(slot, event, trace);
             }
             ExpiringFault::Slowdown(slot, _) => self.actor_mut(slot).slowdown_factor = 1,
             ExpiringFault::ClockDrift(slot, _) => {
@@ -592,7 +601,7 @@ impl Kernel {
         selectors: &[ActorSelector],
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-        effects: &mut Vec<ProtocolDependentAction>,
+        effects: &mut Vec<CommandEffectForWorld>,
     ) {
         let is_whole_cluster = selectors.is_empty();
         let chosen = self.resolve_actors(selectors);
@@ -605,7 +614,7 @@ impl Kernel {
         if is_whole_cluster {
             self.healed_at = Some(self.now());
             self.remove_partitions(None);
-            self.links.pending_drops.clear();
+            self.links.pending_drop_commands.clear();
         } else {
             self.heal_partitions_among(&healed);
         }
@@ -615,14 +624,14 @@ impl Kernel {
             .filter(|(a, b)| a != b)
             .collect();
         for (from, to) in &directions {
-            if self.links.get(*from, *to).is_held {
-                self.links.get_mut(*from, *to).is_held = false;
+            if self.links.get(*from, *to).is_holding_messages {
+                self.links.get_mut(*from, *to).is_holding_messages = false;
             }
             self.links.set_quality(*from, *to, LinkQualityOverrides::default(), 0);
         }
         self.deliver_held_messages(&directions);
         for actor_index in healed {
-            self.resume(actor_index, event, trace);
+            self.resume_paused_actor(actor_index, event, trace);
             let actor = self.actor_mut(actor_index);
             actor.slowdown_factor = 1;
             actor.byzantine_fault = None;
@@ -634,17 +643,17 @@ impl Kernel {
             // The node would abort when its disk failure is reported.
             let doomed = self.actor(actor_index).disk.has_unreported_failure;
             if doomed {
-                effects.push(ProtocolDependentAction::CrashActor {
+                effects.push(CommandEffectForWorld::CrashActor {
                     actor_index,
                     surviving_writes: None,
                     has_torn_write: false,
                 });
             }
             if doomed || self.actor(actor_index).status == ActorStatus::Down {
-                effects.push(ProtocolDependentAction::StartActor(actor_index));
+                effects.push(CommandEffectForWorld::StartActor(actor_index));
             }
         }
-        effects.push(ProtocolDependentAction::NotifyHealed { is_whole_cluster });
+        effects.push(CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster });
     }
 
     /// Whether no fault is active and chaos will inject no more, either after a heal or because every fault has ended.
@@ -669,7 +678,7 @@ impl Kernel {
     fn heal_partitions_among(&mut self, healed: &[ActorIndex]) {
         let cuts = std::mem::take(&mut self.links.partitions);
         for cut in cuts {
-            self.links.set_partition_blocking(&cut, false);
+            self.links.set_partition_links_blocked(&cut, false);
             let inside: Vec<Vec<ActorIndex>> = cut
                 .sides
                 .iter()
@@ -677,7 +686,7 @@ impl Kernel {
                 .collect();
             let touched = inside.iter().filter(|side| !side.is_empty()).count() > 1;
             if !touched {
-                self.links.set_partition_blocking(&cut, true);
+                self.links.set_partition_links_blocked(&cut, true);
                 self.links.partitions.push(cut);
                 continue;
             }

@@ -46,7 +46,7 @@ pub(crate) struct InFlightMessage {
     pub outcome: PlannedDeliveryOutcome,
     pub stage: DeliveryStage,
     /// Whether a `deliver` command exempted it from a hold.
-    pub bypasses_hold: bool,
+    pub is_exempt_from_hold: bool,
     /// Changes whenever the arrival is rescheduled, which invalidates older queue entries.
     pub arrival_generation: u32,
     /// The message's sequence number among everything that its sender scheduled at the instant of sending.
@@ -74,7 +74,7 @@ impl InFlightMessages {
     }
 
     #[inline]
-    pub fn is_arrival_current(&self, handle: u32, generation: u32) -> bool {
+    pub fn is_in_flight_at_generation(&self, handle: u32, generation: u32) -> bool {
         let flight = self.get(handle);
         flight.stage == DeliveryStage::InFlight && flight.arrival_generation == generation
     }

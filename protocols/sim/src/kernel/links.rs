@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub(crate) struct Link {
     /// The number of partitions that block this link.
     pub blocking_partition_count: u16,
-    pub is_held: bool,
+    pub is_holding_messages: bool,
     /// Whether a command has overridden the link's quality.
     pub has_quality_override: bool,
 }
@@ -20,7 +20,7 @@ impl Link {
     /// Whether the link is neither partitioned nor held.
     #[inline]
     pub fn is_open(self) -> bool {
-        self.blocking_partition_count == 0 && !self.is_held
+        self.blocking_partition_count == 0 && !self.is_holding_messages
     }
 }
 
@@ -37,7 +37,7 @@ pub(crate) struct LinkQueueState {
     /// When the sender will finish transmitting its backlog.
     pub busy_until: Time,
     /// The latest scheduled arrival on an in-order link.
-    pub last_arrival_at: Time,
+    pub latest_scheduled_arrival: Time,
 }
 
 /// An active network partition.
@@ -69,7 +69,7 @@ pub(crate) struct LinkTable {
     /// The inter-site latency of each link. Empty if there is none.
     pub inter_site_latencies: Arc<[Span]>,
     pub partitions: Vec<Partition>,
-    pub pending_drops: Vec<PendingDropCommand>,
+    pub pending_drop_commands: Vec<PendingDropCommand>,
 }
 
 impl LinkTable {
@@ -81,7 +81,7 @@ impl LinkTable {
             queue_states: Arc::default(),
             inter_site_latencies: Arc::default(),
             partitions: Vec::new(),
-            pending_drops: Vec::new(),
+            pending_drop_commands: Vec::new(),
         }
     }
 
@@ -104,7 +104,7 @@ impl LinkTable {
     pub fn are_healthy(&self) -> bool {
         let is_open = |link: &Link| link.is_open();
         self.partitions.is_empty()
-            && self.pending_drops.is_empty()
+            && self.pending_drop_commands.is_empty()
             && self.quality_overrides.is_empty()
             && self.links.iter().all(is_open)
     }
@@ -176,13 +176,13 @@ impl LinkTable {
 
     /// Returns the directed links that are held.
     pub fn held_links(&self) -> Vec<(ActorIndex, ActorIndex)> {
-        let held = self.links.iter().enumerate().filter(|(_, link)| link.is_held);
+        let held = self.links.iter().enumerate().filter(|(_, link)| link.is_holding_messages);
         held.map(|(at, _)| ((at / self.actor_count) as ActorIndex, (at % self.actor_count) as ActorIndex))
             .collect()
     }
 
     /// Blocks the links that cross a partition if `is_blocking` is true, and otherwise unblocks them.
-    pub fn set_partition_blocking(&mut self, cut: &Partition, is_blocking: bool) {
+    pub fn set_partition_links_blocked(&mut self, cut: &Partition, is_blocking: bool) {
         for (a, side) in cut.sides.iter().enumerate() {
             for (b, other) in cut.sides.iter().enumerate() {
                 if a == b || (cut.is_one_way && (a, b) != (0, 1)) {

@@ -32,7 +32,7 @@ use crate::command::syntax::TimedCommand;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::info::ActorCounts;
 use crate::network::Network;
-use crate::random::{KeyedRng, RandomKeys, RandomPurpose, mix_word};
+use crate::random::{KeyedRng, RandomKeyPrefixByPurpose, RandomPurpose, mix_word};
 use crate::sites::Sites;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
@@ -58,26 +58,26 @@ pub(crate) const MAX_MESSAGES_IN_FLIGHT: usize = 100_000;
 /// The protocol-independent state of one run.
 #[derive(Clone)]
 pub struct Kernel {
-    random_keys: RandomKeys,
+    random_keys: RandomKeyPrefixByPurpose,
     now: Time,
     /// The number of events so far at the current instant, excluding commands.
-    events_in_instant: u32,
+    event_count_at_current_instant: u32,
     event_count: u64,
     /// The extra cost that handlers reported in the current slice, measured in typical events. It only determines where
     /// slices end, and never affects the run.
-    pub(crate) reported_cost_in_event_equivalents: u64,
+    pub(crate) extra_slice_cost_in_events: u64,
     /// Why a handler has halted the run, if one has.
     pub(crate) halt_reason: Option<Arc<str>>,
     /// The rules that fired, while they are being collected.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
     /// What remains of the run's resource budgets.
-    pub(crate) budget_buckets: crate::budget::TokenBuckets,
+    pub(crate) remaining_resource_budgets: crate::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
     pub(crate) actor_counts: ActorCounts,
     /// The number of nodes, including spares.
     node_count: u16,
     pub(crate) network: Arc<Network>,
-    pub(crate) min_max_sync_latency: (Span, Span),
+    pub(crate) disk_sync_latency_range: (Span, Span),
     pub(crate) max_actor_queue_len: u32,
     event_queue: EventQueue,
     pub(crate) actors: Vec<ActorState>,
@@ -94,7 +94,7 @@ pub struct Kernel {
     pub(crate) chaos_commands: Arc<[TimedCommand]>,
     next_chaos_command_index: u32,
     /// The next command from either `scripted_commands` or `chaos_commands`.
-    upcoming_command: Option<NextCommand>,
+    next_scripted_or_chaos_command: Option<NextCommand>,
     /// The timer, sync or command that the next `Step::HandleInput` passes to its actor. Messages use `Step::Deliver` instead.
     pub(crate) next_handler_input: QueuedActorInput,
     /// All lab-specific commands (verbs) issued to actors so far.
@@ -110,7 +110,7 @@ impl Kernel {
         seed: u64,
         actor_counts: ActorCounts,
         network: Network,
-        min_max_sync_latency: (Span, Span),
+        disk_sync_latency_range: (Span, Span),
         max_actor_queue_len: u32,
         scripted_commands: Arc<[TimedCommand]>,
         chaos_commands: Arc<[TimedCommand]>,
@@ -122,7 +122,7 @@ impl Kernel {
             .map(|(at, id)| ActorState {
                 id,
                 status: ActorStatus::NotStarted,
-                generation_by_fault_kind: [0; 4],
+                active_fault_generation_by_kind: [0; 4],
                 slowdown_factor: 1,
                 clock: Clock::default(),
                 inherent_clock_error: InherentClockError::default(),
@@ -133,7 +133,7 @@ impl Kernel {
                 queued_inputs: VecDeque::new(),
                 current_instant_nanos: 0,
                 sequence_in_instant: 0,
-                rngs_created_in_instant: 0,
+                rng_count_at_current_instant: 0,
                 last_event: EventId(u64::MAX),
                 start_count: 0,
                 incarnation: 0,
@@ -146,19 +146,19 @@ impl Kernel {
             .collect();
         let count = actors.len();
         let mut kernel = Self {
-            random_keys: RandomKeys::new(seed),
+            random_keys: RandomKeyPrefixByPurpose::new(seed),
             now: Time::ZERO,
-            events_in_instant: 0,
+            event_count_at_current_instant: 0,
             event_count: 0,
-            reported_cost_in_event_equivalents: 0,
+            extra_slice_cost_in_events: 0,
             halt_reason: None,
             rule_firings: None,
-            budget_buckets: crate::budget::TokenBuckets::default(),
+            remaining_resource_budgets: crate::budget::TokenBuckets::default(),
             trace_hash: mix_word(0, seed),
             actor_counts,
             node_count,
             network: Arc::new(network),
-            min_max_sync_latency,
+            disk_sync_latency_range,
             max_actor_queue_len,
             event_queue: EventQueue::default(),
             actors,
@@ -174,7 +174,7 @@ impl Kernel {
             next_command_index: 0,
             chaos_commands,
             next_chaos_command_index: 0,
-            upcoming_command: None,
+            next_scripted_or_chaos_command: None,
             next_handler_input: QueuedActorInput::LabCommand(u32::MAX),
             issued_lab_commands: Arc::default(),
             is_chaos_stopped: false,
@@ -204,7 +204,7 @@ impl Kernel {
 
     #[inline]
     pub(crate) fn run_position(&self) -> RunPosition {
-        RunPosition { at: self.now, after: self.events_in_instant }
+        RunPosition { at: self.now, after: self.event_count_at_current_instant }
     }
 
     #[inline]
@@ -288,7 +288,7 @@ impl Kernel {
         let now = self.now.0;
         let actor = self.actor_mut(slot);
         if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
+            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rng_count_at_current_instant) =
                 (now, 0, 0);
         }
         actor.sequence_in_instant += 1;
@@ -300,11 +300,11 @@ impl Kernel {
         let (now, who) = (self.now.0, u64::from(self.actor_id(slot).raw()));
         let actor = self.actor_mut(slot);
         if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
+            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rng_count_at_current_instant) =
                 (now, 0, 0);
         }
-        actor.rngs_created_in_instant += 1;
-        let ordinal = u64::from(actor.rngs_created_in_instant);
+        actor.rng_count_at_current_instant += 1;
+        let ordinal = u64::from(actor.rng_count_at_current_instant);
         self.random_keys.rng_for(purpose, who, now, ordinal)
     }
 
@@ -366,7 +366,7 @@ impl Kernel {
         let who = slot.map_or(0, |slot| self.actor_id(slot).raw());
         let tag = kind.stable_code();
         if !matches!(kind, EventKind::Command(_)) {
-            self.events_in_instant += 1;
+            self.event_count_at_current_instant += 1;
         }
         self.trace_hash = mix_word(
             mix_word(mix_word(self.trace_hash, self.now.0), u64::from(who) << 8 | tag),
@@ -421,7 +421,7 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn message_count(&self) -> MessageId {
+    pub(crate) fn next_message_id(&self) -> MessageId {
         MessageId(self.message_count)
     }
 

@@ -1,7 +1,7 @@
 //! The pending timers of one actor.
 //!
 //! Most actors have two or three timers, which are searched linearly. A busy client has one per open request, so an index is
-//! built when there are more than [`MAX_UNINDEXED_TIMERS`].
+//! built when there are more than [`MAX_TIMERS_FOR_LINEAR_SEARCH`].
 
 use super::queue::EventQueueKey;
 use crate::ids::EventId;
@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
 /// Up to this many timers, a linear search is as fast as an index lookup.
-const MAX_UNINDEXED_TIMERS: usize = 16;
+const MAX_TIMERS_FOR_LINEAR_SEARCH: usize = 16;
 
 /// A pending timer.
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +54,7 @@ struct TimerLookupIndex {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PendingTimers {
     records: SmallVec<[TimerSlot; 2]>,
-    index: Option<Box<TimerLookupIndex>>,
+    lookup_index: Option<Box<TimerLookupIndex>>,
     next_creation_order: u32,
 }
 
@@ -95,14 +95,14 @@ impl PendingTimers {
 
     /// Returns the timer at index `index` and its queue entry.
     #[inline]
-    pub fn timer_and_entry_at(&mut self, index: usize) -> (&mut PendingTimer, Option<TimerQueueEntry>) {
+    pub fn timer_and_queue_entry_at(&mut self, index: usize) -> (&mut PendingTimer, Option<TimerQueueEntry>) {
         let alarm = &mut self.records[index];
         (&mut alarm.timer, alarm.queue_entry)
     }
 
     #[inline]
     fn index_of(&self, packed_id: u64) -> Option<usize> {
-        match &self.index {
+        match &self.lookup_index {
             None => self.records.iter().position(|alarm| alarm.timer.packed_timer_id == packed_id),
             Some(index) => index.record_index_by_packed_id.get(&packed_id).copied(),
         }
@@ -111,7 +111,7 @@ impl PendingTimers {
     /// Returns the index of the timer whose queue entry has this stamp.
     #[inline]
     pub fn index_of_entry(&self, generation: u32) -> Option<usize> {
-        match &self.index {
+        match &self.lookup_index {
             None => self.records.iter().position(|alarm| {
                 alarm.queue_entry.is_some_and(|entry| entry.entry_generation == generation)
             }),
@@ -137,15 +137,15 @@ impl PendingTimers {
         let at = self.records.len();
         self.records.push(TimerSlot { timer, queue_entry: None, creation_order: self.next_creation_order });
         self.next_creation_order = self.next_creation_order.wrapping_add(1);
-        if let Some(index) = &mut self.index {
+        if let Some(index) = &mut self.lookup_index {
             index.record_index_by_packed_id.insert(timer.packed_timer_id, at);
-        } else if at == MAX_UNINDEXED_TIMERS {
-            self.index = Some(Box::new(self.build_index()));
+        } else if at == MAX_TIMERS_FOR_LINEAR_SEARCH {
+            self.lookup_index = Some(Box::new(self.build_timer_lookup_index()));
         }
         at
     }
 
-    fn build_index(&self) -> TimerLookupIndex {
+    fn build_timer_lookup_index(&self) -> TimerLookupIndex {
         let each = || self.records.iter().enumerate();
         TimerLookupIndex {
             record_index_by_packed_id: each()
@@ -161,7 +161,7 @@ impl PendingTimers {
     #[inline]
     pub fn set_queue_entry(&mut self, at: usize, entry: Option<TimerQueueEntry>) {
         let before = std::mem::replace(&mut self.records[at].queue_entry, entry);
-        if let Some(index) = &mut self.index {
+        if let Some(index) = &mut self.lookup_index {
             if let Some(before) = before {
                 index.record_index_by_entry_generation.remove(&before.entry_generation);
             }
@@ -176,7 +176,7 @@ impl PendingTimers {
     pub fn remove(&mut self, packed_id: u64) -> Option<PendingTimer> {
         let at = self.index_of(packed_id)?;
         let removed = self.records.swap_remove(at);
-        let Some(index) = &mut self.index else { return Some(removed.timer) };
+        let Some(index) = &mut self.lookup_index else { return Some(removed.timer) };
         index.record_index_by_packed_id.remove(&packed_id);
         if let Some(entry) = removed.queue_entry {
             index.record_index_by_entry_generation.remove(&entry.entry_generation);
@@ -188,8 +188,8 @@ impl PendingTimers {
                 index.record_index_by_entry_generation.insert(entry.entry_generation, at);
             }
         }
-        if self.records.len() < MAX_UNINDEXED_TIMERS / 2 {
-            self.index = None;
+        if self.records.len() < MAX_TIMERS_FOR_LINEAR_SEARCH / 2 {
+            self.lookup_index = None;
         }
         Some(removed.timer)
     }

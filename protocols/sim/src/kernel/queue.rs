@@ -43,14 +43,14 @@ impl EventQueueKey {
     #[inline]
     fn is_before(&self, other: &Self) -> bool {
         if self.due_nanos == other.due_nanos {
-            self.is_before_on_tie(other)
+            self.wins_tie_break_against(other)
         } else {
             self.due_nanos < other.due_nanos
         }
     }
 
     #[cold]
-    fn is_before_on_tie(&self, other: &Self) -> bool {
+    fn wins_tie_break_against(&self, other: &Self) -> bool {
         (self.packed_tie_breaker, self.scheduled_at_nanos)
             < (other.packed_tie_breaker, other.scheduled_at_nanos)
     }
@@ -68,7 +68,7 @@ pub(crate) enum ScheduledEvent {
     /// A node is notified that its disk is full or has failed.
     DiskFailed { actor_index: ActorIndex, incarnation: u32 },
     /// A busy actor becomes free to handle its next queued event.
-    ActorReady { actor_index: ActorIndex, incarnation: u32 },
+    ActorBecomesIdle { actor_index: ActorIndex, incarnation: u32 },
     /// An actor starts.
     Boot { actor_index: ActorIndex },
     /// A temporary fault ends. Holds an index into `endings`.
@@ -78,9 +78,9 @@ pub(crate) enum ScheduledEvent {
 /// [`ScheduledEvent`] packed into one word. From the lowest bit: 3 bits for the variant, 29 for a handle (flight, slot or index)
 /// and 32 for a stamp or an epoch.
 #[derive(Clone, Copy, Debug)]
-struct PackedEvent(u64);
+struct PackedScheduledEvent(u64);
 
-impl From<ScheduledEvent> for PackedEvent {
+impl From<ScheduledEvent> for PackedScheduledEvent {
     #[inline]
     fn from(event: ScheduledEvent) -> Self {
         let pack = |kind: u64, handle: u32, arrival_generation: u32| {
@@ -100,7 +100,7 @@ impl From<ScheduledEvent> for PackedEvent {
             ScheduledEvent::DiskFailed { actor_index, incarnation } => {
                 pack(3, actor_index.into(), incarnation)
             }
-            ScheduledEvent::ActorReady { actor_index, incarnation } => {
+            ScheduledEvent::ActorBecomesIdle { actor_index, incarnation } => {
                 pack(4, actor_index.into(), incarnation)
             }
             ScheduledEvent::Boot { actor_index } => pack(5, actor_index.into(), 0),
@@ -109,9 +109,9 @@ impl From<ScheduledEvent> for PackedEvent {
     }
 }
 
-impl From<PackedEvent> for ScheduledEvent {
+impl From<PackedScheduledEvent> for ScheduledEvent {
     #[inline]
-    fn from(PackedEvent(word): PackedEvent) -> Self {
+    fn from(PackedScheduledEvent(word): PackedScheduledEvent) -> Self {
         let (handle, arrival_generation) = (word as u32 >> 3, (word >> 32) as u32);
         let actor_index = handle as ActorIndex;
         match word & 7 {
@@ -119,7 +119,7 @@ impl From<PackedEvent> for ScheduledEvent {
             1 => ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation },
             2 => ScheduledEvent::SyncCompletion { actor_index, incarnation: arrival_generation },
             3 => ScheduledEvent::DiskFailed { actor_index, incarnation: arrival_generation },
-            4 => ScheduledEvent::ActorReady { actor_index, incarnation: arrival_generation },
+            4 => ScheduledEvent::ActorBecomesIdle { actor_index, incarnation: arrival_generation },
             5 => ScheduledEvent::Boot { actor_index },
             _ => ScheduledEvent::FaultEnd(handle),
         }
@@ -130,7 +130,7 @@ impl From<PackedEvent> for ScheduledEvent {
 #[derive(Clone, Copy, Debug)]
 struct HeapEntry {
     key: EventQueueKey,
-    event: PackedEvent,
+    event: PackedScheduledEvent,
 }
 
 /// A min-heap of scheduled events.
@@ -241,11 +241,11 @@ mod tests {
             ScheduledEvent::Timer { actor_index: ActorIndex::MAX, schedule_generation: 7 },
             ScheduledEvent::SyncCompletion { actor_index: 3, incarnation: u32::MAX },
             ScheduledEvent::DiskFailed { actor_index: 4, incarnation: 1 },
-            ScheduledEvent::ActorReady { actor_index: 5, incarnation: 0 },
+            ScheduledEvent::ActorBecomesIdle { actor_index: 5, incarnation: 0 },
             ScheduledEvent::Boot { actor_index: ActorIndex::MAX },
             ScheduledEvent::FaultEnd(most),
         ] {
-            assert_eq!(ScheduledEvent::from(PackedEvent::from(what)), what);
+            assert_eq!(ScheduledEvent::from(PackedScheduledEvent::from(what)), what);
         }
         assert_eq!(size_of::<HeapEntry>(), 32);
     }

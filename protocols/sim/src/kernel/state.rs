@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub(crate) enum QueuedActorInput {
     Message(u32),
     TimerFired {
-        packed_id: u64,
+        packed_timer_id: u64,
         generation: u32,
     },
     SyncCompleted {
@@ -44,7 +44,7 @@ pub(crate) struct IssuedLabCommand {
 pub(crate) struct PendingSync {
     pub id: SyncId,
     /// The number of writes that the sync covers, counted from the start of the run.
-    pub covered_write_count: u64,
+    pub cumulative_writes_covered: u64,
     pub triggering_event: EventId,
 }
 
@@ -64,7 +64,7 @@ pub(crate) struct DiskState {
     pub is_corrupt: bool,
     pub was_wiped: bool,
     /// The stamp of the active fault. A scheduled end with a different stamp is stale.
-    pub fault_generation: u32,
+    pub active_fault_generation: u32,
     /// The handles of the messages that wait for a sync, each with that sync's ID.
     pub messages_awaiting_sync: VecDeque<(SyncId, u32)>,
     /// Whether a write or sync has failed and the node has not been notified yet.
@@ -85,7 +85,7 @@ pub(crate) struct ActorState {
     pub id: ActorId,
     pub status: ActorStatus,
     /// The stamps of the active pause, slowdown, drift and Byzantine fault.
-    pub generation_by_fault_kind: [u32; 4],
+    pub active_fault_generation_by_kind: [u32; 4],
     pub slowdown_factor: u32,
     pub clock: Clock,
     /// The clock's inherent skew and drift.
@@ -96,10 +96,10 @@ pub(crate) struct ActorState {
     pub busy_until: Time,
     pub is_wakeup_scheduled: bool,
     pub queued_inputs: VecDeque<QueuedActorInput>,
-    /// The virtual time, in nanoseconds, at which `sequence_in_instant` and `rngs_created_in_instant` were last reset.
+    /// The virtual time, in nanoseconds, at which `sequence_in_instant` and `rng_count_at_current_instant` were last reset.
     pub current_instant_nanos: u64,
     pub sequence_in_instant: u32,
-    pub rngs_created_in_instant: u32,
+    pub rng_count_at_current_instant: u32,
     pub last_event: EventId,
     pub start_count: u32,
     /// Incremented by each crash, which invalidates the events scheduled before it.

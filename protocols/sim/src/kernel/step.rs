@@ -20,7 +20,7 @@ pub(crate) enum KernelStep {
     /// The run hit a limit; see [`Kernel::describe_exceeded_limit`].
     LimitExceeded,
     /// Run the command at this index in the chaos plan or the run's own list.
-    RunCommand { is_from_chaos: bool, command_index: u32 },
+    RunCommand { is_from_fault_generator: bool, command_index: u32 },
     /// Deliver a message to an idle actor.
     DeliverMessage { actor_index: ActorIndex, message_handle: u32 },
     /// Let an idle actor handle the event in [`Kernel::next_handler_input`].
@@ -37,13 +37,13 @@ pub(crate) enum KernelStep {
 
 /// The result of offering an event to an actor.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum InputDisposition {
+pub(crate) enum ActorInputAdmission {
     /// The actor is idle, and the caller must run its handler now.
     HandleNow,
     /// The event was queued.
     Queued,
     /// The actor's queue is full.
-    QueueFull,
+    ActorQueueFull,
 }
 
 /// The next command to run, and its position in its list.
@@ -57,7 +57,7 @@ pub(super) struct NextCommand {
 impl Kernel {
     /// Advances time to the next event at or before `until`, and returns what the world must do.
     pub(crate) fn step(&mut self, until: RunPosition, trace: &mut TraceRecorder<'_>) -> KernelStep {
-        if self.has_exceeded_limit() {
+        if self.exceeds_event_or_message_limit() {
             return KernelStep::LimitExceeded;
         }
         loop {
@@ -70,7 +70,7 @@ impl Kernel {
                 return KernelStep::NoMoreEvents;
             };
             if time >= until.at {
-                let so_far = if time == self.now { self.events_in_instant } else { 0 };
+                let so_far = if time == self.now { self.event_count_at_current_instant } else { 0 };
                 if time > until.at || so_far >= until.after {
                     self.advance_idle_to(until);
                     return KernelStep::ReachedTargetTime;
@@ -83,15 +83,15 @@ impl Kernel {
         }
     }
 
-    fn has_exceeded_limit(&self) -> bool {
-        self.events_in_instant >= MAX_EVENTS_PER_INSTANT
+    fn exceeds_event_or_message_limit(&self) -> bool {
+        self.event_count_at_current_instant >= MAX_EVENTS_PER_INSTANT
             || self.in_flight_messages.count() > MAX_MESSAGES_IN_FLIGHT
     }
 
     /// Explains to the user which limit stopped the run.
     pub(crate) fn describe_exceeded_limit(&self) -> String {
         let now = self.now;
-        if self.events_in_instant >= MAX_EVENTS_PER_INSTANT {
+        if self.event_count_at_current_instant >= MAX_EVENTS_PER_INSTANT {
             format!(
                 "more than {MAX_EVENTS_PER_INSTANT} events happened at {now}: they keep triggering each other without time \
                  advancing"
@@ -114,7 +114,7 @@ impl Kernel {
     fn advance_time_to(&mut self, time: Time) {
         if time > self.now {
             self.now = time;
-            self.events_in_instant = 0;
+            self.event_count_at_current_instant = 0;
         }
     }
 
@@ -135,7 +135,7 @@ impl Kernel {
         } else {
             upcoming(true, &self.chaos_commands, self.next_chaos_command_index)
         };
-        self.upcoming_command = match (hand, chaos) {
+        self.next_scripted_or_chaos_command = match (hand, chaos) {
             (Some(hand), Some(chaos)) if chaos.at <= hand.at => Some(chaos),
             (Some(hand), _) => Some(hand),
             (None, chaos) => chaos,
@@ -145,7 +145,7 @@ impl Kernel {
     /// Returns the next command if it precedes the next event, which is at time `next_event_at`.
     #[inline]
     fn due_command(&self, next_event_at: Option<Time>) -> Option<NextCommand> {
-        let upcoming = self.upcoming_command?;
+        let upcoming = self.next_scripted_or_chaos_command?;
         if next_event_at.is_some_and(|next_event_at| next_event_at < upcoming.at.at) {
             return None;
         }
@@ -153,7 +153,7 @@ impl Kernel {
             None => true,
             // `at.after` events of this instant precede the command. If there are fewer, it runs after the last one.
             Some(next_event_at) if next_event_at == upcoming.at.at => {
-                let so_far = if self.now == upcoming.at.at { self.events_in_instant } else { 0 };
+                let so_far = if self.now == upcoming.at.at { self.event_count_at_current_instant } else { 0 };
                 so_far >= upcoming.at.after
             }
             Some(next_event_at) => upcoming.at.at < next_event_at,
@@ -164,7 +164,7 @@ impl Kernel {
     /// Advances to the next command, unless it is scheduled after `until`.
     fn advance_to_command(
         &mut self,
-        NextCommand { is_from_chaos, command_index, at }: NextCommand,
+        NextCommand { is_from_chaos: is_from_fault_generator, command_index, at }: NextCommand,
         until: RunPosition,
     ) -> KernelStep {
         if at > until {
@@ -172,13 +172,13 @@ impl Kernel {
             return KernelStep::ReachedTargetTime;
         }
         self.advance_time_to(at.at);
-        if is_from_chaos {
+        if is_from_fault_generator {
             self.next_chaos_command_index += 1;
         } else {
             self.next_command_index += 1;
         }
         self.update_next_command();
-        KernelStep::RunCommand { is_from_chaos, command_index }
+        KernelStep::RunCommand { is_from_fault_generator, command_index }
     }
 
     /// Returns the time and the actor of the next event or command, discarding stale queue entries.
@@ -201,7 +201,7 @@ impl Kernel {
                 ScheduledEvent::Timer { actor_index, .. }
                 | ScheduledEvent::SyncCompletion { actor_index, .. }
                 | ScheduledEvent::DiskFailed { actor_index, .. }
-                | ScheduledEvent::ActorReady { actor_index, .. }
+                | ScheduledEvent::ActorBecomesIdle { actor_index, .. }
                 | ScheduledEvent::Boot { actor_index } => Some(actor_index),
                 ScheduledEvent::FaultEnd(_) => None,
             };
@@ -219,19 +219,19 @@ impl Kernel {
     fn is_scheduled_event_still_valid(&self, scheduled: ScheduledEvent) -> bool {
         match scheduled {
             ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
-                self.in_flight_messages.is_arrival_current(message_handle, arrival_generation)
+                self.in_flight_messages.is_in_flight_at_generation(message_handle, arrival_generation)
             }
             ScheduledEvent::Timer { actor_index, schedule_generation: arrival_generation } => {
                 self.is_timer_entry_still_valid(actor_index, arrival_generation)
             }
             ScheduledEvent::SyncCompletion { actor_index, incarnation }
             | ScheduledEvent::DiskFailed { actor_index, incarnation }
-            | ScheduledEvent::ActorReady { actor_index, incarnation } => {
+            | ScheduledEvent::ActorBecomesIdle { actor_index, incarnation } => {
                 self.actor(actor_index).incarnation == incarnation
             }
             ScheduledEvent::Boot { actor_index } => self.actor(actor_index).start_count == 0,
             ScheduledEvent::FaultEnd(at) => {
-                self.is_scheduled_fault_end_valid(self.scheduled_fault_ends[at as usize])
+                self.is_expiring_fault_still_active(self.scheduled_fault_ends[at as usize])
             }
         }
     }
@@ -246,7 +246,7 @@ impl Kernel {
     ) -> Option<KernelStep> {
         match scheduled {
             ScheduledEvent::MessageArrival { message_handle, arrival_generation } => {
-                if !self.in_flight_messages.is_arrival_current(message_handle, arrival_generation) {
+                if !self.in_flight_messages.is_in_flight_at_generation(message_handle, arrival_generation) {
                     return None;
                 }
                 self.advance_time_to(time);
@@ -280,7 +280,9 @@ impl Kernel {
                     QueuedActorInput::DiskFailed { is_disk_full, triggering_event },
                 )
             }
-            ScheduledEvent::ActorReady { actor_index, .. } => self.dispatch_next_queued(actor_index),
+            ScheduledEvent::ActorBecomesIdle { actor_index, .. } => {
+                self.dispatch_next_queued_input(actor_index)
+            }
             ScheduledEvent::Boot { actor_index } => KernelStep::BootActor { actor_index },
             ScheduledEvent::FaultEnd(at) => {
                 KernelStep::FaultEnded(self.end_fault(self.scheduled_fault_ends[at as usize], trace))
@@ -296,8 +298,8 @@ impl Kernel {
         &mut self,
         slot: ActorIndex,
         input: QueuedActorInput,
-    ) -> InputDisposition {
-        if self.is_idle(slot) { InputDisposition::HandleNow } else { self.enqueue_input(slot, input) }
+    ) -> ActorInputAdmission {
+        if self.is_idle(slot) { ActorInputAdmission::HandleNow } else { self.enqueue_input(slot, input) }
     }
 
     #[inline]
@@ -306,29 +308,29 @@ impl Kernel {
         actor.status == ActorStatus::Up && actor.queued_inputs.is_empty() && actor.busy_until <= self.now
     }
 
-    fn enqueue_input(&mut self, slot: ActorIndex, input: QueuedActorInput) -> InputDisposition {
+    fn enqueue_input(&mut self, slot: ActorIndex, input: QueuedActorInput) -> ActorInputAdmission {
         if let QueuedActorInput::Message(flight) = input {
             if self.actor(slot).queued_inputs.len() >= self.max_actor_queue_len as usize {
-                return InputDisposition::QueueFull;
+                return ActorInputAdmission::ActorQueueFull;
             }
             self.in_flight_messages.get_mut(flight).stage = DeliveryStage::QueuedAtReceiver;
         }
         self.actor_mut(slot).queued_inputs.push_back(input);
         self.schedule_wakeup_if_needed(slot);
-        InputDisposition::Queued
+        ActorInputAdmission::Queued
     }
 
     /// Dispatches or queues an event that is exempt from the queue limit.
     #[inline]
     fn dispatch_or_queue(&mut self, slot: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(slot, input) {
-            InputDisposition::HandleNow => self.step_for_input(slot, input),
-            InputDisposition::Queued | InputDisposition::QueueFull => KernelStep::HandledByKernel,
+            ActorInputAdmission::HandleNow => self.kernel_step_handling_input(slot, input),
+            ActorInputAdmission::Queued | ActorInputAdmission::ActorQueueFull => KernelStep::HandledByKernel,
         }
     }
 
     #[inline]
-    fn step_for_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
+    fn kernel_step_handling_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match input {
             QueuedActorInput::Message(message_handle) => {
                 KernelStep::DeliverMessage { actor_index, message_handle }
@@ -341,7 +343,7 @@ impl Kernel {
     }
 
     /// Dispatches the next queued event of an actor that has become idle, unless that event was cancelled.
-    fn dispatch_next_queued(&mut self, slot: ActorIndex) -> KernelStep {
+    fn dispatch_next_queued_input(&mut self, slot: ActorIndex) -> KernelStep {
         let now = self.now;
         let actor = self.actor_mut(slot);
         actor.is_wakeup_scheduled = false;
@@ -350,13 +352,13 @@ impl Kernel {
             return KernelStep::HandledByKernel;
         }
         let Some(input) = actor.queued_inputs.pop_front() else { return KernelStep::HandledByKernel };
-        if let QueuedActorInput::TimerFired { packed_id, generation } = input
-            && actor.timers.get(packed_id).is_none_or(|timer| timer.generation != generation)
+        if let QueuedActorInput::TimerFired { packed_timer_id, generation } = input
+            && actor.timers.get(packed_timer_id).is_none_or(|timer| timer.generation != generation)
         {
             self.schedule_wakeup_if_needed(slot);
             return KernelStep::HandledByKernel;
         }
-        self.step_for_input(slot, input)
+        self.kernel_step_handling_input(slot, input)
     }
 
     /// Schedules a wake-up for when the actor becomes idle, if it has queued events.
@@ -377,7 +379,7 @@ impl Kernel {
             at,
             actor_index,
             actor_index,
-            ScheduledEvent::ActorReady { actor_index, incarnation },
+            ScheduledEvent::ActorBecomesIdle { actor_index, incarnation },
         );
     }
 

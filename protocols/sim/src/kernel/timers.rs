@@ -41,7 +41,7 @@ impl Kernel {
     /// Ensures that the event queue has an entry for a timer. Timers are usually postponed rather than fired (every heartbeat
     /// resets an election timer), so an earlier entry is left in place and requeued when it is popped.
     fn ensure_timer_queued(&mut self, actor_index: ActorIndex, timer_index: usize) {
-        let (timer, entry) = self.actor_mut(actor_index).timers.timer_and_entry_at(timer_index);
+        let (timer, entry) = self.actor_mut(actor_index).timers.timer_and_queue_entry_at(timer_index);
         let due = timer.event_queue_key;
         if entry.is_none_or(|entry| due < entry.queue_key) {
             let entry_generation = self.next_schedule_generation();
@@ -57,7 +57,7 @@ impl Kernel {
         for at in 0..self.actor(slot).timers.len() {
             let (now, generation) = (self.now, self.next_schedule_generation());
             let actor = self.actor_mut(slot);
-            let (timer, _) = actor.timers.timer_and_entry_at(at);
+            let (timer, _) = actor.timers.timer_and_queue_entry_at(at);
             timer.generation = generation;
             timer.event_queue_key =
                 timer.event_queue_key.with_time(actor.clock.true_time_at_reading(timer.deadline).max(now));
@@ -75,7 +75,7 @@ impl Kernel {
     ) -> Option<QueuedActorInput> {
         let timers = &mut self.actor_mut(actor_index).timers;
         let at = timers.index_of_entry(generation)?;
-        let (timer, entry) = timers.timer_and_entry_at(at);
+        let (timer, entry) = timers.timer_and_queue_entry_at(at);
         let (timer, entry) = (*timer, entry?);
         if timer.event_queue_key > entry.queue_key {
             timers.set_queue_entry(at, Some(TimerQueueEntry { queue_key: timer.event_queue_key, ..entry }));
@@ -86,7 +86,10 @@ impl Kernel {
             return None;
         }
         timers.set_queue_entry(at, None);
-        Some(QueuedActorInput::TimerFired { packed_id: timer.packed_timer_id, generation: timer.generation })
+        Some(QueuedActorInput::TimerFired {
+            packed_timer_id: timer.packed_timer_id,
+            generation: timer.generation,
+        })
     }
 
     pub(crate) fn cancel_timer(&mut self, slot: ActorIndex, packed_id: u64) {
@@ -117,7 +120,7 @@ impl Kernel {
 
     /// Returns whether the disk accepts a write, and schedules a failure notification if not. All writes are rejected until
     /// the node is notified, so that a later write cannot survive without an earlier one.
-    pub(crate) fn try_accept_write(&mut self, slot: ActorIndex) -> bool {
+    pub(crate) fn try_accept_disk_write(&mut self, slot: ActorIndex) -> bool {
         let disk = &self.actor(slot).disk;
         if !disk.is_failing && !disk.is_full {
             return !disk.has_unreported_failure;
@@ -148,11 +151,11 @@ impl Kernel {
     pub(crate) fn start_sync(
         &mut self,
         actor_index: ActorIndex,
-        covered_write_count: u64,
+        cumulative_writes_covered: u64,
         processing_time: Span,
         triggering_event: EventId,
     ) -> SyncId {
-        let (low, high) = self.min_max_sync_latency;
+        let (low, high) = self.disk_sync_latency_range;
         let latency = self
             .actor_rng(actor_index, RandomPurpose::DiskSyncLatency)
             .random_between(low.0, high.0.max(low.0 + 1));
@@ -164,7 +167,7 @@ impl Kernel {
         let done =
             (start + Span(latency) * u64::from(disk.slowdown_factor.max(1))).max(disk.last_sync_completes_at);
         disk.last_sync_completes_at = done;
-        disk.pending_syncs.push_back(PendingSync { id, covered_write_count, triggering_event });
+        disk.pending_syncs.push_back(PendingSync { id, cumulative_writes_covered, triggering_event });
         let incarnation = actor.incarnation;
         self.schedule_event(
             done,
@@ -246,7 +249,7 @@ mod tests {
                         match kernel.step(RunPosition::end_of(Time::MAX), &mut TraceRecorder::discarding()) {
                             KernelStep::HandleInput { actor_index: 0 } => {
                                 let (key, packed) = expected.unwrap();
-                                let QueuedActorInput::TimerFired { packed_id: told, .. } = kernel.next_handler_input else { panic!() };
+                                let QueuedActorInput::TimerFired { packed_timer_id: told, .. } = kernel.next_handler_input else { panic!() };
                                 prop_assert_eq!((kernel.now(), told), (key.due_time(), packed));
                                 kernel.fire_timer(0, packed, &mut TraceRecorder::discarding());
                             }

@@ -4,7 +4,7 @@ use super::in_flight::{DeliveryStage, InFlightMessage, PlannedDeliveryOutcome};
 use super::links::PendingDropCommand;
 use super::queue::ScheduledEvent;
 use super::state::QueuedActorInput;
-use super::step::{InputDisposition, KernelStep};
+use super::step::{ActorInputAdmission, KernelStep};
 use super::{ActorIndex, Kernel};
 use crate::ids::{ActorId, EventId, MessageId, SyncId};
 use crate::random::{RandomPurpose, mix_word};
@@ -32,7 +32,7 @@ pub(crate) struct OutgoingMessage {
 type SenderAndReceiver = (ActorId, ActorId);
 
 /// The sampled outcome of a transmission: its arrival time and fate, and the arrival time of any duplicate.
-struct TransmissionPlan {
+struct SampledTransmissionOutcome {
     arrives_at: Time,
     outcome: PlannedDeliveryOutcome,
     duplicate_arrives_at: Option<Time>,
@@ -59,7 +59,7 @@ impl Kernel {
             arrives_at: Time::MAX,
             outcome: PlannedDeliveryOutcome::Deliver,
             stage: DeliveryStage::AwaitingSync,
-            bypasses_hold: false,
+            is_exempt_from_hold: false,
             arrival_generation: 0,
             send_order_within_instant: self.next_sequence_in_instant(out.from),
         };
@@ -116,7 +116,7 @@ impl Kernel {
         processing_time: Span,
         trace: &mut TraceRecorder<'_>,
     ) -> Option<Time> {
-        let TransmissionPlan { arrives_at, outcome, duplicate_arrives_at } =
+        let SampledTransmissionOutcome { arrives_at, outcome, duplicate_arrives_at } =
             self.sample_transmission(flight, ends, processing_time);
         (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
         flight.arrival_generation = self.next_schedule_generation();
@@ -131,11 +131,11 @@ impl Kernel {
         flight: &InFlightMessage,
         (from, to): SenderAndReceiver,
         processing_time: Span,
-    ) -> TransmissionPlan {
+    ) -> SampledTransmissionOutcome {
         let depart = self.now() + processing_time;
         let (sender, receiver) = (flight.from, flight.to);
         if sender == receiver {
-            return TransmissionPlan {
+            return SampledTransmissionOutcome {
                 arrives_at: depart,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -152,27 +152,27 @@ impl Kernel {
         let latency = profile.latency.sample(draw);
         let plain = profile.has_latency_only()
             && self.links.inter_site_latencies.is_empty()
-            && self.links.pending_drops.is_empty()
+            && self.links.pending_drop_commands.is_empty()
             && !self.links.get(sender, receiver).has_quality_override;
         if plain {
-            return TransmissionPlan {
+            return SampledTransmissionOutcome {
                 arrives_at: depart + latency,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
             };
         }
-        self.sample_unreliable_link(*flight, link_key, latency, depart)
+        self.plan_transmission_over_impaired_link(*flight, link_key, latency, depart)
     }
 
     /// The slow path for links with loss, duplication, reordering, extra delay, limited bandwidth or in-order delivery.
     #[inline(never)]
-    fn sample_unreliable_link(
+    fn plan_transmission_over_impaired_link(
         &mut self,
         flight: InFlightMessage,
         link_key: u64,
         latency: Span,
         mut depart: Time,
-    ) -> TransmissionPlan {
+    ) -> SampledTransmissionOutcome {
         let (sender, receiver) = (flight.from, flight.to);
         let (keys, now, ordinal) =
             (&self.random_keys, self.now.0, u64::from(flight.send_order_within_instant));
@@ -208,14 +208,15 @@ impl Kernel {
             (true, _) => {
                 let latency = if lost { latency * 3 } else { latency };
                 let ends = self.links.queue_state(sender, receiver);
-                ends.last_arrival_at = (depart + latency).max(ends.last_arrival_at + Span(1));
-                ends.last_arrival_at
+                ends.latest_scheduled_arrival =
+                    (depart + latency).max(ends.latest_scheduled_arrival + Span(1));
+                ends.latest_scheduled_arrival
             }
             (false, PlannedDeliveryOutcome::Deliver) => depart + latency,
             // A lost message ends halfway, which is where the timeline draws its cross.
             (false, _) => depart + Span(latency.0 / 2),
         };
-        TransmissionPlan {
+        SampledTransmissionOutcome {
             arrives_at,
             outcome,
             duplicate_arrives_at: twice.then_some(depart + second + latency),
@@ -265,10 +266,10 @@ impl Kernel {
                 && drop.to.is_none_or(|to| to == flight.to)
                 && drop.message_kind.as_deref().is_none_or(|kind| kind == flight.kind)
         };
-        if let Some(handle) = self.links.pending_drops.iter().position(matches) {
-            self.links.pending_drops[handle].drops_remaining -= 1;
-            if self.links.pending_drops[handle].drops_remaining == 0 {
-                self.links.pending_drops.remove(handle);
+        if let Some(handle) = self.links.pending_drop_commands.iter().position(matches) {
+            self.links.pending_drop_commands[handle].drops_remaining -= 1;
+            if self.links.pending_drop_commands[handle].drops_remaining == 0 {
+                self.links.pending_drop_commands.remove(handle);
             }
             return PlannedDeliveryOutcome::Dropped;
         }
@@ -376,7 +377,7 @@ impl Kernel {
             PlannedDeliveryOutcome::Deliver => {}
         }
         let link = self.links.get(flight.from, flight.to);
-        if link.is_held && !flight.bypasses_hold {
+        if link.is_holding_messages && !flight.is_exempt_from_hold {
             self.in_flight_messages.get_mut(handle).stage = DeliveryStage::HeldOnLink;
             return KernelStep::HandledByKernel;
         }
@@ -387,11 +388,13 @@ impl Kernel {
             return self.lose_message(handle, MessageOutcome::ReceiverDown, trace);
         }
         match self.queue_input_unless_idle(flight.to, QueuedActorInput::Message(handle)) {
-            InputDisposition::HandleNow => {
+            ActorInputAdmission::HandleNow => {
                 KernelStep::DeliverMessage { actor_index: flight.to, message_handle: handle }
             }
-            InputDisposition::Queued => KernelStep::HandledByKernel,
-            InputDisposition::QueueFull => self.lose_message(handle, MessageOutcome::QueueFull, trace),
+            ActorInputAdmission::Queued => KernelStep::HandledByKernel,
+            ActorInputAdmission::ActorQueueFull => {
+                self.lose_message(handle, MessageOutcome::QueueFull, trace)
+            }
         }
     }
 

@@ -37,7 +37,7 @@ macro_rules! plots {
 /// Declares a lab's figures, as the constants `FIGURES` and `CURVE_SOURCES`.
 ///
 /// Each figure has a description, an ID, a title and the other fields of [`Figure`](crate::figure::Figure). `provenance`
-/// names the [`Provenance`](crate::figure::Provenance) of its reference curves, and `provenance[NAME]` that of one curve. A
+/// names the [`CurveDataSource`](crate::figure::CurveDataSource) of its reference curves, and `provenance[NAME]` that of one curve. A
 /// figure without reference curves needs neither.
 ///
 /// ```
@@ -93,7 +93,7 @@ macro_rules! figures {
             figure_id: $id,
             // The curve's name if there is one, or else the empty name that stands for every curve.
             curve_name: [$($curve,)? ""][0],
-            provenance: $crate::figure::Provenance::$provenance,
+            provenance: $crate::figure::CurveDataSource::$provenance,
         },)*)+];
     };
 }
@@ -102,13 +102,13 @@ macro_rules! figures {
 #[macro_export]
 macro_rules! bars {
     ($name:expr => $($value:literal),+) => {
-        $crate::figure::ReferenceCurve { name: $name, points: &const { $crate::kit::enumerate_as_points([$($value),+]) } }
+        $crate::figure::ReferenceCurve { name: $name, points: &const { $crate::kit::points_with_index_as_x([$($value),+]) } }
     };
 }
 
 /// Places the values at x = 0, 1, 2 and so on, for [`bars!`](crate::bars).
 #[doc(hidden)]
-pub const fn enumerate_as_points<const N: usize>(values: [f64; N]) -> [(f64, f64); N] {
+pub const fn points_with_index_as_x<const N: usize>(values: [f64; N]) -> [(f64, f64); N] {
     let mut points = [(0.0, 0.0); N];
     let mut index = 0;
     while index < N {
@@ -149,7 +149,7 @@ impl PlottedQuantity {
 
 #[cfg(test)]
 mod tests {
-    use crate::figure::{Axis, FigureMethod, PlottedQuantity, Provenance};
+    use crate::figure::{Axis, CurveDataSource, FigureMethod, PlottedQuantity};
 
     plots! {
         /// The requests that wait
@@ -185,9 +185,9 @@ mod tests {
         assert_eq!(FIGURES[0].published[0].points, [(0.0, 1.0), (1.0, 2.0)]);
         let sources =
             CURVE_SOURCES.iter().map(|source| (source.figure_id, source.curve_name, source.provenance));
-        assert!(
-            sources
-                .eq([("writes", "basic", Provenance::Published), ("writes", "", Provenance::OwnMeasurement)])
-        );
+        assert!(sources.eq([
+            ("writes", "basic", CurveDataSource::Published),
+            ("writes", "", CurveDataSource::OwnMeasurement)
+        ]));
     }
 }

@@ -236,25 +236,26 @@ impl FromIterator<f64> for Samples {
 /// Times the intervals between pairs of facts, such as a participant's vote and its commit. A key identifies each pair.
 #[derive(Clone, Debug)]
 pub struct IntervalTracker<K> {
-    open_start_times: SortedMap<K, Time>,
+    start_times_of_open_intervals: SortedMap<K, Time>,
     closed_durations: Vec<Span>,
 }
 
 impl<K: Ord> Default for IntervalTracker<K> {
     fn default() -> Self {
-        Self { open_start_times: SortedMap::new(), closed_durations: Vec::new() }
+        Self { start_times_of_open_intervals: SortedMap::new(), closed_durations: Vec::new() }
     }
 }
 
 impl<K: Ord> IntervalTracker<K> {
     /// Opens an interval, unless one is already open for this key.
     pub fn open(&mut self, key: K, at: Time) {
-        self.open_start_times.entry(key).or_insert(at);
+        self.start_times_of_open_intervals.entry(key).or_insert(at);
     }
 
     /// Closes the interval for this key, if one is open.
     pub fn close(&mut self, key: K, at: Time) {
-        self.closed_durations.extend(self.open_start_times.remove(&key).map(|since| at.since(since)));
+        self.closed_durations
+            .extend(self.start_times_of_open_intervals.remove(&key).map(|since| at.since(since)));
     }
 
     /// The length of each interval, in the order in which they closed. Those still open come last, and count until `end`.
@@ -262,7 +263,7 @@ impl<K: Ord> IntervalTracker<K> {
         self.closed_durations
             .iter()
             .copied()
-            .chain(self.open_start_times.values().map(move |since| end.since(*since)))
+            .chain(self.start_times_of_open_intervals.values().map(move |since| end.since(*since)))
     }
 
     /// The longest interval in seconds, or NaN if there was none.

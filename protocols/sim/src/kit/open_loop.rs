@@ -58,7 +58,7 @@ struct PendingRequest<R> {
     request: R,
     operation: OperationId,
     /// The timeout of the next attempt.
-    next_timeout: Span,
+    next_attempt_timeout: Span,
 }
 
 /// An open-loop client's requests in progress and its arrival rate.
@@ -107,7 +107,8 @@ impl<R: Request> OpenLoopClient<R> {
         self.last_request_id += 1;
         let (number, load) = (self.last_request_id, R::load(context.settings()));
         let operation = request.invoke(context);
-        self.pending.insert(number, PendingRequest { request, operation, next_timeout: load.retry_timeout });
+        self.pending
+            .insert(number, PendingRequest { request, operation, next_attempt_timeout: load.retry_timeout });
         context.set_timer((R::TIMERS.give_up)(number), load.deadline);
         self.send_attempt(number, context);
     }
@@ -115,9 +116,9 @@ impl<R: Request> OpenLoopClient<R> {
     /// Sends the next attempt of request `number`, if it is still in progress.
     pub fn send_attempt(&mut self, number: u64, context: &mut Context<'_, R::Protocol>) {
         let Some(pending) = self.pending.get_mut(&number) else { return };
-        context.set_timer((R::TIMERS.retry)(number), pending.next_timeout);
-        pending.request.send(number, pending.next_timeout, context);
-        pending.next_timeout = pending.next_timeout * 2;
+        context.set_timer((R::TIMERS.retry)(number), pending.next_attempt_timeout);
+        pending.request.send(number, pending.next_attempt_timeout, context);
+        pending.next_attempt_timeout = pending.next_attempt_timeout * 2;
     }
 
     /// Records the response of node `responder` to request `number`. A late or duplicate response is ignored.

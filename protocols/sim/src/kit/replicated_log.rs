@@ -149,7 +149,7 @@ pub struct ReplicatedLog<C: Clone> {
     peers: Arc<[ActorId]>,
     durable: DurableState<C>,
     /// Holds back every outgoing message until the writes before it are durable.
-    unsynced: UnsyncedWrites,
+    writes_awaiting_sync: UnsyncedWrites,
     role: Role,
     commit_index: u64,
     last_applied: u64,
@@ -166,7 +166,7 @@ impl<C: Clone> ReplicatedLog<C> {
         Self {
             peers: members.iter().copied().filter(|member| *member != context.me()).collect(),
             durable: disk.clone(),
-            unsynced: UnsyncedWrites::default(),
+            writes_awaiting_sync: UnsyncedWrites::default(),
             role: Role::Follower { leader: None },
             commit_index: 0,
             last_applied: 0,
@@ -223,7 +223,7 @@ impl<C: Clone> ReplicatedLog<C> {
 
     /// Handles `Event::Synced`. Syncs that the log did not start are ignored.
     pub fn on_synced(&mut self, sync: SyncId) {
-        self.unsynced.on_synced(sync);
+        self.writes_awaiting_sync.on_synced(sync);
         self.advance_commit_index();
     }
 
@@ -328,7 +328,7 @@ impl<C: Clone> ReplicatedLog<C> {
     fn advance_commit_index(&mut self) {
         let Role::Leader { followers } = &self.role else { return };
         // The leader sends only durable entries, so it has stored whatever a follower has. Alone, it must wait for its disk.
-        if followers.is_empty() && self.unsynced.pending_sync().is_some() {
+        if followers.is_empty() && self.writes_awaiting_sync.pending_sync().is_some() {
             return;
         }
         let mut stored: Vec<u64> = followers.values().map(|progress| progress.match_index).collect();
@@ -382,11 +382,11 @@ impl<C: Clone> ReplicatedLog<C> {
     fn persist_change<P: Host<C>>(&mut self, change: DurableChange<C>, context: &mut Context<'_, P>) {
         let write = DurableWrite(change);
         self.durable.apply(&write);
-        self.unsynced.write_and_sync(P::wrap_write(write), context);
+        self.writes_awaiting_sync.write_and_sync(P::wrap_write(write), context);
     }
 
     fn send<P: Host<C>>(&self, to: ActorId, body: MessageBody<C>, context: &mut Context<'_, P>) {
-        self.unsynced.send_after_sync(
+        self.writes_awaiting_sync.send_after_sync(
             to,
             P::wrap_message(Message { term: self.durable.term, body }),
             context,

@@ -33,27 +33,27 @@ pub fn next_node(node: ActorId, node_count: u16) -> ActorId {
 pub struct LeaderSearch {
     /// The node that the client last chose itself. Redirects do not move it, so retries reach every node even if some
     /// keep pointing to a dead leader.
-    last_chosen_node: ActorId,
+    last_node_chosen_without_redirect: ActorId,
     /// The number of redirects followed since then.
     redirect_count: u8,
 }
 
 impl Default for LeaderSearch {
     fn default() -> Self {
-        Self { last_chosen_node: ActorId::node(1), redirect_count: 0 }
+        Self { last_node_chosen_without_redirect: ActorId::node(1), redirect_count: 0 }
     }
 }
 
 impl LeaderSearch {
     /// Starts a new search at `node`, and returns that node.
     pub fn start_at(&mut self, node: ActorId) -> ActorId {
-        *self = Self { last_chosen_node: node, redirect_count: 0 };
+        *self = Self { last_node_chosen_without_redirect: node, redirect_count: 0 };
         node
     }
 
     /// Moves on to the next of the first `node_count` nodes, and returns it.
     pub fn next_node(&mut self, node_count: u16) -> ActorId {
-        self.start_at(next_node(self.last_chosen_node, node_count))
+        self.start_at(next_node(self.last_node_chosen_without_redirect, node_count))
     }
 
     /// Returns the node to resend the request to at once, given the `leader` that a redirect names. Returns `None` if it

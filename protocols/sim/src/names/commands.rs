@@ -7,7 +7,7 @@ use crate::command::{self, ActorSelector, Command, LinkSelector, MessageSelector
 
 /// Whether to translate aliases to IDs, or IDs to aliases.
 #[derive(Clone, Copy)]
-enum NameForm {
+enum IdOrAlias {
     Id,
     Alias,
 }
@@ -15,13 +15,13 @@ enum NameForm {
 impl DisplayNames {
     /// Replaces the aliases in a command with IDs. Only commands with IDs are hashed, saved and compared.
     pub fn resolve_aliases(self, command: &mut Command) {
-        NameTranslator { names: self, target: NameForm::Id }.translate_command(command);
+        NameTranslator { names: self, output_form: IdOrAlias::Id }.translate_command(command);
     }
 
     /// Writes a command for a user to read or type, with aliases: `partition n1 | n2`. Files and JSON use `to_string` instead.
     pub fn format_with_aliases(self, command: &Command) -> String {
         let mut command = command.clone();
-        NameTranslator { names: self, target: NameForm::Alias }.translate_command(&mut command);
+        NameTranslator { names: self, output_form: IdOrAlias::Alias }.translate_command(&mut command);
         let text = command.to_string();
         let first = text.split(' ').next().unwrap_or_default();
         format!("{}{}", command::display_name_for_command(first), &text[first.len()..])
@@ -45,7 +45,7 @@ impl DisplayNames {
     }
 
     /// Whether a verb's sentence mentions the word at this position, counting from 1.
-    pub(crate) fn sentence_uses_argument(self, verb: &str, position: usize) -> bool {
+    pub(crate) fn command_description_mentions_argument(self, verb: &str, position: usize) -> bool {
         let sentence = self.get(NameKind::LabCommand, verb).and_then(|name| name.sentence_template());
         sentence.is_some_and(|sentence| sentence.contains(&format!("{{{position}}}")))
     }
@@ -62,14 +62,14 @@ impl DisplayNames {
 
 struct NameTranslator {
     names: DisplayNames,
-    target: NameForm,
+    output_form: IdOrAlias,
 }
 
 impl NameTranslator {
     fn translate_word(&self, kind: NameKind, word: &mut Arc<str>) {
-        let translated = match self.target {
-            NameForm::Id => self.names.id_for_alias(kind, word),
-            NameForm::Alias => self.names.alias_or_id(kind, word),
+        let translated = match self.output_form {
+            IdOrAlias::Id => self.names.id_for_alias(kind, word),
+            IdOrAlias::Alias => self.names.alias_or_id(kind, word),
         };
         if translated != &**word {
             *word = translated.into();
@@ -93,9 +93,9 @@ impl NameTranslator {
 
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {
         let id = self.names.id_for_alias(NameKind::Setting, setting);
-        *value = match self.target {
-            NameForm::Id => self.names.choice_id_for_alias(id, value).into(),
-            NameForm::Alias => self.names.choice_alias_or_id(id, value).into(),
+        *value = match self.output_form {
+            IdOrAlias::Id => self.names.choice_id_for_alias(id, value).into(),
+            IdOrAlias::Alias => self.names.choice_alias_or_id(id, value).into(),
         };
         self.translate_word(NameKind::Setting, setting);
     }

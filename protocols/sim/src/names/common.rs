@@ -2,7 +2,7 @@
 
 use super::Name;
 
-pub(super) const COMMON_NAMES: &[Name] = &[
+pub(super) const NAMES_SHARED_BY_ALL_LABS: &[Name] = &[
     Name::setting("latency_min", "Minimum message latency"),
     Name::setting("latency_max", "Maximum message latency"),
     Name::setting("sync_min", "Minimum fsync time"),

@@ -37,7 +37,7 @@ pub struct DisplayNames {
 
 impl DisplayNames {
     /// Only the names that every lab shares.
-    pub const COMMON_ONLY: DisplayNames = DisplayNames::new(&[]);
+    pub const WITHOUT_LAB_SPECIFIC_NAMES: DisplayNames = DisplayNames::new(&[]);
 
     /// Creates a lookup table from a lab's own entries, which take precedence over the shared ones.
     pub const fn new(lab_names: &'static [Name]) -> Self {
@@ -55,7 +55,7 @@ impl DisplayNames {
     }
 
     fn entries_of_kind(self, kind: NameKind) -> impl Iterator<Item = &'static Name> {
-        self.lab_names.iter().chain(common::COMMON_NAMES).filter(move |name| name.kind == kind)
+        self.lab_names.iter().chain(common::NAMES_SHARED_BY_ALL_LABS).filter(move |name| name.kind == kind)
     }
 
     /// The entry for an ID, if there is one.
@@ -123,7 +123,7 @@ impl DisplayNames {
 
     /// Describes a setting's value as a heading: "Without fencing", "Lease duration: 2s".
     pub fn setting_heading(self, setting: &str, value: &str) -> String {
-        match (self.get(NameKind::Setting, setting).and_then(Name::off_and_on_headings), value) {
+        match (self.get(NameKind::Setting, setting).and_then(Name::toggle_state_headings), value) {
             (Some((off, _)), "off") => off.to_owned(),
             (Some((_, on)), "on") => on.to_owned(),
             _ => format!("{}: {}", self.title(NameKind::Setting, setting), self.choice_title(setting, value)),
@@ -139,7 +139,7 @@ impl DisplayNames {
     }
 
     /// Returns `text` together with its rewordings in earlier releases and in this one.
-    pub fn released_and_current_wordings(self, text: &str) -> Vec<String> {
+    pub fn wordings_across_releases(self, text: &str) -> Vec<String> {
         let others = self.entries_of_kind(NameKind::RewordedText).flat_map(|name| {
             [
                 pattern::rewrite_if_matching(text, name.id, name.title),
@@ -150,7 +150,7 @@ impl DisplayNames {
     }
 
     /// Whether a text in a goal matches a text in a run, in either the released or the current wording.
-    pub fn is_same_in_any_wording(self, a: &str, b: &str) -> bool {
+    pub fn matches_released_or_current_wording(self, a: &str, b: &str) -> bool {
         let rewords = |from, to: &str| {
             self.entries_of_kind(NameKind::RewordedText)
                 .any(|name| pattern::rewrite_if_matching(from, name.id, name.title).as_deref() == Some(to))

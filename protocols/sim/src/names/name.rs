@@ -39,14 +39,14 @@ pub struct Name {
     pub(super) id: &'static str,
     pub(super) title: &'static str,
     pub(super) alias: &'static str,
-    detail: NameDetail,
+    detail: KindSpecificNameData,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum NameDetail {
+enum KindSpecificNameData {
     NoDetail,
     Setting {
-        real_system_setting: &'static str,
+        real_system_setting_name: &'static str,
         heading_when_off: &'static str,
         heading_when_on: &'static str,
     },
@@ -63,7 +63,7 @@ enum NameDetail {
 
 impl Name {
     const fn new(kind: NameKind, id: &'static str, title: &'static str) -> Self {
-        Self { kind, id, title, alias: "", detail: NameDetail::NoDetail }
+        Self { kind, id, title, alias: "", detail: KindSpecificNameData::NoDetail }
     }
 
     /// Gives a setting that holds a number, a duration or a choice its title, such as "Election timeout".
@@ -79,7 +79,11 @@ impl Name {
         heading_when_on: &'static str,
     ) -> Self {
         Self {
-            detail: NameDetail::Setting { real_system_setting: "", heading_when_off, heading_when_on },
+            detail: KindSpecificNameData::Setting {
+                real_system_setting_name: "",
+                heading_when_off,
+                heading_when_on,
+            },
             ..Self::new(NameKind::Setting, id, title)
         }
     }
@@ -98,7 +102,7 @@ impl Name {
     /// An `always` invariant, with its standard name and the name of its violation: "Durability", "Lost write". Its definition
     /// is [`Invariant::doc`](crate::lab::Invariant::doc).
     pub const fn guarantee(id: &'static str, title: &'static str, violation_name: &'static str) -> Self {
-        let detail = NameDetail::Guarantee {
+        let detail = KindSpecificNameData::Guarantee {
             violation_name,
             has_headline_in_sentence: false,
             detects_lost_writes: false,
@@ -158,7 +162,7 @@ impl Name {
     /// `"{who} reads {1} | {who} reads every key"`. A trailing `to n2` is described as "via n2", unless the sentence uses that word.
     pub const fn command(id: &'static str, title: &'static str, sentence_template: &'static str) -> Self {
         Self {
-            detail: NameDetail::LabCommand { sentence_template },
+            detail: KindSpecificNameData::LabCommand { sentence_template },
             ..Self::new(NameKind::LabCommand, id, title)
         }
     }
@@ -178,12 +182,16 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a setting.
-    pub const fn with_equivalent(self, real_system_setting: &'static str) -> Self {
-        let NameDetail::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+    pub const fn with_equivalent(self, real_system_setting_name: &'static str) -> Self {
+        let KindSpecificNameData::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
             panic!("only a setting has a counterpart")
         };
         Self {
-            detail: NameDetail::Setting { real_system_setting, heading_when_off, heading_when_on },
+            detail: KindSpecificNameData::Setting {
+                real_system_setting_name,
+                heading_when_off,
+                heading_when_on,
+            },
             ..self
         }
     }
@@ -194,11 +202,11 @@ impl Name {
     /// # Panics
     /// At compile time, if this is not a guarantee.
     pub const fn with_headline_from_sentence(self) -> Self {
-        let NameDetail::Guarantee { violation_name, detects_lost_writes, .. } = self.detail else {
+        let KindSpecificNameData::Guarantee { violation_name, detects_lost_writes, .. } = self.detail else {
             panic!("only a guarantee has a headline")
         };
         Self {
-            detail: NameDetail::Guarantee {
+            detail: KindSpecificNameData::Guarantee {
                 violation_name,
                 has_headline_in_sentence: true,
                 detects_lost_writes,
@@ -213,11 +221,12 @@ impl Name {
     /// # Panics
     /// At compile time, if this is not a guarantee.
     pub const fn detects_lost_writes(self) -> Self {
-        let NameDetail::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail else {
+        let KindSpecificNameData::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail
+        else {
             panic!("only a guarantee can detect lost writes")
         };
         Self {
-            detail: NameDetail::Guarantee {
+            detail: KindSpecificNameData::Guarantee {
                 violation_name,
                 has_headline_in_sentence,
                 detects_lost_writes: true,
@@ -232,12 +241,12 @@ impl Name {
     /// At compile time, if this is not a measure.
     pub const fn higher_is_better(self) -> Self {
         assert!(matches!(self.kind, NameKind::Measure), "only a measure has better and worse values");
-        Self { detail: NameDetail::HigherIsBetter, ..self }
+        Self { detail: KindSpecificNameData::HigherIsBetter, ..self }
     }
 
     /// Whether [`Name::higher_is_better`] applies.
-    pub fn is_higher_better(&self) -> bool {
-        self.detail == NameDetail::HigherIsBetter
+    pub fn is_higher_value_better(&self) -> bool {
+        self.detail == KindSpecificNameData::HigherIsBetter
     }
 
     /// What the ID identifies.
@@ -261,35 +270,37 @@ impl Name {
     }
 
     /// The corresponding setting of a real system, if there is one.
-    pub fn real_system_setting(&self) -> Option<&'static str> {
-        let NameDetail::Setting { real_system_setting, .. } = self.detail else { return None };
-        non_empty(real_system_setting)
+    pub fn equivalent_setting_in_real_system(&self) -> Option<&'static str> {
+        let KindSpecificNameData::Setting { real_system_setting_name, .. } = self.detail else { return None };
+        non_empty(real_system_setting_name)
     }
 
     /// The headings for a switch or pothole when it is off and when it is on.
-    pub fn off_and_on_headings(&self) -> Option<(&'static str, &'static str)> {
-        let NameDetail::Setting { heading_when_off, heading_when_on, .. } = self.detail else { return None };
+    pub fn toggle_state_headings(&self) -> Option<(&'static str, &'static str)> {
+        let KindSpecificNameData::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+            return None;
+        };
         non_empty(heading_when_off).zip(non_empty(heading_when_on))
     }
 
     /// The name of a guarantee's violation.
     pub fn violation_name(&self) -> Option<&'static str> {
-        let NameDetail::Guarantee { violation_name, .. } = self.detail else { return None };
+        let KindSpecificNameData::Guarantee { violation_name, .. } = self.detail else { return None };
         Some(violation_name)
     }
 
     /// Whether [`Name::with_headline_from_sentence`] applies.
-    pub fn has_headline_in_sentence(&self) -> bool {
-        matches!(self.detail, NameDetail::Guarantee { has_headline_in_sentence: true, .. })
+    pub fn derives_headline_from_sentence(&self) -> bool {
+        matches!(self.detail, KindSpecificNameData::Guarantee { has_headline_in_sentence: true, .. })
     }
 
     /// Whether [`Name::detects_lost_writes`] applies.
     pub fn is_lost_write_guarantee(&self) -> bool {
-        matches!(self.detail, NameDetail::Guarantee { detects_lost_writes: true, .. })
+        matches!(self.detail, KindSpecificNameData::Guarantee { detects_lost_writes: true, .. })
     }
 
     pub(super) fn sentence_template(&self) -> Option<&'static str> {
-        let NameDetail::LabCommand { sentence_template } = self.detail else { return None };
+        let KindSpecificNameData::LabCommand { sentence_template } = self.detail else { return None };
         Some(sentence_template)
     }
 }

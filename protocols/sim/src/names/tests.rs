@@ -57,7 +57,10 @@ fn settings_accept_aliases_and_are_saved_by_id() {
 
 #[test]
 fn a_lab_overrides_a_shared_name_together_with_its_alias() {
-    assert_eq!(DisplayNames::COMMON_ONLY.id_for_alias(NameKind::Setting, "think_time"), "think");
+    assert_eq!(
+        DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.id_for_alias(NameKind::Setting, "think_time"),
+        "think"
+    );
     assert_eq!(NAMES.id_for_alias(NameKind::Setting, "think_time"), "think_time");
     assert_eq!(NAMES.title(NameKind::Setting, "think"), "Pause between requests");
 }
@@ -90,11 +93,8 @@ fn commands_are_described_with_titles() {
 fn released_wordings_still_match() {
     assert_eq!(NAMES.current_wording("c1 has 7"), "token 7: c1");
     assert_eq!(NAMES.current_wording("asks for it again"), "asks for it again");
-    assert_eq!(
-        NAMES.released_and_current_wordings("requesting the lock"),
-        ["requesting the lock", "asks for it"]
-    );
-    assert!(NAMES.is_same_in_any_wording("asks for it", "requesting the lock"));
-    assert!(NAMES.is_same_in_any_wording("token 7: c1", "c1 has 7"));
-    assert!(!NAMES.is_same_in_any_wording("c1 has 7", "token 8: c1"));
+    assert_eq!(NAMES.wordings_across_releases("requesting the lock"), ["requesting the lock", "asks for it"]);
+    assert!(NAMES.matches_released_or_current_wording("asks for it", "requesting the lock"));
+    assert!(NAMES.matches_released_or_current_wording("token 7: c1", "c1 has 7"));
+    assert!(!NAMES.matches_released_or_current_wording("c1 has 7", "token 8: c1"));
 }

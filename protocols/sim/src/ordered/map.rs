@@ -9,7 +9,7 @@ use litemap::LiteMap;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde::ser::{Serialize, Serializer};
 
-use super::{borrow_key, index_range_for_key_bounds};
+use super::{borrow_as_lookup_key, index_range_for_key_bounds};
 
 /// An ordered map with the interface of `BTreeMap`, stored as a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -183,7 +183,9 @@ impl<K: Ord, V> SortedMap<K, V> {
         K: Borrow<Q>,
     {
         let pairs = self.pairs.as_slice();
-        pairs[index_range_for_key_bounds(pairs, |(key, _)| borrow_key(key), &bounds)].iter().map(pair_refs)
+        pairs[index_range_for_key_bounds(pairs, |(key, _)| borrow_as_lookup_key(key), &bounds)]
+            .iter()
+            .map(pair_refs)
     }
 
     /// Like [`SortedMap::range`], with mutable values. Takes time linear in the size of the map.
@@ -191,7 +193,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let range = index_range_for_key_bounds(self.pairs.as_slice(), |(key, _)| borrow_key(key), &bounds);
+        let range =
+            index_range_for_key_bounds(self.pairs.as_slice(), |(key, _)| borrow_as_lookup_key(key), &bounds);
         let after = self.len() - range.end;
         let mut pairs = self.iter_mut();
         pairs.by_ref().take(range.start).for_each(drop);

@@ -37,6 +37,6 @@ fn index_range_for_key_bounds<T, Q: Ord + ?Sized>(
 }
 
 /// Borrows a stored key as the lookup type.
-fn borrow_key<K: Borrow<Q>, Q: ?Sized>(key: &K) -> &Q {
+fn borrow_as_lookup_key<K: Borrow<Q>, Q: ?Sized>(key: &K) -> &Q {
     key.borrow()
 }

@@ -8,7 +8,7 @@ use std::ops::{BitAnd, BitOr, RangeBounds, Sub};
 
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{borrow_key, index_range_for_key_bounds};
+use super::{borrow_as_lookup_key, index_range_for_key_bounds};
 
 /// An ordered set with the interface of `BTreeSet`, stored as a sorted vector.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -74,7 +74,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.items.binary_search_by(|known| borrow_key(known).cmp(item))
+        self.items.binary_search_by(|known| borrow_as_lookup_key(known).cmp(item))
     }
 
     /// Returns true if the set contains `item`.
@@ -134,7 +134,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.items[index_range_for_key_bounds(&self.items, |item| borrow_key(item), &bounds)].iter()
+        self.items[index_range_for_key_bounds(&self.items, |item| borrow_as_lookup_key(item), &bounds)].iter()
     }
 
     /// Removes the items at or after `item`, and returns them as a new set.

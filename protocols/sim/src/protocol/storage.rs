@@ -83,14 +83,14 @@ impl<P: Protocol> Disk<P> {
 
 /// The message payloads and disks, indexed by the kernel's handles.
 #[derive(Clone)]
-pub struct MessagesAndDisks<P: Protocol> {
+pub struct PayloadAndDiskStore<P: Protocol> {
     pub(crate) messages: Vec<Option<P::Message>>,
     pub(crate) disks: Vec<Disk<P>>,
 }
 
-impl<P: Protocol> MessagesAndDisks<P> {
+impl<P: Protocol> PayloadAndDiskStore<P> {
     #[inline]
-    pub(crate) fn put_message(&mut self, handle: u32, message: P::Message) {
+    pub(crate) fn store_message_at_handle(&mut self, handle: u32, message: P::Message) {
         let handle = handle as usize;
         match self.messages.get_mut(handle) {
             Some(place) => *place = Some(message),

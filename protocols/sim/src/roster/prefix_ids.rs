@@ -29,12 +29,12 @@ impl Roster {
                 mentioned.push(actor);
                 let part = self.kind_of(actor);
                 // "Store n1 stores" and "store n4 starts as the store" would repeat the word.
-                let is_repeated = words.iter().any(|word| is_head_noun_of(word, part.name))
+                let is_repeated = words.iter().any(|word| is_last_word_of_name(word, part.name))
                     && !self.has_several_actors_of_kind(part);
                 if part != ActorKind::NODE
                     && !is_repeated
-                    && !self.is_id_already_described(before, id, after)
-                    && !is_id_in_list(before, id, after)
+                    && !self.context_already_names_actor_role(before, id, after)
+                    && !is_joined_to_another_id(before, id, after)
                 {
                     let starts_sentence = before.last().is_some_and(|word| word.ends_with(['.', '?', '!']));
                     text += &if starts_sentence { capitalized(part.name) } else { part.name.to_owned() };
@@ -53,10 +53,16 @@ impl Roster {
     }
 
     /// Whether the words around an ID say what the actor is: "broker n1", "n1, the leader" or "n1 is the controller".
-    fn is_id_already_described(&self, words_before: &[&str], id: &str, words_after: &[&str]) -> bool {
-        let is_part = |word: &str| self.actor_kinds.iter().any(|(_, part)| is_head_noun_of(word, part.name));
+    fn context_already_names_actor_role(
+        &self,
+        words_before: &[&str],
+        id: &str,
+        words_after: &[&str],
+    ) -> bool {
+        let is_part =
+            |word: &str| self.actor_kinds.iter().any(|(_, part)| is_last_word_of_name(word, part.name));
         let names =
-            |word: &str| is_part(word) || ROLE_NOUNS.split(' ').any(|role| is_head_noun_of(word, role));
+            |word: &str| is_part(word) || ROLE_NOUNS.split(' ').any(|role| is_last_word_of_name(word, role));
         let preceded = words_before.last().is_some_and(|word| !word.ends_with(['.', ';']) && names(word));
         let followed = match words_after {
             ["the" | "a" | "its", noun, ..] if id.ends_with(',') => names(noun),
@@ -76,14 +82,14 @@ fn parse_actor_in_word(word: &str) -> Option<ActorId> {
 }
 
 /// Whether `word` is the singular or plural of the last word of `name`, as "servers" is for "time server".
-fn is_head_noun_of(word: &str, name: &str) -> bool {
+fn is_last_word_of_name(word: &str, name: &str) -> bool {
     let word = word.trim_matches(|letter: char| !letter.is_alphabetic());
     let noun = name.rsplit(' ').next().unwrap_or(name);
     word.eq_ignore_ascii_case(noun) || word.trim_end_matches('s').eq_ignore_ascii_case(noun)
 }
 
 /// Whether an ID is joined to another: "n1, n2 and n3", "n1 to n5" or "n1 → n2", but not "from n1 to n5".
-fn is_id_in_list(words_before: &[&str], id: &str, words_after: &[&str]) -> bool {
+fn is_joined_to_another_id(words_before: &[&str], id: &str, words_after: &[&str]) -> bool {
     let is_id = |word: &str| parse_actor_in_word(word.trim_start_matches('(')).is_some();
     let joins = |word: &str| matches!(word, "and" | "or" | "nor" | "to" | "|" | "→" | "↔");
     let continues = |word: &str| !word.ends_with(['.', ';', ':', '?', '!']);

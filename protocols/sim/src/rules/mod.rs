@@ -121,14 +121,14 @@ pub struct Rule {
     /// The section of the cited paper or manual that states the rule. Empty if there is none.
     pub citation_section: String,
     /// Settings and timed commands that make the rule fire. Empty if it fires in ordinary runs.
-    pub example_setup: Vec<String>,
+    pub setup_lines_that_fire_rule: Vec<String>,
     /// The pseudocode.
     pub pseudocode_lines: Vec<PseudocodeLine>,
 }
 
 impl Rule {
     /// Whether the pothole with this ID changes the rule.
-    pub fn is_changed_by(&self, pothole: &str) -> bool {
+    pub fn is_changed_by_pothole(&self, pothole: &str) -> bool {
         self.pseudocode_lines.iter().flat_map(|line| &line.changes).any(|change| change.pothole_id == pothole)
     }
 }
@@ -140,13 +140,13 @@ pub struct PseudocodeLine {
     /// The correct line, with its indentation. Empty for a line that only a pothole adds.
     pub text: String,
     /// The buggy versions of this line, one for each pothole that changes it.
-    pub changes: Vec<PotholeChange>,
+    pub changes: Vec<PseudocodeBugEdit>,
 }
 
 /// The change that a pothole (a planted bug) makes to a line of pseudocode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct PotholeChange {
+pub struct PseudocodeBugEdit {
     /// The pothole's ID.
     pub pothole_id: String,
     /// The buggy line, indented like the line above it. Empty if the pothole removes the line.

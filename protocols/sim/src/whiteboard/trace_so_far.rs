@@ -80,8 +80,9 @@ impl<'a> TraceSoFar<'a> {
 
     fn fact_index_range(&self, (from, to): (Time, Time)) -> Range<usize> {
         let facts = &self.trace.facts;
-        let end =
-            facts.first_index_from_event(self.event_count).min(facts.partition_point_by_time(&|at| at <= to));
+        let end = facts
+            .first_index_at_or_after(self.event_count)
+            .min(facts.partition_point_by_time(&|at| at <= to));
         limit_to_newest_records(facts.partition_point_by_time(&|at| at < from)..end)
     }
 

@@ -4,9 +4,9 @@ use super::World;
 use crate::command::{ActorSelector, Command, MessageSelector};
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
-use crate::kernel::faults::ProtocolDependentAction;
+use crate::kernel::faults::CommandEffectForWorld;
 use crate::kernel::state::{IssuedLabCommand, QueuedActorInput};
-use crate::kernel::step::InputDisposition;
+use crate::kernel::step::ActorInputAdmission;
 use crate::protocol::{Monitor as _, MonitorEvent, Protocol, Timer};
 use crate::random::RandomPurpose;
 use crate::timeline_data::ExecutedCommand;
@@ -22,7 +22,7 @@ impl<P: Protocol> World<P> {
             return;
         }
         crate::protocol::display_names_for::<P>().resolve_aliases(&mut timed.command);
-        let expanded_commands = self.expand_command(&timed.command);
+        let expanded_commands = self.resolve_sites_and_roles(&timed.command);
         let mark = recorder.trace.as_deref().map_or(0, |trace| trace.story.marks.len() as u32);
         let mut content = 0;
         crate::digest::mix_into_hash(&mut content, &timed.command);
@@ -52,7 +52,7 @@ impl<P: Protocol> World<P> {
             }
         }
         // Some faults are instantaneous, such as dropping a message or firing a timer.
-        self.notify_if_healed(event, recorder);
+        self.mark_healed_if_faults_ended(event, recorder);
     }
 
     fn execute_expanded_command(
@@ -69,40 +69,40 @@ impl<P: Protocol> World<P> {
             other => {
                 let (done, effects) = self.kernel.apply_command(other, event, recorder);
                 for effect in effects {
-                    self.perform_action(effect, event, recorder);
+                    self.apply_protocol_dependent_action(effect, event, recorder);
                 }
                 done
             }
         }
     }
 
-    fn perform_action(
+    fn apply_protocol_dependent_action(
         &mut self,
-        effect: ProtocolDependentAction,
+        effect: CommandEffectForWorld,
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) {
         match effect {
-            ProtocolDependentAction::CrashActor { actor_index, surviving_writes, has_torn_write } => {
+            CommandEffectForWorld::CrashActor { actor_index, surviving_writes, has_torn_write } => {
                 let sentence = format!("{} crashes", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "crashed", sentence, recorder);
                 self.crash_actor(actor_index, event, surviving_writes, has_torn_write, recorder);
             }
-            ProtocolDependentAction::StartActor(actor_index) => self.start_actor(actor_index, recorder),
-            ProtocolDependentAction::WipeDisk(actor_index) => {
+            CommandEffectForWorld::StartActor(actor_index) => self.start_actor(actor_index, recorder),
+            CommandEffectForWorld::WipeDisk(actor_index) => {
                 self.messages_and_disks.disk_mut(actor_index).wipe();
                 self.kernel.actor_mut(actor_index).disk.was_wiped = true;
                 let sentence = format!("{}'s disk is wiped", self.kernel.actor_id(actor_index));
                 self.kernel.record_kernel_fact(actor_index, event, "wiped", sentence, recorder);
             }
-            ProtocolDependentAction::CopyMessagePayload { from_handle, to_handle } => {
-                self.copy_message(from_handle, to_handle)
+            CommandEffectForWorld::CopyMessagePayload { from_handle, to_handle } => {
+                self.clone_message_payload(from_handle, to_handle)
             }
             // A partial heal must not start the deadlines that apply after a heal.
-            ProtocolDependentAction::NotifyHealed { is_whole_cluster: false } => {
+            CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster: false } => {
                 self.notify_monitor(0, event, &MonitorEvent::Disturbed, recorder)
             }
-            ProtocolDependentAction::NotifyHealed { is_whole_cluster: true } => {
+            CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster: true } => {
                 self.notify_healed(event, recorder)
             }
         }
@@ -116,7 +116,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Treats the cluster as healed if all its faults have expired or been repaired individually.
-    pub(super) fn notify_if_healed(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
+    pub(super) fn mark_healed_if_faults_ended(&mut self, event: EventId, recorder: &mut TraceRecorder<'_>) {
         if !self.has_unhealed_fault || !self.kernel.is_healthy() {
             return;
         }
@@ -142,7 +142,10 @@ impl<P: Protocol> World<P> {
         let Some(timer) = set else { return false };
         self.handle_or_enqueue(
             slot,
-            QueuedActorInput::TimerFired { packed_id: timer.packed_timer_id, generation: timer.generation },
+            QueuedActorInput::TimerFired {
+                packed_timer_id: timer.packed_timer_id,
+                generation: timer.generation,
+            },
             recorder,
         );
         true
@@ -155,8 +158,8 @@ impl<P: Protocol> World<P> {
         input: QueuedActorInput,
         recorder: &mut TraceRecorder<'_>,
     ) {
-        if let InputDisposition::HandleNow = self.kernel.queue_input_unless_idle(slot, input) {
-            self.handle_input(slot, input, recorder);
+        if let ActorInputAdmission::HandleNow = self.kernel.queue_input_unless_idle(slot, input) {
+            self.record_and_dispatch_actor_input(slot, input, recorder);
         }
     }
 
@@ -184,7 +187,7 @@ impl<P: Protocol> World<P> {
         {
             None => false,
             Some(bent) => {
-                self.messages_and_disks.put_message(at, bent);
+                self.messages_and_disks.store_message_at_handle(at, bent);
                 true
             }
         }

@@ -4,7 +4,7 @@ mod commands;
 mod no_effect;
 mod views;
 
-pub use crate::protocol::storage::MessagesAndDisks;
+pub use crate::protocol::storage::PayloadAndDiskStore;
 
 use crate::chaos;
 use crate::command::{ActorSelector, Command, TimedCommand};
@@ -35,7 +35,7 @@ use std::sync::Arc;
 pub struct World<P: Protocol> {
     setup: RunSetup,
     kernel: Kernel,
-    messages_and_disks: MessagesAndDisks<P>,
+    messages_and_disks: PayloadAndDiskStore<P>,
     actors: Vec<Option<P::Actor>>,
     settings: P::Settings,
     parameters: Parameters,
@@ -68,7 +68,7 @@ impl<P: Protocol> World<P> {
         let count = kernel.actor_indices().len();
         Self {
             monitor: P::Monitor::new(&settings, &setup.parameters),
-            messages_and_disks: MessagesAndDisks {
+            messages_and_disks: PayloadAndDiskStore {
                 messages: Vec::new(),
                 disks: (0..count).map(|_| Disk::default()).collect(),
             },
@@ -124,7 +124,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Expands a command's sites and roles into commands that name actors by ID.
-    fn expand_command(&self, command: &Command) -> Vec<Command> {
+    fn resolve_sites_and_roles(&self, command: &Command) -> Vec<Command> {
         let everybody: Vec<ActorId> =
             self.kernel.actor_indices().map(|slot| self.kernel.actor_id(slot)).collect();
         self.kernel.sites.expand_command(command, &everybody, &|who| self.resolve_actor(who))
@@ -137,24 +137,26 @@ impl<P: Protocol> World<P> {
                 self.deliver_message(actor_index, message_handle, recorder)
             }
             KernelStep::HandleInput { actor_index } => {
-                self.handle_input(actor_index, self.kernel.next_handler_input, recorder)
+                self.record_and_dispatch_actor_input(actor_index, self.kernel.next_handler_input, recorder)
             }
             KernelStep::HandledByKernel => {}
-            KernelStep::FaultEnded(event) => self.notify_if_healed(event, recorder),
+            KernelStep::FaultEnded(event) => self.mark_healed_if_faults_ended(event, recorder),
             KernelStep::ReachedTargetTime => return Some(StopReason::ReachedTargetTime),
             KernelStep::NoMoreEvents => return Some(StopReason::NoMoreEvents),
             KernelStep::LimitExceeded => {
                 return Some(StopReason::Stuck(self.kernel.describe_exceeded_limit().into()));
             }
-            KernelStep::RunCommand { is_from_chaos, command_index } => {
-                self.execute_command(is_from_chaos, command_index, recorder)
+            KernelStep::RunCommand { is_from_fault_generator, command_index } => {
+                self.execute_command(is_from_fault_generator, command_index, recorder)
             }
             KernelStep::BootActor { actor_index } => self.start_actor(actor_index, recorder),
             KernelStep::CompleteSync { actor_index } => {
-                if let Some(PendingSync { id, covered_write_count, triggering_event }) =
+                if let Some(PendingSync { id, cumulative_writes_covered, triggering_event }) =
                     self.kernel.finish_sync(actor_index)
                 {
-                    self.messages_and_disks.disk_mut(actor_index).make_durable_up_to(covered_write_count);
+                    self.messages_and_disks
+                        .disk_mut(actor_index)
+                        .make_durable_up_to(cumulative_writes_covered);
                     self.handle_or_enqueue(
                         actor_index,
                         QueuedActorInput::SyncCompleted { id, triggering_event },
@@ -197,7 +199,7 @@ impl<P: Protocol> World<P> {
         let Self { kernel, messages_and_disks, settings, .. } = self;
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         let actor = P::start(&durable, recovery, &mut context);
-        let (processing_time, aborted) = context.into_processing_time_and_abort();
+        let (processing_time, aborted) = context.into_duration_and_abort_reason();
         self.actors[usize::from(slot)] = Some(actor);
         self.notify_monitor(slot, event, &MonitorEvent::Started, recorder);
         self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
@@ -217,7 +219,7 @@ impl<P: Protocol> World<P> {
         let event = self.kernel.record_delivery(slot, (id, sent_by), content, recorder);
         if let Some(whom) =
             self.kernel.byzantine_behaviour_of(slot).and_then(|how| P::overlooked(&message, how))
-            && self.kernel.is_censoring(slot, whom)
+            && self.kernel.byzantine_node_censors_client(slot, whom)
         {
             let why = || format!("acts maliciously: pretends that it never heard from {whom}");
             return self.run_handler(slot, event, recorder, |_, context| context.note_decision(why));
@@ -228,15 +230,20 @@ impl<P: Protocol> World<P> {
     }
 
     /// Records an event and passes it to an actor's handler.
-    fn handle_input(&mut self, slot: ActorIndex, item: QueuedActorInput, recorder: &mut TraceRecorder<'_>) {
+    fn record_and_dispatch_actor_input(
+        &mut self,
+        slot: ActorIndex,
+        item: QueuedActorInput,
+        recorder: &mut TraceRecorder<'_>,
+    ) {
         if self.actors[usize::from(slot)].is_none() {
             return;
         }
         let (event, input) = match item {
             QueuedActorInput::Message(flight) => return self.deliver_message(slot, flight, recorder),
-            QueuedActorInput::TimerFired { packed_id, .. } => {
-                let event = self.kernel.fire_timer(slot, packed_id, recorder);
-                (event, Event::Timer(P::Timer::unpack(packed_id)))
+            QueuedActorInput::TimerFired { packed_timer_id, .. } => {
+                let event = self.kernel.fire_timer(slot, packed_timer_id, recorder);
+                (event, Event::Timer(P::Timer::unpack(packed_timer_id)))
             }
             QueuedActorInput::SyncCompleted { id, triggering_event } => {
                 let event = self.kernel.begin_event(
@@ -247,7 +254,7 @@ impl<P: Protocol> World<P> {
                     recorder,
                 );
                 for (of, to) in self.kernel.send_messages_awaiting_sync(slot, id.0 + 1, event, recorder) {
-                    self.copy_message(of, to);
+                    self.clone_message_payload(of, to);
                 }
                 (event, Event::Synced(id))
             }
@@ -300,7 +307,7 @@ impl<P: Protocol> World<P> {
             TraceRecorder { trace: recorder.trace.as_deref_mut(), notes: recorder.notes.as_deref_mut() };
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         handle(actor, &mut context);
-        let (processing_time, aborted) = context.into_processing_time_and_abort();
+        let (processing_time, aborted) = context.into_duration_and_abort_reason();
         if facts.is_empty() && aborted.is_none() {
             self.kernel.finish_handler(slot, processing_time);
         } else {
@@ -313,9 +320,9 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    fn copy_message(&mut self, from_handle: u32, to_handle: u32) {
+    fn clone_message_payload(&mut self, from_handle: u32, to_handle: u32) {
         if let Some(message) = self.messages_and_disks.get_message(from_handle).cloned() {
-            self.messages_and_disks.put_message(to_handle, message);
+            self.messages_and_disks.store_message_at_handle(to_handle, message);
         }
     }
 
@@ -359,7 +366,7 @@ impl<P: Protocol> World<P> {
         let clock = |slot| self.kernel.monotonic_time(slot);
         let whole = self.monitor.looks_around() && self.kernel.is_healthy();
         let mut report =
-            MonitorReport::with_clocks(clock(slot), reference.map(clock)).with_cluster_health(whole);
+            MonitorReport::with_clocks(clock(slot), reference.map(clock)).with_fault_free_flag(whole);
         let (now, id) = (self.kernel.now(), self.kernel.actor_id(slot));
         let state = self.actors[usize::from(slot)].as_ref();
         self.monitor.observe(now, id, happening, state, &mut report);
@@ -373,12 +380,12 @@ impl<P: Protocol> World<P> {
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) {
-        self.record_invariant_report_at(self.kernel.now(), report, event, recorder);
+        self.record_monitor_report_at(self.kernel.now(), report, event, recorder);
     }
 
     /// Lets the monitor check the deadlines that have passed since the run's last event. Without this, a cluster that has
     /// gone quiet with work unfinished would never be judged.
-    fn check_remaining_monitor_deadlines(&mut self, recorder: &mut TraceRecorder<'_>) {
+    fn check_deadlines_after_last_event(&mut self, recorder: &mut TraceRecorder<'_>) {
         let Some(last_event) = self.kernel.event_count().0.checked_sub(1).map(EventId) else { return };
         let mut checked = None;
         while let Some(due) =
@@ -387,12 +394,12 @@ impl<P: Protocol> World<P> {
         {
             let mut report = MonitorReport::with_clocks(due, None);
             self.monitor.on_due(due, &mut report);
-            self.record_invariant_report_at(due, report, last_event, recorder);
+            self.record_monitor_report_at(due, report, last_event, recorder);
             checked = Some(due);
         }
     }
 
-    fn record_invariant_report_at(
+    fn record_monitor_report_at(
         &mut self,
         now: Time,
         report: MonitorReport,
@@ -473,7 +480,7 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn messages(&self) -> MessageId {
-        self.kernel.message_count()
+        self.kernel.next_message_id()
     }
 
     fn next(&mut self) -> Option<NextEvent> {
@@ -488,15 +495,13 @@ impl<P: Protocol> Running for World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) -> StopReason {
         self.init_trace_if_empty(recorder);
-        self.kernel.reported_cost_in_event_equivalents = 0;
+        self.kernel.extra_slice_cost_in_events = 0;
         let last = self.kernel.event_count().0.saturating_add(max_events);
-        while self.kernel.event_count().0.saturating_add(self.kernel.reported_cost_in_event_equivalents)
-            < last
-        {
+        while self.kernel.event_count().0.saturating_add(self.kernel.extra_slice_cost_in_events) < last {
             let halted = self.kernel.halt_reason.clone().map(StopReason::Stuck);
             if let Some(stop) = halted.or_else(|| self.step_once(until, recorder)) {
                 if matches!(stop, StopReason::ReachedTargetTime | StopReason::NoMoreEvents) {
-                    self.check_remaining_monitor_deadlines(recorder);
+                    self.check_deadlines_after_last_event(recorder);
                 }
                 if let Some(trace) = recorder.trace.as_deref_mut() {
                     trace.story.end = self.kernel.now();
@@ -542,7 +547,7 @@ impl<P: Protocol> Running for World<P> {
 
     fn advance_reading_rules(&mut self, until: RunPosition, events: u64) -> Vec<RuleFiring> {
         self.kernel.rule_firings = Some(Vec::new());
-        self.advance(until, events, &mut TraceRecorder::notes_only(&mut Vec::new()));
+        self.advance(until, events, &mut TraceRecorder::recording_only_decision_notes(&mut Vec::new()));
         self.kernel.rule_firings.take().unwrap_or_default()
     }
 
@@ -581,7 +586,7 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn preview(&self, command: &Command) -> String {
-        views::preview_command(self, command)
+        views::describe_command_without_executing(self, command)
     }
 
     fn hand_moment(&mut self) -> RunPosition {

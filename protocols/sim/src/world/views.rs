@@ -3,7 +3,7 @@
 use super::World;
 use crate::clock::InherentClockError;
 use crate::command::{
-    ActorSelector, Command, DiskChange, LinkQualityOverrides, LinkSelector, MessageSelector,
+    ActorSelector, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector, MessageSelector,
 };
 use crate::ids::ActorId;
 use crate::kernel::in_flight::DeliveryStage;
@@ -50,7 +50,7 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
 fn build_actor_view<P: Protocol>(world: &World<P>, slot: ActorIndex) -> ActorView {
     let at = usize::from(slot);
     let disk = &world.messages_and_disks.disks[at];
-    let mut view = kernel_actor_view(&world.kernel, slot);
+    let mut view = protocol_independent_actor_view(&world.kernel, slot);
     view.unsynced = disk.unsynced_write_count();
     view.written = disk.total_write_count();
     P::view(view.id, world.actors[at].as_ref(), disk.durable(), &mut view);
@@ -61,7 +61,7 @@ fn build_actor_view<P: Protocol>(world: &World<P>, slot: ActorIndex) -> ActorVie
 }
 
 /// The part of an actor's view that the kernel knows. It is not generic, so it is compiled once for all labs.
-fn kernel_actor_view(kernel: &Kernel, slot: ActorIndex) -> ActorView {
+fn protocol_independent_actor_view(kernel: &Kernel, slot: ActorIndex) -> ActorView {
     let state = kernel.actor(slot);
     let mut view = ActorView::new(state.id);
     view.status = state.status;
@@ -186,10 +186,12 @@ fn active_faults(kernel: &Kernel, parameters: &Parameters, names: DisplayNames) 
     let mut chips: Vec<ActiveFault> =
         kernel.links.partitions.iter().map(|cut| partition_fault_view(kernel, cut)).collect();
     for slot in kernel.actor_indices() {
-        add_actor_faults(kernel, names, slot, &mut chips);
+        collect_active_faults_of_actor(kernel, names, slot, &mut chips);
     }
-    add_link_faults(kernel, &mut chips);
-    chips.extend(kernel.links.pending_drops.iter().map(|drop| pending_drop_fault_view(kernel, names, drop)));
+    collect_active_link_faults(kernel, &mut chips);
+    chips.extend(
+        kernel.links.pending_drop_commands.iter().map(|drop| pending_drop_fault_view(kernel, names, drop)),
+    );
     for spec in parameters.specs().iter().filter(|spec| spec.pothole) {
         if parameters.get_switch(spec.id) {
             chips.push(ActiveFault {
@@ -262,7 +264,12 @@ fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingD
     }
 }
 
-fn add_actor_faults(kernel: &Kernel, names: DisplayNames, slot: ActorIndex, chips: &mut Vec<ActiveFault>) {
+fn collect_active_faults_of_actor(
+    kernel: &Kernel,
+    names: DisplayNames,
+    slot: ActorIndex,
+    chips: &mut Vec<ActiveFault>,
+) {
     let state = kernel.actor(slot);
     let id = state.id;
     let me = ActorSelector::Actor(id);
@@ -303,7 +310,7 @@ fn add_actor_faults(kernel: &Kernel, names: DisplayNames, slot: ActorIndex, chip
     }
     let disk = &state.disk;
     if disk.slowdown_factor > 1 || disk.is_failing || disk.is_full {
-        let mend = Command::Disk { who: me.clone(), change: DiskChange::Healthy, span: None };
+        let mend = Command::Disk { who: me.clone(), change: DiskFaultOrRepair::Healthy, span: None };
         chip(format!("{id} disk {}", describe_disk_faults(kernel, slot)), "fix", mend);
     }
     if let Some(lie) = &state.byzantine_fault {
@@ -342,7 +349,7 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
 }
 
 /// Adds chips for degraded and held links, grouping links that have the same quality.
-fn add_link_faults(kernel: &Kernel, chips: &mut Vec<ActiveFault>) {
+fn collect_active_link_faults(kernel: &Kernel, chips: &mut Vec<ActiveFault>) {
     let pairs = kernel.actor_indices().len() * (kernel.actor_indices().len().saturating_sub(1));
     let mut groups: SortedMap<String, Vec<(ActorIndex, ActorIndex)>> = SortedMap::new();
     for (from, to) in kernel.links.overridden_links() {
@@ -375,7 +382,7 @@ fn add_faults_for_links(
         return;
     }
     let mut left = links.to_vec();
-    for (selector, sides) in extract_inter_site_links(kernel, &mut left) {
+    for (selector, sides) in drain_complete_site_link_sets(kernel, &mut left) {
         push(format!("{selector}: {description}"), mend(selector), sides);
     }
     for (from, to) in &left {
@@ -392,7 +399,7 @@ fn add_faults_for_links(
 
 /// Removes each complete set of links between two sites, in one or both directions, from `links`. Returns a selector that
 /// names the sites, and their members, for each set.
-fn extract_inter_site_links(
+fn drain_complete_site_link_sets(
     kernel: &Kernel,
     links: &mut Vec<(ActorIndex, ActorIndex)>,
 ) -> Vec<(LinkSelector, Vec<Vec<ActorId>>)> {
@@ -422,11 +429,11 @@ fn extract_inter_site_links(
 // --- command previews ---
 
 /// Describes what a command would do, without executing it.
-pub(super) fn preview_command<P: Protocol>(world: &World<P>, command: &Command) -> String {
-    let expanded_commands = world.expand_command(command);
+pub(super) fn describe_command_without_executing<P: Protocol>(world: &World<P>, command: &Command) -> String {
+    let expanded_commands = world.resolve_sites_and_roles(command);
     let mut told: Vec<String> = match command {
         Command::Cut { .. } | Command::CutOneWay { .. } | Command::Mend(_) => {
-            vec![describe_reachability_after(&world.kernel, &expanded_commands)]
+            vec![describe_reachability_after_commands(&world.kernel, &expanded_commands)]
         }
         Command::Heal(_) => vec!["heals all faults and restarts crashed nodes".to_owned()],
         _ => {
@@ -449,7 +456,7 @@ pub(super) fn preview_command<P: Protocol>(world: &World<P>, command: &Command) 
 const NO_EFFECT_TEXT: &str = "no effect";
 
 /// Describes how many nodes each affected node could reach after these commands.
-fn describe_reachability_after(kernel: &Kernel, expanded_commands: &[Command]) -> String {
+fn describe_reachability_after_commands(kernel: &Kernel, expanded_commands: &[Command]) -> String {
     let mut after = kernel.clone();
     for order in expanded_commands {
         after.apply_command(order, kernel.event_count(), &mut crate::trace::TraceRecorder::discarding());

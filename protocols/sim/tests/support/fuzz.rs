@@ -60,7 +60,7 @@ const ODD: &[&str] = &[
 
 /// Scales a count that holds at full depth to the current depth.
 pub fn scaled(deep: u64) -> u64 {
-    testkit::quick_or_deep(deep / 10, deep)
+    testkit::pick_by_test_depth(deep / 10, deep)
 }
 
 /// Calls `check` with [`scaled`]`(count)` texts, each made by damaging these valid ones.

@@ -129,7 +129,7 @@ impl Browser {
         let mut starting = StartingBrowser { chromium_process: Some(chromium_process), profile_dir };
         let address = starting.wait_for_devtools_address()?;
         let wire = DevToolsConnection::connect(&address)?;
-        let (chromium_process, profile_dir) = starting.into_parts()?;
+        let (chromium_process, profile_dir) = starting.into_process_and_profile_dir()?;
         Ok(Self { chromium_process, profile_dir, connection: Rc::new(RefCell::new(wire)) })
     }
 
@@ -222,7 +222,7 @@ impl StartingBrowser {
         }
     }
 
-    fn into_parts(mut self) -> Result<(Child, PathBuf)> {
+    fn into_process_and_profile_dir(mut self) -> Result<(Child, PathBuf)> {
         let child = self
             .chromium_process
             .take()

@@ -344,7 +344,7 @@ impl Page {
     /// # Errors
     /// When it does not become true in time. The message names the caller's line.
     #[track_caller]
-    pub fn wait_for_state(&self, expression: &str) -> Result<Value> {
+    pub fn wait_until_app_state_satisfies(&self, expression: &str) -> Result<Value> {
         let whole = format!("((s) => ({expression}))(JSON.parse(window.potholes.state()))");
         self.wait_until(&whole, ACTION_TIMEOUT, &format!("the window's state at {}", Location::caller()))
     }
@@ -380,7 +380,7 @@ impl Page {
     }
 
     /// Finds an element and waits until it stops moving. Opening panels shift the layout, and messages are animated.
-    fn find_settled_element(&self, name: &str) -> Result<Rect> {
+    fn wait_for_stationary_element(&self, name: &str) -> Result<Rect> {
         const MAX_ELEMENT_SETTLE_POLLS: u32 = 20;
         let mut bounds = self.find_element(name)?;
         for _ in 0..MAX_ELEMENT_SETTLE_POLLS {
@@ -407,7 +407,7 @@ impl Page {
     /// # Errors
     /// Fails if there is no such element.
     pub fn click_on(&self, name: &str) -> Result<()> {
-        let (x, y) = self.find_settled_element(name)?.center();
+        let (x, y) = self.wait_for_stationary_element(name)?.center();
         if self.has_touch_screen { self.tap(x, y) } else { self.click(x, y, MouseButton::Left) }
     }
 

@@ -15,7 +15,7 @@ pub struct GitCommit {
 
 impl GitCommit {
     /// The commit that is checked out in `root`, or `None` if that is not a Git checkout.
-    pub fn checked_out_in(root: &Path) -> Option<Self> {
+    pub fn head_of_checkout(root: &Path) -> Option<Self> {
         let output = run_git(
             root,
             &["log", "-1", "--abbrev=10", "--date=short-local", "--format=%h%n%cd%n%ct%n%an <%ae>"],

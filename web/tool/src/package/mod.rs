@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 
 use sha2::{Digest, Sha256};
 
-use crate::build::{self, BuildKind};
+use crate::build::{self, BuildProfile};
 use crate::error::{Error, Result};
 use crate::workspace::Workspace;
 use commit::GitCommit;
@@ -56,7 +56,7 @@ pub struct PackageArguments {
 /// # Errors
 /// Fails if a build or a write fails, or if the executable is not for Linux.
 pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Result<()> {
-    let commit = GitCommit::checked_out_in(&workspace.root);
+    let commit = GitCommit::head_of_checkout(&workspace.root);
     let maintainer = arguments.maintainer.clone().or_else(|| commit.as_ref().map(|it| it.author.clone()));
     let maintainer = maintainer.ok_or_else(|| {
         Error::InvalidInvocation(
@@ -64,7 +64,7 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
         )
     })?;
     if !arguments.no_build {
-        build::build_web_app(workspace, BuildKind::Release, "")?;
+        build::build_web_app(workspace, BuildProfile::Release, "")?;
     }
     let page = collect_brotli_files(&workspace.dist_dir)?;
     let metadata = third_party_notices::cargo_metadata(&workspace.root)?;

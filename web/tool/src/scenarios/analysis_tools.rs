@@ -58,7 +58,7 @@ pub const SCENARIOS: [BrowserTestScenario; 10] = [
         name: "script",
         description: "what was done stands in a list, to which one adds and from which one takes, and the run goes otherwise",
         chromium_flags: &[],
-        run: edits_command_list,
+        run: command_list_can_be_edited,
     },
     BrowserTestScenario {
         name: "models",
@@ -122,14 +122,14 @@ fn explains_why_node_is_leader(stage: &TestEnvironment<'_>) -> Result<()> {
     let before = simulated_time_ns(&page)?;
     let step = wait_for_accessible_name_containing(&page, " s after ", ACTION_TIMEOUT)?;
     page.click_on(step.as_str().unwrap_or_default())?;
-    page.wait_for_state(&format!("s.moment.time_ns < {before}"))?;
+    page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
     page.find_element("Why did this happen?")?;
     wait_for_accessible_name_containing(&page, "happened before this event", ACTION_TIMEOUT)?;
     stage.save_screenshot(&page, "causes")?;
     page.press_key("Escape", 0)?;
     wait_until_accessible_name_gone(&page, "happened before this event")?;
     page.press_key("End", 0)?;
-    page.wait_for_state("!s.past")?;
+    page.wait_until_app_state_satisfies("!s.past")?;
     let message = wait_for_accessible_name_containing(&page, "Message ", ACTION_TIMEOUT)?;
     page.click_on(message.as_str().unwrap_or_default())?;
     page.find_element("Why was this message sent?").map(drop)
@@ -139,10 +139,10 @@ fn shows_node_knowledge(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n3")?;
     page.press_key("x", 0)?;
-    page.wait_for_state("s.broken.find((b) => b.includes(' | '))")?;
+    page.wait_until_app_state_satisfies("s.broken.find((b) => b.includes(' | '))")?;
     page.click_on("Node n1")?;
     page.press_key("c", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
     page.click_on("Node n3")?;
     page.click_on("What can n3 know?")?;
     page.find_element("showing only what n3 can know")?;
@@ -160,19 +160,19 @@ fn branches_and_compares_runs(stage: &TestEnvironment<'_>) -> Result<()> {
     for _ in 0..4 {
         page.press_key("ArrowLeft", SHIFT_MODIFIER)?;
     }
-    page.wait_for_state("s.past")?;
+    page.wait_until_app_state_satisfies("s.past")?;
     let parted = simulated_time_ns(&page)?;
     ensure(parted < end, || format!("four events back from {end} ns is {parted} ns"))?;
     page.click_on("Node n2")?;
     page.press_key("c", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     page.click_on("2 branches")?;
     page.find_element("Branches of this run")?;
     page.click_on("Compare")?;
     wait_for_accessible_name_containing(&page, "n2 crashes", ACTION_TIMEOUT)?;
     stage.save_screenshot(&page, "compared")?;
     page.click_on("Go to the first difference")?;
-    page.wait_for_state(&format!("s.moment.time_ns >= {parted}")).map(drop)
+    page.wait_until_app_state_satisfies(&format!("s.moment.time_ns >= {parted}")).map(drop)
 }
 
 fn compares_labs_side_by_side(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -185,11 +185,11 @@ fn compares_labs_side_by_side(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Raft (left)")?;
     page.click_on("Node n2")?;
     page.press_key("c", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     stage.save_screenshot(&page, "both")?;
     let at = simulated_time_ns(&page)?;
     page.click_on("Play")?;
-    page.wait_for_state(&format!("s.playing && s.moment.time_ns > {at}"))?;
+    page.wait_until_app_state_satisfies(&format!("s.playing && s.moment.time_ns > {at}"))?;
     pause_playback(&page)?;
     // Clicking the node replaced the panel with the inspector, so reopen it.
     page.press_key("v", 0)?;
@@ -201,11 +201,13 @@ fn search_finds_violation(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.press_key("o", 0)?;
     page.click_on("Reads without a leadership check")?;
-    page.wait_for_state("s.broken.some((b) => b.includes('Reads without a leadership check'))")?;
+    page.wait_until_app_state_satisfies(
+        "s.broken.some((b) => b.includes('Reads without a leadership check'))",
+    )?;
     page.click_on("Break it for me")?;
     // The button appears once the failure has been found and shrunk.
     page.find_element_within("Replay the failure", SEARCH_TIMEOUT)?;
-    page.wait_for_state("s.verdict.holds === false && s.verdict.sentence")?;
+    page.wait_until_app_state_satisfies("s.verdict.holds === false && s.verdict.sentence")?;
     stage.save_screenshot(&page, "found")?;
     // The lamp is named after the anomaly that the search found, and may leave out the value after the colon.
     let headline = page.app_state()?["headline"].as_str().unwrap_or_default().to_owned();
@@ -227,7 +229,7 @@ fn search_finds_violation(stage: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// A script that records the text of every download in `window.saved`.
-const RECORD_DOWNLOADS_SCRIPT: &str = "window.saved = []; { const make = URL.createObjectURL; \
+const JS_TO_CAPTURE_DOWNLOADS: &str = "window.saved = []; { const make = URL.createObjectURL; \
     URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved.push(text)); return make.call(URL, blob); }; } true";
 
 fn zooms_and_exports_diagram(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -238,7 +240,7 @@ fn zooms_and_exports_diagram(stage: &TestEnvironment<'_>) -> Result<()> {
     page.scroll_wheel((x + width / 2.0, y + height / 2.0), -360.0, CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     ensure(page.screenshot()? != before, || "the wheel changed nothing on the diagram".to_owned())?;
-    page.eval_js(RECORD_DOWNLOADS_SCRIPT)?;
+    page.eval_js(JS_TO_CAPTURE_DOWNLOADS)?;
     for (format, sign) in [("SVG", "<svg"), ("Mermaid", "sequenceDiagram"), ("Perfetto", "traceEvents")] {
         page.press_key("s", CTRL_MODIFIER)?;
         let row = wait_for_accessible_name_containing(&page, format, ACTION_TIMEOUT)?;
@@ -263,7 +265,7 @@ fn shows_and_reproduces_figures(stage: &TestEnvironment<'_>) -> Result<()> {
         plot.y + plot.height / 2.0,
         crate::browser::page::MouseButton::Left,
     )?;
-    page.wait_for_state(&format!("s.moment.time_ns < {before}"))?;
+    page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
     stage.save_screenshot(&page, "of-this-run")?;
     page.press_key("g", 0)?;
     page.find_element("Randomised election timeouts")?;
@@ -271,11 +273,11 @@ fn shows_and_reproduces_figures(stage: &TestEnvironment<'_>) -> Result<()> {
     wait_for_accessible_name_containing(&page, "based on 30 runs each", SEARCH_TIMEOUT).map(drop)
 }
 
-fn edits_command_list(stage: &TestEnvironment<'_>) -> Result<()> {
+fn command_list_can_be_edited(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n1")?;
     page.press_key("c", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
     run_palette_command(&page, "Commands")?;
     page.find_element("The faults and requests in this run, in chronological order.")?;
     page.click_on("Add a command")?;
@@ -284,14 +286,14 @@ fn edits_command_list(stage: &TestEnvironment<'_>) -> Result<()> {
     page.type_text("cut n2")?;
     page.wait_two_frames()?;
     page.click_on("Apply")?;
-    page.wait_for_state("s.broken.some((b) => b.includes('n2') && b.includes(' | '))")?;
+    page.wait_until_app_state_satisfies("s.broken.some((b) => b.includes('n2') && b.includes(' | '))")?;
     stage.save_screenshot(&page, "written")?;
     let out = format!(
         "{ACCESSIBLE_NAMES_SCRIPT}.find((name) => name.startsWith('Delete') && name.includes('crash n1'))"
     );
     let out = page.wait_until(&out, ACTION_TIMEOUT, "the crash in the list")?;
     page.click_on(out.as_str().unwrap_or_default())?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n1').status === 'up'").map(drop)
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'up'").map(drop)
 }
 
 fn explains_consistency_models(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -313,7 +315,7 @@ fn presentation_embedding_and_assignments_work(stage: &TestEnvironment<'_>) -> R
     wait_until_accessible_name_gone(&page, "Step back")?;
     let at = simulated_time_ns(&page)?;
     page.press_key("ArrowRight", 0)?;
-    page.wait_for_state(&format!("s.moment.time_ns >= {at}"))?;
+    page.wait_until_app_state_satisfies(&format!("s.moment.time_ns >= {at}"))?;
     stage.save_screenshot(&page, "presented")?;
     page.press_key("Escape", 0)?;
     page.find_element("Play")?;
@@ -351,5 +353,5 @@ fn presentation_embedding_and_assignments_work(stage: &TestEnvironment<'_>) -> R
     let failure = wait_for_accessible_name_containing(&pupil, "Play ", ACTION_TIMEOUT)?;
     stage.save_screenshot(&pupil, "gallery")?;
     pupil.click_on(failure.as_str().unwrap_or_default())?;
-    pupil.wait_for_state("s.playing").map(drop)
+    pupil.wait_until_app_state_satisfies("s.playing").map(drop)
 }

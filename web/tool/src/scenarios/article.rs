@@ -49,7 +49,10 @@ fn embedded_run_pauses_at_stops(stage: &TestEnvironment<'_>) -> Result<()> {
     let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
         .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
     let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
-    page.navigate_to(&format!("http://127.0.0.1:{}/article.html", stage.keep_server_alive(server).port()))?;
+    page.navigate_to(&format!(
+        "http://127.0.0.1:{}/article.html",
+        stage.retain_server_until_teardown(server).port()
+    ))?;
     let at = |name: &str| format!("frames[0].potholes?.locate({})", json!(name));
     for (number, words) in words.iter().enumerate() {
         let next = page.wait_until(&at("Next"), PLAYBACK_TIMEOUT, "the way to the next stop")?;

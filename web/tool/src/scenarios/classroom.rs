@@ -38,7 +38,7 @@ const SAMPLE_ASSIGNMENT_MARKDOWN: &str = "---\ntitle: Stop #2 & nobody else\nlab
 
 fn submits_assignment_without_https(stage: &TestEnvironment<'_>) -> Result<()> {
     let (server, handed_in) = start_teacher_server(stage)?;
-    let url = format!("http://class.test:{}/", stage.keep_server_alive(server).port());
+    let url = format!("http://class.test:{}/", stage.retain_server_until_teardown(server).port());
     let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!("{url}#assignment=homework.md"))?;
     page.wait_until_started()?;

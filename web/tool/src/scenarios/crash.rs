@@ -40,11 +40,11 @@ fn click_crash_screen_link(page: &Page, id: &str) -> Result<()> {
 }
 
 fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
-    const N2_IS_DOWN_EXPRESSION: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
+    const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
     page.eval_js(TRIGGER_PANIC_SCRIPT)?;
     page.wait_until(
         "!document.getElementById('crashed').hidden",
@@ -53,9 +53,9 @@ fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
     )?;
     page.discard_errors()?;
     click_crash_screen_link(&page, "crashed-fresh")?;
-    page.wait_for_state("s.first")?;
+    page.wait_until_app_state_satisfies("s.first")?;
     page.click_on("Reopen the run")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
     // Once the run has been painted, the crash counter is cleared.
     page.wait_until(
         "localStorage.getItem('potholes-stops') === null",

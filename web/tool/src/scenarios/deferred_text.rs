@@ -50,7 +50,7 @@ pub const SCENARIOS: [BrowserTestScenario; 5] = [
 ];
 
 const LESSON_LINK: &str = "lesson=leader-nobody-hears.2";
-const AT_LINKED_STEP_EXPRESSION: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
+const JS_IS_AT_LINKED_STEP: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
 const LESSON_TITLE: &str = "Raft: a partitioned leader";
 
 /// What the host does with a request for the text.
@@ -104,7 +104,7 @@ impl FaultyStaticHost {
         };
         let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
             .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-        Ok(FaultyStaticHost { server: stage.keep_server_alive(server), behaviour })
+        Ok(FaultyStaticHost { server: stage.retain_server_until_teardown(server), behaviour })
     }
 
     fn set_behaviour(&self, behaviour: TextDownloadBehaviour) {
@@ -150,10 +150,10 @@ fn starts_before_lesson_text_downloads(stage: &TestEnvironment<'_>) -> Result<()
     learner.find_element("When is a write safe?")?;
     follow_link(&learner, LESSON_LINK)?;
     learner.find_element("Loading the lesson…")?;
-    learner.wait_for_state("s.lesson?.name === 'lost-write'")?;
+    learner.wait_until_app_state_satisfies("s.lesson?.name === 'lost-write'")?;
 
     host.set_behaviour(TextDownloadBehaviour::ServeFile);
-    learner.wait_for_state(AT_LINKED_STEP_EXPRESSION)?;
+    learner.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     wait_for_text(&searcher, LESSON_TITLE)
 }
 
@@ -171,7 +171,7 @@ fn retries_failed_text_download(stage: &TestEnvironment<'_>) -> Result<()> {
 
     host.set_behaviour(TextDownloadBehaviour::ServeFile);
     learner.click_on("Try again")?;
-    learner.wait_for_state(AT_LINKED_STEP_EXPRESSION)?;
+    learner.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     browser.click_on("Try again")?;
     browser.find_element(LESSON_TITLE)?;
     browser.discard_errors()
@@ -211,7 +211,7 @@ fn keeps_progress_when_download_fails(stage: &TestEnvironment<'_>) -> Result<()>
     .map_err(|error| Error::BrowserTestFailed(format!("cannot find “Try again”: {error}")))?;
     page.click_and_await_reload(x, y)?;
     page.wait_until_started()?;
-    page.wait_for_state(AT_LINKED_STEP_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     page.discard_errors()
 }
 
@@ -224,7 +224,7 @@ fn text_is_available_offline(stage: &TestEnvironment<'_>) -> Result<()> {
     stage.go_offline();
     page.navigate_to(&format!("{}index.html#{LESSON_LINK}", stage.url()))?;
     page.wait_until_started()?;
-    page.wait_for_state(AT_LINKED_STEP_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.type_text("fencing token")?;
     wait_for_text(&page, "Two clients hold the same lock")?;

@@ -123,7 +123,7 @@ fn completes_partitioned_leader_lesson(stage: &TestEnvironment<'_>) -> Result<()
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     page.click_on("Lessons")?;
     page.click_on("Raft: a partitioned leader")?;
-    page.wait_for_state("s.lesson?.name === 'leader-nobody-hears'")?;
+    page.wait_until_app_state_satisfies("s.lesson?.name === 'leader-nobody-hears'")?;
     raise_playback_speed(&page)?;
     complete_lesson_steps(
         stage,

@@ -200,10 +200,10 @@ fn exposes_canvas_to_screen_readers(stage: &TestEnvironment<'_>) -> Result<()> {
     ))?;
     ensure(hit == json!("app"), || format!("a click would hit {hit}"))?;
     // Activate it as a screen reader would. The mirror forwards the click to the app.
-    page.wait_for_state("s.first")?;
+    page.wait_until_app_state_satisfies("s.first")?;
     let pressed = "[...document.querySelectorAll('#mirror [role]')].find((e) => e.ariaLabel === 'Break something')?.click()";
     page.eval_js(&format!("{pressed}; true"))?;
-    page.wait_for_state("!s.first")?;
+    page.wait_until_app_state_satisfies("!s.first")?;
     let named = page.eval_js("[...document.querySelectorAll('#mirror [role]')].every((e) => e.ariaLabel)")?;
     ensure(named == json!(true), || "something in the mirror has no name".to_owned())
 }

@@ -74,7 +74,7 @@ pub struct TestEnvironment<'a> {
     open_pages: RefCell<Vec<Rc<Page>>>,
     /// The folder and file name prefix for screenshots, if they were requested.
     screenshot_dir_and_prefix: Option<(&'a Path, &'static str)>,
-    should_rasterise: bool,
+    is_webgl_drawing_enabled: bool,
 }
 
 /// A page whose errors the stage checks when the scenario ends.
@@ -113,7 +113,7 @@ impl TestEnvironment<'_> {
     }
 
     fn watch_for_errors(&self, page: Page) -> Result<ErrorCheckedPage> {
-        if !self.should_rasterise {
+        if !self.is_webgl_drawing_enabled {
             page.disable_webgl_drawing()?;
         }
         let page = ErrorCheckedPage::new(page);
@@ -130,7 +130,7 @@ impl TestEnvironment<'_> {
 
     /// Keeps a scenario's own server running until the pages' errors have been collected. A page may fetch its icon at any
     /// time, and logs an error if the server has gone.
-    pub fn keep_server_alive(&self, server: Server) -> Rc<Server> {
+    pub fn retain_server_until_teardown(&self, server: Server) -> Rc<Server> {
         let server = Rc::new(server);
         self.extra_servers.borrow_mut().push(Rc::clone(&server));
         server
@@ -250,7 +250,7 @@ fn run_scenario(
         extra_servers: RefCell::default(),
         open_pages: RefCell::default(),
         screenshot_dir_and_prefix: screenshot_dir.map(|folder| (folder, scenario.name)),
-        should_rasterise: testkit::is_deep_test_run()
+        is_webgl_drawing_enabled: testkit::is_deep_test_run()
             || screenshot_dir.is_some()
             || SCENARIOS_NEEDING_RASTERISATION.contains(&scenario.name),
     };

@@ -81,7 +81,7 @@ fn picks_up_new_version(stage: &TestEnvironment<'_>) -> Result<()> {
 fn follows_redirect_to_moved_site(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     wait_until_cached(&page)?;
-    let new = stage.keep_server_alive(
+    let new = stage.retain_server_until_teardown(
         Server::start_on_localhost(stage.dist_dir(), 0)
             .map_err(Error::for_file_operation("serving", stage.dist_dir()))?,
     );

@@ -41,9 +41,9 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// One runaway program per line: its name, part of the expected error message, and its source code.
-const RUNAWAY_PROGRAMS: &str = include_str!("../../../../app/tests/runaways.txt");
+const RUNAWAY_PROGRAM_TEST_CASES: &str = include_str!("../../../../app/tests/runaways.txt");
 /// How large the page's memory may grow while it runs all of these programs, in bytes. A message storm needs the most.
-const MAX_MEMORY_BYTES: u64 = 96 << 20;
+const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;
 
 /// Replaces the editor's text with `program`.
 fn type_program(page: &Page, program: &str) -> Result<()> {
@@ -65,7 +65,7 @@ fn editor_indents_and_logs(stage: &TestEnvironment<'_>) -> Result<()> {
         page.type_text(line)?;
     }
     page.click_on("Run it")?;
-    page.wait_for_state(&format!("s.run.code === {}", json!(EXPECTED_INDENTED_PROGRAM)))?;
+    page.wait_until_app_state_satisfies(&format!("s.run.code === {}", json!(EXPECTED_INDENTED_PROGRAM)))?;
     page.click_on("Log")?;
     let logged =
         "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 2)'))";
@@ -79,7 +79,7 @@ fn editor_indents_and_logs(stage: &TestEnvironment<'_>) -> Result<()> {
 fn completes_programming_challenge(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     run_palette_command(&page, "Your first protocol: an echo server")?;
-    page.wait_for_state("s.lesson?.name === 'first-program'")?;
+    page.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
     page.click_on("A response with no text")?;
     page.click_on("Send “hello”")?;
     page.find_element_within("Continue", SEARCH_TIMEOUT)?;
@@ -90,7 +90,7 @@ fn completes_programming_challenge(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(!page.is_element_shown("Try to break it")?, || "what cannot be read can be searched".to_owned())?;
     type_program(&page, "fn request(r) { reply(r, #{ echo: r.echo }); }")?;
     page.click_on("Run it")?;
-    page.wait_for_state("s.run.code?.includes('r.echo')")?;
+    page.wait_until_app_state_satisfies("s.run.code?.includes('r.echo')")?;
     page.click_on("Try to break it")?;
     page.find_element_within("Continue", SEARCH_TIMEOUT)?;
     stage.save_screenshot(&page, "passed")?;
@@ -110,7 +110,7 @@ fn retry_keeps_program_draft(stage: &TestEnvironment<'_>) -> Result<()> {
     };
     let run_it = |text: &str| {
         page.click_on("Run it")?;
-        page.wait_for_state(&format!("s.run.code?.includes({})", json!(text))).map(drop)
+        page.wait_until_app_state_satisfies(&format!("s.run.code?.includes({})", json!(text))).map(drop)
     };
     let search_fails = || {
         page.click_on("Try to break it")?;
@@ -118,7 +118,7 @@ fn retry_keeps_program_draft(stage: &TestEnvironment<'_>) -> Result<()> {
         ensure(!page.is_element_shown("Continue")?, || "a broken program passed the challenge".to_owned())
     };
     run_palette_command(&page, "A linearizable key-value store")?;
-    page.wait_for_state("s.lesson?.name === 'one-copy'")?;
+    page.wait_until_app_state_satisfies("s.lesson?.name === 'one-copy'")?;
     page.click_on("Skip")?;
     page.click_on("Continue")?;
     search_fails()?;
@@ -139,7 +139,7 @@ fn retry_keeps_program_draft(stage: &TestEnvironment<'_>) -> Result<()> {
     }
     run_it("/* draft */ /* again */")?;
     page.click_on("Restart this step")?;
-    page.wait_for_state("!s.run.code?.includes('draft')")?;
+    page.wait_until_app_state_satisfies("!s.run.code?.includes('draft')")?;
     stage.save_screenshot(&page, "taken-back")?;
     run_it("/* draft */ /* again */")
 }
@@ -148,7 +148,7 @@ fn stops_runaway_programs(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     page.start_cpu_measurement()?;
     let mut longest = 0.0_f64;
-    for line in RUNAWAY_PROGRAMS.lines() {
+    for line in RUNAWAY_PROGRAM_TEST_CASES.lines() {
         let [name, words, code] = line.splitn(3, " | ").collect::<Vec<_>>()[..] else { continue };
         let asked =
             json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "5s", "code": code }).to_string();
@@ -158,12 +158,14 @@ fn stops_runaway_programs(stage: &TestEnvironment<'_>) -> Result<()> {
         longest = longest.max(work);
         ensure(ran["claims"].to_string().contains(words), || format!("{name} ends in {ran}"))?;
         let memory = page.wasm_memory_bytes()?;
-        ensure(memory <= MAX_MEMORY_BYTES, || format!("{name} grows the page's memory to {memory} bytes"))?;
+        ensure(memory <= MAX_PAGE_MEMORY_BYTES, || {
+            format!("{name} grows the page's memory to {memory} bytes")
+        })?;
         let friend = stage.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
-        friend.wait_for_state(&told)?;
+        friend.wait_until_app_state_satisfies(&told)?;
         run_palette_command(&friend, "Your first protocol: an echo server")?;
-        friend.wait_for_state("s.lesson?.name === 'first-program'")?;
+        friend.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
     }
     println!("        {} bytes of memory", page.wasm_memory_bytes()?);
     println!("        benchmark: the slowest program takes {longest:.2} s of CPU time");

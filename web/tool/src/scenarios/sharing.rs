@@ -5,7 +5,7 @@ use std::{fs, thread};
 
 use serde_json::json;
 
-use super::window::{open_paused_lab, step_past_startup};
+use super::window::{open_paused_lab, step_until_nodes_started};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
 use crate::browser::page::{ACTION_TIMEOUT, CTRL_MODIFIER, SHIFT_MODIFIER};
@@ -61,22 +61,22 @@ const RECORD_URL_UPDATES_SCRIPT: &str = "(() => { const write = history.replaceS
     history.replaceState = (...all) => { window.writes.push(performance.now()); write(...all) }; return true })()";
 
 fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
-    const N2_IS_DOWN_EXPRESSION: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
+    const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     let steps = page.eval_js("history.length")?;
     page.eval_js(RECORD_URL_UPDATES_SCRIPT)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     let names = format!("location.hash.split('&')[0] === {}", json!(format!("#{link}")));
     page.wait_until(&names, ACTION_TIMEOUT, "the address to name what is seen")?;
     // The URL follows playback, but its updates are throttled.
     page.press_key(" ", 0)?;
-    page.wait_for_state("s.playing")?;
+    page.wait_until_app_state_satisfies("s.playing")?;
     thread::sleep(Duration::from_secs(3));
     page.press_key(" ", 0)?;
-    page.wait_for_state("!s.playing")?;
+    page.wait_until_app_state_satisfies("!s.playing")?;
     let often = page.eval_js("Math.min(...window.writes.slice(1).map((at, i) => at - window.writes[i]))")?;
     ensure(often.as_f64().is_some_and(|often| often > 250.0), || format!("written again after {often} ms"))?;
     let now = page.eval_js("history.length")?;
@@ -89,15 +89,15 @@ fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
     let other = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(copied.as_str().unwrap_or_default())?;
     other.wait_until_started()?;
-    other.wait_for_state(&format!("{N2_IS_DOWN_EXPRESSION} && s.link === {}", json!(link)))?;
+    other.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     page.reload()?;
     page.wait_until_started()?;
-    page.wait_for_state(&format!("{N2_IS_DOWN_EXPRESSION} && s.link === {}", json!(link)))?;
+    page.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     // The `?r=` form, which a server can read, opens the same view.
     let third = stage.open_blank_page(EmulatedScreen::PHONE)?;
     third.navigate_to(&format!("{}?r={link}", stage.url()))?;
     third.wait_until_started()?;
-    third.wait_for_state(&format!("{N2_IS_DOWN_EXPRESSION} && s.link === {}", json!(link))).map(drop)
+    third.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link))).map(drop)
 }
 
 fn failure_link_shows_explanation(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -114,13 +114,13 @@ fn failure_link_shows_explanation(stage: &TestEnvironment<'_>) -> Result<()> {
         let chapter = friend.wait_until(crash, ACTION_TIMEOUT, "the step that decided")?;
         stage.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
-        friend.wait_for_state("s.moment.text.startsWith('2.3')")?;
+        friend.wait_until_app_state_satisfies("s.moment.text.startsWith('2.3')")?;
         if screen.has_touch_screen {
             // On a phone the button is off screen.
             continue;
         }
         friend.click_on("Try it yourself")?;
-        friend.wait_for_state(
+        friend.wait_until_app_state_satisfies(
             "s.moment.time_ns < 2.3e9 && s.actors.find((a) => a.id === 'n1').status === 'up'",
         )?;
     }
@@ -133,7 +133,7 @@ fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
     let one = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     let two = stage.open_app_sharing_storage(&one, EmulatedScreen::DESKTOP, stage.url())?;
     two.click_on("Continue")?;
-    step_past_startup(&two)?;
+    step_until_nodes_started(&two)?;
     // Simulate progress saved by a third tab, which neither of these tabs has read.
     let learn = "(() => { const kept = JSON.parse(localStorage.getItem('potholes')); \
         kept.progress['one-liar'] = { done: ['learned elsewhere'], finished: true, predicted: {} }; \
@@ -143,7 +143,7 @@ fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
     for (page, node) in [(&one, "n2"), (&two, "n3")] {
         if page.app_state()?["first"] == json!(true) {
             page.click_on("Break something")?;
-            page.wait_for_state("!s.first")?;
+            page.wait_until_app_state_satisfies("!s.first")?;
         }
         page.click_on(&format!("Node {node}"))?;
         page.click_on("Crash")?;

@@ -29,7 +29,7 @@ fn works_under_sub_path(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_started()?;
     page.find_element("Stop the first one")?;
     page.eval_js("location.hash = 'lesson=leader-nobody-hears.1'; true")?;
-    page.wait_for_state("s.lesson?.name === 'leader-nobody-hears'")?;
+    page.wait_until_app_state_satisfies("s.lesson?.name === 'leader-nobody-hears'")?;
     let elsewhere = page.eval_js(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
         json!(url)

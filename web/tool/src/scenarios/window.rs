@@ -12,7 +12,7 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
         name: "first-screen",
         description: "a newcomer sees one sentence and one button, and the button begins the lesson",
         chromium_flags: &[],
-        run: first_screen_starts_lesson,
+        run: welcome_screen_starts_lesson,
     },
     BrowserTestScenario {
         name: "crash-node",
@@ -48,7 +48,7 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
         name: "palette",
         description: "Ctrl+K and Ctrl+P open the palette instead of the browser's own, from wherever the focus is",
         chromium_flags: &[],
-        run: shortcuts_open_palette,
+        run: shortcuts_open_command_palette,
     },
     BrowserTestScenario {
         name: "link",
@@ -66,7 +66,7 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
         name: "quick-reload",
         description: "a reload right after a command keeps it, even if the address has not caught up",
         chromium_flags: &[],
-        run: quick_reload_keeps_command,
+        run: command_survives_immediate_reload,
     },
     BrowserTestScenario {
         name: "back",
@@ -80,38 +80,38 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
 pub fn open_paused_lab(stage: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorCheckedPage> {
     let page = stage.open_app(screen, "")?;
     page.click_on("Break something")?;
-    page.wait_for_state("!s.first")?;
+    page.wait_until_app_state_satisfies("!s.first")?;
     pause_playback(&page)?;
-    step_past_startup(&page)?;
+    step_until_nodes_started(&page)?;
     Ok(page)
 }
 
 /// Steps forward until all nodes have started.
-pub fn step_past_startup(page: &Page) -> Result<()> {
+pub fn step_until_nodes_started(page: &Page) -> Result<()> {
     for _ in 0..60 {
         if page.app_state()?["moment"]["time_ns"].as_f64().is_some_and(|now| now > 2e9) {
             break;
         }
         page.press_key("ArrowRight", SHIFT_MODIFIER)?;
-        page.wait_for_state("!s.playing")?;
+        page.wait_until_app_state_satisfies("!s.playing")?;
     }
-    page.wait_for_state("s.moment.time_ns > 2e9").map(drop)
+    page.wait_until_app_state_satisfies("s.moment.time_ns > 2e9").map(drop)
 }
 
 /// An expression over the state `s` that finds an active partition. Potholes are in the same list, but have no ` | `.
-const ACTIVE_PARTITION_EXPRESSION: &str = "s.broken.find((b) => b.includes(' | '))";
+const FIND_ACTIVE_PARTITION_JS: &str = "s.broken.find((b) => b.includes(' | '))";
 
 /// Pauses the run.
 pub fn pause_playback(page: &Page) -> Result<()> {
     if page.app_state()?["playing"] == json!(true) {
         page.click_on("Pause")?;
     }
-    page.wait_for_state("!s.playing").map(drop)
+    page.wait_until_app_state_satisfies("!s.playing").map(drop)
 }
 
 /// The ID of the current leader.
 pub fn current_leader(page: &Page) -> Result<String> {
-    let name = page.wait_for_state("s.actors.find((a) => a.role === 'leader')?.id")?;
+    let name = page.wait_until_app_state_satisfies("s.actors.find((a) => a.role === 'leader')?.id")?;
     Ok(name.as_str().unwrap_or_default().to_owned())
 }
 
@@ -137,16 +137,16 @@ fn command_texts(state: &Value) -> Vec<String> {
     all.into_iter().flatten().filter_map(|timed| timed["command"].as_str().map(str::to_owned)).collect()
 }
 
-fn first_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
+fn welcome_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     page.find_element("Three servers store one shopping list. The leader wears the crown.")?;
-    page.wait_for_state("s.first && s.playing")?;
+    page.wait_until_app_state_satisfies("s.first && s.playing")?;
     ensure(!page.is_element_shown("Pause")?, || "the first screen has controls".to_owned())?;
     let live = page.eval_js("document.getElementById('live').getAttribute('aria-live')")?;
     ensure(live == json!("polite"), || format!("the live line is {live}"))?;
     page.click_on("Isolate the leader")?;
-    page.wait_for_state(&format!(
-        "!s.first && s.lesson?.name === 'lost-write' && {ACTIVE_PARTITION_EXPRESSION}"
+    page.wait_until_app_state_satisfies(&format!(
+        "!s.first && s.lesson?.name === 'lost-write' && {FIND_ACTIVE_PARTITION_JS}"
     ))?;
     page.find_element("When is a write safe?")?;
     page.wait_until(
@@ -160,13 +160,13 @@ fn first_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
 fn crashes_and_restarts_node(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
-    page.wait_for_state("s.selection?.actors?.join() === 'n2'")?;
+    page.wait_until_app_state_satisfies("s.selection?.actors?.join() === 'n2'")?;
     page.click_on("Crash")?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     page.press_key("c", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'up'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'up'")?;
     page.press_key("z", CTRL_MODIFIER)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     let (x, y) = node_rect(&page, "n3")?.center();
     page.click(x, y, MouseButton::Right)?;
     // The inspector has a “Crash” button too, and the menu may cover it. The menu's is next to the pointer.
@@ -177,7 +177,7 @@ fn crashes_and_restarts_node(stage: &TestEnvironment<'_>) -> Result<()> {
     );
     let item = page.wait_until(&nearest, ACTION_TIMEOUT, "the menu's first item")?;
     page.click(item[0].as_f64().unwrap_or(x), item[1].as_f64().unwrap_or(y), MouseButton::Left)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
 
 /// Isolates the leader on the welcome screen by drawing a line while the run plays.
@@ -185,7 +185,7 @@ fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     let leader = current_leader(page)?;
     let others: Vec<&str> = ["n1", "n2", "n3"].into_iter().filter(|node| *node != leader).collect();
     page.drag(&drag_line_isolating_node(page, &leader, [others[0], others[1]])?)?;
-    page.wait_for_state(ACTIVE_PARTITION_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     let state = page.app_state()?;
     let cuts = command_texts(&state).iter().filter(|command| command.starts_with("cut")).count();
     ensure(cuts >= 1, || format!("no cut among {:?}", command_texts(&state)))
@@ -195,9 +195,9 @@ fn draws_and_heals_partition(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
     isolate_leader_by_dragging(&page)?;
     page.click_on("Leave the lesson")?;
-    let broken = page.wait_for_state(ACTIVE_PARTITION_EXPRESSION)?;
+    let broken = page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     page.click_on(&format!("reconnect {}", broken.as_str().unwrap_or_default()))?;
-    page.wait_for_state(&format!("!({ACTIVE_PARTITION_EXPRESSION})")).map(drop)
+    page.wait_until_app_state_satisfies(&format!("!({FIND_ACTIVE_PARTITION_JS})")).map(drop)
 }
 
 fn handles_touch_input(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -205,9 +205,9 @@ fn handles_touch_input(stage: &TestEnvironment<'_>) -> Result<()> {
     isolate_leader_by_dragging(&first)?;
     let page = open_paused_lab(stage, EmulatedScreen::PHONE)?;
     page.click_on("Node n2")?;
-    page.wait_for_state("s.selection?.actors?.join() === 'n2'")?;
+    page.wait_until_app_state_satisfies("s.selection?.actors?.join() === 'n2'")?;
     page.click_on("Crash")?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
 }
 
 fn zooms_cluster(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -242,7 +242,7 @@ fn rewinds_time(stage: &TestEnvironment<'_>) -> Result<()> {
     };
     let start = time(&page)?;
     page.click_on("Step back")?;
-    page.wait_for_state("s.past")?;
+    page.wait_until_app_state_satisfies("s.past")?;
     for _ in 0..5 {
         page.press_key("ArrowLeft", 0)?;
     }
@@ -260,14 +260,14 @@ fn rewinds_time(stage: &TestEnvironment<'_>) -> Result<()> {
     let scrubbed = time(&page)?;
     ensure(scrubbed < start * 0.6, || format!("the scrubber went from {start} ns to {scrubbed} ns"))?;
     page.press_key("End", 0)?;
-    page.wait_for_state("!s.past")?;
+    page.wait_until_app_state_satisfies("!s.past")?;
     let end = time(&page)?;
     ensure((end - start).abs() < 1.0, || format!("the end is at {end} ns, and was at {start} ns"))?;
     page.press_key("Home", 0)?;
-    page.wait_for_state("s.past && s.moment.time_ns < 1e9").map(drop)
+    page.wait_until_app_state_satisfies("s.past && s.moment.time_ns < 1e9").map(drop)
 }
 
-fn shortcuts_open_palette(stage: &TestEnvironment<'_>) -> Result<()> {
+fn shortcuts_open_command_palette(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     let prevented = "window.prevented = []; \
         addEventListener('keydown', (e) => { if (e.ctrlKey) setTimeout(() => window.prevented.push(e.key + e.defaultPrevented)) }, true); true";
@@ -276,19 +276,19 @@ fn shortcuts_open_palette(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_two_frames()?;
     page.type_text("crash n2")?;
     page.press_key("Enter", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     page.press_key("p", CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     page.type_text("crash n3")?;
     page.press_key("Enter", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n3').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'")?;
     // Repeat with the focus outside the canvas, as after a click on one of the page's messages.
     page.eval_js("document.activeElement.blur(); true")?;
     page.press_key("k", CTRL_MODIFIER)?;
     page.wait_two_frames()?;
     page.type_text("restart n2")?;
     page.press_key("Enter", 0)?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'up'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'up'")?;
     let prevented = page.eval_js("window.prevented.filter((k) => k[0] === 'k' || k[0] === 'p').join()")?;
     ensure(prevented == json!("ktrue,ptrue,ktrue"), || {
         format!("the browser's own was kept from it: {prevented}")
@@ -304,13 +304,13 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n1")?;
     page.press_key("x", 0)?;
-    page.wait_for_state(ACTIVE_PARTITION_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     page.press_key(" ", 0)?;
-    page.wait_for_state("s.playing")?;
+    page.wait_until_app_state_satisfies("s.playing")?;
     pause_playback(&page)?;
     for _ in 0..4 {
         page.press_key("ArrowRight", SHIFT_MODIFIER)?;
-        page.wait_for_state("!s.playing")?;
+        page.wait_until_app_state_satisfies("!s.playing")?;
     }
     for _ in 0..3 {
         page.press_key("ArrowLeft", 0)?;
@@ -325,14 +325,14 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
     let other = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(&link)?;
     other.wait_until_started()?;
-    other.wait_for_state("!s.playing")?;
+    other.wait_until_app_state_satisfies("!s.playing")?;
     let there = state_restored_by_link(&other)?;
     ensure(here == there, || format!("here {here}\nthere {there}"))?;
 
     // The link also works in a page that is already open, where only the fragment changes.
     let third = stage.open_app(EmulatedScreen::PHONE, "")?;
     third.eval_js(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
-    third.wait_for_state(&format!("!s.first && {ACTIVE_PARTITION_EXPRESSION}"))?;
+    third.wait_until_app_state_satisfies(&format!("!s.first && {FIND_ACTIVE_PARTITION_JS}"))?;
     let third = state_restored_by_link(&third)?;
     ensure(here == third, || format!("here {here}\nthird {third}"))?;
 
@@ -347,18 +347,18 @@ fn state_survives_reload(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     wait_until_local_storage_contains(&page, "crash n2")?;
     page.reload()?;
     page.wait_until_started()?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     // After opening a link and changing the run, a reload must restore the changes.
     let other = stage.open_app(EmulatedScreen::DESKTOP, &link)?;
-    other.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
+    other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     other.click_on("Node n3")?;
     other.click_on("Crash")?;
-    other.wait_for_state("s.actors.find((a) => a.id === 'n3').status === 'down'")?;
+    other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'")?;
     let old = json!(format!("#{link}"));
     other.wait_until(
         &format!("location.hash !== {old}"),
@@ -368,22 +368,22 @@ fn state_survives_reload(stage: &TestEnvironment<'_>) -> Result<()> {
     wait_until_local_storage_contains(&other, "crash n3")?;
     other.reload()?;
     other.wait_until_started()?;
-    other.wait_for_state("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
+    other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
 
-fn quick_reload_keeps_command(stage: &TestEnvironment<'_>) -> Result<()> {
+fn command_survives_immediate_reload(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.wait_until("location.hash.length > 1", ACTION_TIMEOUT, "a link in the address")?;
     // The page limits how often it writes the address. Stopping this clock keeps it within that limit until the reload.
     page.eval_js("Date.now = () => 0; true")?;
     page.press_key("ArrowRight", SHIFT_MODIFIER)?;
-    page.wait_for_state("!s.playing")?;
+    page.wait_until_app_state_satisfies("!s.playing")?;
     page.click_on("Crash")?;
     wait_until_local_storage_contains(&page, "crash n2")?;
     page.reload()?;
     page.wait_until_started()?;
-    page.wait_for_state("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
+    page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
 }
 
 fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
@@ -391,12 +391,12 @@ fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION)?;
     let here = page.wait_until("history.state?.place", ACTION_TIMEOUT, "a step of the history")?;
     page.eval_js("history.back(); true")?;
-    page.wait_for_state("s.first")?;
+    page.wait_until_app_state_satisfies("s.first")?;
     page.eval_js("history.forward(); true")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION)?;
+    page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION)?;
     page.wait_until(
         &format!("history.state?.place === {here}"),
         ACTION_TIMEOUT,
@@ -409,7 +409,7 @@ fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until(&format!("history.state?.place === {here} + 1"), ACTION_TIMEOUT, "one more step")?;
     page.eval_js("history.back(); true")?;
     page.wait_until(&format!("history.state?.place === {here}"), ACTION_TIMEOUT, "the step before")?;
-    page.wait_for_state(N2_IS_DOWN_EXPRESSION).map(drop)
+    page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION).map(drop)
 }
 
 /// Waits until the saved state contains `text`. The app saves every few seconds, so it may already do so.

@@ -18,35 +18,35 @@ const ERESTARTSYS_RESULT: i64 = -512;
 /// Restarts the call, unless any signal handler runs.
 const ERESTARTNOHAND_RESULT: i64 = -514;
 /// Restarts the call with its real timeout, which is not wanted here.
-const RESTARTBLOCK_RESULT: i64 = -516;
+const ERESTART_RESTARTBLOCK_RETURN_VALUE: i64 = -516;
 const EINTR_RESULT: i64 = error_result(Errno::EINTR);
 
 /// The form of a call's timeout, and the index of the argument that holds it.
 #[derive(Clone, Copy)]
 pub(super) enum TimeoutArgument {
-    Milliseconds(usize),
+    MillisecondsAtArgIndex(usize),
     Timespec(usize),
     Timeval(usize),
 }
 
-pub(super) enum NonblockingAttempt {
+pub(super) enum NonblockingSyscallResult {
     Finished(i64),
     /// The call would block. It holds the result that makes the kernel restart it.
     WouldBlock(i64),
 }
 
-impl NonblockingAttempt {
+impl NonblockingSyscallResult {
     /// The outcome for a call that has no timeout.
     pub fn finish_or_block(self, wake_condition: WakeCondition) -> SyscallOutcome {
         match self {
-            Self::Finished(result) if result == error_result(Errno::EAGAIN) => {
-                SyscallOutcome::ReturnAsPoll(result)
+            Self::Finished(default_return_value) if default_return_value == error_result(Errno::EAGAIN) => {
+                SyscallOutcome::ReturnAndCountAsPolling(default_return_value)
             }
-            Self::Finished(result) => SyscallOutcome::Return(result),
-            Self::WouldBlock(result) => SyscallOutcome::Wait {
-                state: ThreadState::BlockedOnIo { wake_condition, timeout_result: None },
+            Self::Finished(default_return_value) => SyscallOutcome::Return(default_return_value),
+            Self::WouldBlock(default_return_value) => SyscallOutcome::Wait {
+                state: ThreadState::BlockedOnIo { wake_condition, syscall_result_on_timeout: None },
                 deadline: None,
-                result,
+                default_return_value,
             },
         }
     }
@@ -61,16 +61,16 @@ impl Tracer {
         &mut self,
         call: &Syscall,
         args: SyscallArgs,
-    ) -> Result<NonblockingAttempt> {
+    ) -> Result<NonblockingSyscallResult> {
         call.rewrite(call.number, args)?;
         call.tracee.resume_nonblocking()?;
         self.wait_for_stop(call.tracee)?;
         Ok(match call.tracee.registers()?.rax as i64 {
-            ERESTARTSYS_RESULT => NonblockingAttempt::WouldBlock(ERESTARTSYS_RESULT),
-            RESTARTBLOCK_RESULT..ERESTARTSYS_RESULT | EINTR_RESULT => {
-                NonblockingAttempt::WouldBlock(ERESTARTNOHAND_RESULT)
+            ERESTARTSYS_RESULT => NonblockingSyscallResult::WouldBlock(ERESTARTSYS_RESULT),
+            ERESTART_RESTARTBLOCK_RETURN_VALUE..ERESTARTSYS_RESULT | EINTR_RESULT => {
+                NonblockingSyscallResult::WouldBlock(ERESTARTNOHAND_RESULT)
             }
-            result => NonblockingAttempt::Finished(result),
+            result => NonblockingSyscallResult::Finished(result),
         })
     }
 
@@ -95,56 +95,56 @@ impl Tracer {
         let mut args = call.args;
         let mut take_time = |index: usize, unit| match std::mem::take(&mut args[index]) {
             0 => Ok(None),
-            address => call.tracee.read_time(address, unit).map(Some),
+            address => call.tracee.read_timespec_or_timeval_ns(address, unit).map(Some),
         };
         let duration = match timeout {
             TimeoutArgument::Timespec(index) => take_time(index, 1)?,
             TimeoutArgument::Timeval(index) => take_time(index, MICROSECOND)?,
-            TimeoutArgument::Milliseconds(index) => {
+            TimeoutArgument::MillisecondsAtArgIndex(index) => {
                 let milliseconds = std::mem::replace(&mut args[index], u64::MAX) as i32;
                 u64::try_from(milliseconds).ok().map(|milliseconds| milliseconds * MILLISECOND)
             }
         };
         if duration == Some(0) {
-            return Ok(SyscallOutcome::PassToKernelAsPoll);
+            return Ok(SyscallOutcome::PassToKernelAsBusyWait);
         }
-        let deadline =
-            duration.map(|duration| call.restart_deadline.unwrap_or(self.clock.deadline_after(duration)));
+        let deadline = duration
+            .map(|duration| call.first_attempt_deadline.unwrap_or(self.clock.deadline_after(duration)));
         let is_select = matches!(call.number, libc::SYS_select | libc::SYS_pselect6);
         let is_signal_wait = call.number == libc::SYS_rt_sigtimedwait;
         let timed_out = if is_signal_wait { error_result(Errno::EAGAIN) } else { 0 };
         let time_left = deadline.map(|deadline| deadline.saturating_sub(self.clock.now()));
 
-        let result = match self.try_without_blocking(call, args)? {
-            NonblockingAttempt::Finished(result) => result,
-            NonblockingAttempt::WouldBlock(_) if time_left == Some(0) => {
+        let default_return_value = match self.try_without_blocking(call, args)? {
+            NonblockingSyscallResult::Finished(default_return_value) => default_return_value,
+            NonblockingSyscallResult::WouldBlock(_) if time_left == Some(0) => {
                 if is_select {
                     clear_select_fd_sets(call)?;
                 }
                 timed_out
             }
-            NonblockingAttempt::WouldBlock(result) => {
+            NonblockingSyscallResult::WouldBlock(default_return_value) => {
                 // `select` is retried when it times out, because its sets have to be cleared then.
                 let state = ThreadState::BlockedOnIo {
                     wake_condition,
-                    timeout_result: (!is_select).then_some(timed_out),
+                    syscall_result_on_timeout: (!is_select).then_some(timed_out),
                 };
-                return Ok(SyscallOutcome::Wait { state, deadline, result });
+                return Ok(SyscallOutcome::Wait { state, deadline, default_return_value });
             }
         };
         match (timeout, time_left) {
             (TimeoutArgument::Timeval(index), Some(left)) => {
-                call.tracee.write_time(call.args[index], MICROSECOND, left)?
+                call.tracee.write_timespec_or_timeval(call.args[index], MICROSECOND, left)?
             }
             (TimeoutArgument::Timespec(index), Some(left)) if is_select => {
-                call.tracee.write_time(call.args[index], 1, left)?
+                call.tracee.write_timespec_or_timeval(call.args[index], 1, left)?
             }
             _ => {}
         }
-        if is_signal_wait && result > 0 {
+        if is_signal_wait && default_return_value > 0 {
             self.virtualize_signal_info_at(call, call.args[1])?;
         }
-        Ok(SyscallOutcome::ReturnAsPoll(result))
+        Ok(SyscallOutcome::ReturnAndCountAsPolling(default_return_value))
     }
 }
 

@@ -19,7 +19,7 @@ const HIDDEN_PATH_PREFIX_BYTES: usize = 48;
 type AddressAndLength = (u64, u64);
 
 impl Tracer {
-    pub(super) fn classify_fd_argument(&mut self, call: &Syscall) -> DescriptorKind {
+    pub(super) fn descriptor_kind_of_first_arg(&mut self, call: &Syscall) -> DescriptorKind {
         self.descriptors.classify(call.process, call.tracee, call.args[0] as i32, &self.streams)
     }
 
@@ -27,7 +27,7 @@ impl Tracer {
         if host::is_hidden_path(&call.tracee.read_string(path, HIDDEN_PATH_PREFIX_BYTES)?) {
             return Err(Errno::ENOENT.into());
         }
-        self.thread_mut(call.tracee)?.consecutive_polls = 0;
+        self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
         Ok(SyscallOutcome::PassToKernel)
     }
 
@@ -36,19 +36,19 @@ impl Tracer {
         match self.descriptors.forget(call.process, fd) {
             Some(DescriptorKind::File) => return Ok(SyscallOutcome::PassToKernel),
             Some(DescriptorKind::Pipe { inode }) => self.timers.retain(|timer| {
-                !(timer.uses_pipe(inode)
+                !(timer.notifies_timerfd_pipe(inode)
                     && timer.owner == call.process
                     && count_pipe_references(call.tracee, inode) == 1)
             }),
             _ => {}
         }
-        self.proceed_and_retry_io()
+        self.pass_through_and_unblock_io()
     }
 
     pub(super) fn read(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        match self.classify_fd_argument(call) {
+        match self.descriptor_kind_of_first_arg(call) {
             DescriptorKind::File => {
-                self.thread_mut(call.tracee)?.consecutive_polls = 0;
+                self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
                 Ok(SyscallOutcome::PassToKernel)
             }
             DescriptorKind::RandomDevice => self.fill_with_entropy(call, &io_buffers(call)?),
@@ -66,7 +66,7 @@ impl Tracer {
     }
 
     pub(super) fn write(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        match self.classify_fd_argument(call) {
+        match self.descriptor_kind_of_first_arg(call) {
             DescriptorKind::File => Ok(SyscallOutcome::PassToKernel),
             DescriptorKind::Output(output) => self.capture_output(call, output),
             _ => {
@@ -90,7 +90,7 @@ impl Tracer {
                 written += chunk.len() as i64;
             }
         }
-        self.thread_mut(call.tracee)?.consecutive_polls = 0;
+        self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
         Ok(SyscallOutcome::ReturnAndMaybePreempt(written))
     }
 

@@ -32,7 +32,7 @@ impl Tracer {
         let command = operation & libc::FUTEX_CMD_MASK;
         let woken = match command {
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if !holds(value)? => {
-                return Ok(SyscallOutcome::ReturnAsPoll(error_result(Errno::EAGAIN)));
+                return Ok(SyscallOutcome::ReturnAndCountAsPolling(error_result(Errno::EAGAIN)));
             }
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET => {
                 let uses_wall_clock = operation & libc::FUTEX_CLOCK_REALTIME != 0;
@@ -42,8 +42,11 @@ impl Tracer {
                 } else {
                     (Some(clock), last)
                 };
-                let deadline =
-                    if timeout == 0 { None } else { Some(self.read_deadline(call, clock, timeout)?) };
+                let deadline = if timeout == 0 {
+                    None
+                } else {
+                    Some(self.read_timespec_as_deadline(call, clock, timeout)?)
+                };
                 self.futex_wait_counter += 1;
                 let wait = FutexWait {
                     address,
@@ -54,7 +57,7 @@ impl Tracer {
                 return Ok(SyscallOutcome::Wait {
                     state: ThreadState::WaitingOnFutex(wait),
                     deadline,
-                    result: error_result(Errno::ETIMEDOUT),
+                    default_return_value: error_result(Errno::ETIMEDOUT),
                 });
             }
             libc::FUTEX_WAKE => self.wake_futex(futex, FUTEX_BITSET_MATCH_ANY, value.max(1)),
@@ -86,7 +89,7 @@ impl Tracer {
     fn wake_futex(&mut self, futex: Futex, bitset: u32, max: u32) -> usize {
         let waiters = self.oldest_futex_waiters(futex, bitset, max);
         for &(_, index) in &waiters {
-            self.threads[index].wake_with_result(0);
+            self.threads[index].wake_with_syscall_result(0);
         }
         waiters.len()
     }

@@ -5,7 +5,7 @@ use std::mem::offset_of;
 use nix::errno::Errno;
 use nix::libc;
 
-use super::processes::clear_resource_usage;
+use super::processes::write_zeroed_rusage;
 use super::{Syscall, SyscallOutcome};
 use crate::Error;
 use crate::linux::clock::{ClockKind, MICROSECOND, MILLISECOND, SECOND};
@@ -18,9 +18,9 @@ const REPORTED_MEMORY_BYTES: u64 = 4 << 30;
 /// The size of the kernel's `sysinfo` structure. Some C libraries declare a larger one.
 const SYSINFO_BYTES: usize = 112;
 /// What the `getpriority` system call returns for a nice value of 0.
-pub(super) const DEFAULT_PRIORITY: i64 = 20;
+pub(super) const GETPRIORITY_RESULT_FOR_NICE_ZERO: i64 = 20;
 /// The unit of the `times` system call.
-const TIMES_TICK_NS: u64 = 10 * MILLISECOND;
+const TIMES_SYSCALL_TICK_NS: u64 = 10 * MILLISECOND;
 
 /// The beginnings of the paths that report the machine's size or load. Runtimes fall back to system calls without them.
 const HIDDEN_PATHS: &[&[u8]] = &[
@@ -87,15 +87,17 @@ impl Tracer {
     }
 
     pub(super) fn getrusage(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        clear_resource_usage(call, call.args[1])?;
+        write_zeroed_rusage(call, call.args[1])?;
         self.handle_clock_read(call, ClockKind::CpuTime, call.args[1], MICROSECOND)
     }
 
     pub(super) fn times(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if call.args[0] != 0 {
-            let user_ticks = self.clock.read(ClockKind::CpuTime) / TIMES_TICK_NS;
+            let user_ticks = self.clock.read(ClockKind::CpuTime) / TIMES_SYSCALL_TICK_NS;
             call.tracee.write(call.args[0], [user_ticks, 0, 0, 0].map(u64::to_le_bytes).as_flattened())?;
         }
-        Ok(SyscallOutcome::ReturnAsPoll((self.clock.read(ClockKind::Monotonic) / TIMES_TICK_NS) as i64))
+        Ok(SyscallOutcome::ReturnAndCountAsPolling(
+            (self.clock.read(ClockKind::Monotonic) / TIMES_SYSCALL_TICK_NS) as i64,
+        ))
     }
 }

@@ -29,7 +29,7 @@ pub(super) struct Syscall {
     pub number: c_long,
     pub args: SyscallArgs,
     /// The deadline of the first attempt, if the call is being retried.
-    restart_deadline: Option<u64>,
+    first_attempt_deadline: Option<u64>,
     registers: Registers,
 }
 
@@ -63,17 +63,17 @@ pub(super) enum SyscallOutcome {
     /// The thread continues as it is, so the kernel executes the call if it has not yet.
     PassToKernel,
     /// Like `PassToKernel`, for a call that a busy-waiting thread repeats.
-    PassToKernelAsPoll,
+    PassToKernelAsBusyWait,
     /// The call returns this result.
     Return(i64),
     /// The call returns this result, and is one that a busy-waiting thread repeats.
-    ReturnAsPoll(i64),
+    ReturnAndCountAsPolling(i64),
     /// The call returns this result, and another thread may run first.
     ReturnAndMaybePreempt(i64),
     /// The call returns 0, and another thread runs first.
     Yield,
-    /// The thread waits, and returns `result` unless whatever wakes it supplies another.
-    Wait { state: ThreadState, deadline: Option<u64>, result: i64 },
+    /// The thread waits, and returns `default_return_value` unless whatever wakes it supplies another.
+    Wait { state: ThreadState, deadline: Option<u64>, default_return_value: i64 },
     /// The handler has updated the thread's state, and the scheduler picks a thread.
     ThreadSuspended,
 }
@@ -92,39 +92,46 @@ impl Tracer {
             process: thread.process,
             number: registers.orig_rax as c_long,
             args: [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9],
-            restart_deadline: thread.io_restart_deadline.take(),
+            first_attempt_deadline: thread.io_restart_deadline.take(),
             registers,
         };
         let outcome = match self.dispatch_syscall(&call) {
             Err(TraceeError::Errno(errno)) => SyscallOutcome::Return(error_result(errno)),
             outcome => outcome?,
         };
-        let finish = |result| tracee.set_registers(call.registers_for_return(result));
+        let finish =
+            |default_return_value| tracee.set_registers(call.registers_for_return(default_return_value));
         match outcome {
             SyscallOutcome::PassToKernel => Ok(SchedulerAction::Continue),
-            SyscallOutcome::PassToKernelAsPoll => self.count_poll(tracee),
-            SyscallOutcome::Return(result) => finish(result).map(|()| SchedulerAction::Continue),
-            SyscallOutcome::ReturnAsPoll(result) => finish(result).and_then(|()| self.count_poll(tracee)),
-            SyscallOutcome::ReturnAndMaybePreempt(result) => finish(result).map(|()| self.maybe_preempt()),
+            SyscallOutcome::PassToKernelAsBusyWait => self.record_poll_and_back_off(tracee),
+            SyscallOutcome::Return(default_return_value) => {
+                finish(default_return_value).map(|()| SchedulerAction::Continue)
+            }
+            SyscallOutcome::ReturnAndCountAsPolling(default_return_value) => {
+                finish(default_return_value).and_then(|()| self.record_poll_and_back_off(tracee))
+            }
+            SyscallOutcome::ReturnAndMaybePreempt(default_return_value) => {
+                finish(default_return_value).map(|()| self.maybe_preempt())
+            }
             SyscallOutcome::Yield => {
                 finish(0)?;
-                Ok(if self.count_poll(tracee)? == SchedulerAction::Continue {
+                Ok(if self.record_poll_and_back_off(tracee)? == SchedulerAction::Continue {
                     SchedulerAction::Yield
                 } else {
                     SchedulerAction::Reschedule
                 })
             }
-            SyscallOutcome::Wait { state, deadline, result } => {
+            SyscallOutcome::Wait { state, deadline, default_return_value } => {
                 let thread = self.thread_mut(tracee)?;
-                let mut registers = call.registers_for_return(result);
+                let mut registers = call.registers_for_return(default_return_value);
                 if matches!(state, ThreadState::BlockedOnIo { .. }) {
                     // The kernel restarts a call only if the call's number is still in place.
                     registers.orig_rax = call.number as u64;
                     thread.io_restart_deadline = deadline;
                 }
-                (thread.state, thread.wake_deadline, thread.pending_registers) =
+                (thread.state, thread.wake_deadline, thread.registers_to_set_on_resume) =
                     (state, deadline, Some(registers));
-                thread.consecutive_polls = 0;
+                thread.polls_since_wait_or_io = 0;
                 Ok(SchedulerAction::Reschedule)
             }
             SyscallOutcome::ThreadSuspended => Ok(SchedulerAction::Reschedule),
@@ -141,7 +148,7 @@ impl Tracer {
             libc::SYS_gettimeofday => self.handle_clock_read(call, ClockKind::Wall, args[0], MICROSECOND),
             libc::SYS_time => self.handle_time_syscall(call),
             libc::SYS_clock_getres => {
-                call.tracee.write_time(args[1], 1, 1).map(|()| SyscallOutcome::Return(0))
+                call.tracee.write_timespec_or_timeval(args[1], 1, 1).map(|()| SyscallOutcome::Return(0))
             }
             libc::SYS_nanosleep => self.handle_sleep(call, None, args[0], args[1]),
             libc::SYS_clock_nanosleep => self.clock_nanosleep(call),
@@ -162,16 +169,16 @@ impl Tracer {
             libc::SYS_dup2 | libc::SYS_dup3 => self.close(call, args[1] as i32),
             libc::SYS_close_range => {
                 self.descriptors.forget_process(call.process);
-                self.proceed_and_retry_io()
+                self.pass_through_and_unblock_io()
             }
-            libc::SYS_epoll_ctl | libc::SYS_shutdown => self.proceed_and_retry_io(),
+            libc::SYS_epoll_ctl | libc::SYS_shutdown => self.pass_through_and_unblock_io(),
             libc::SYS_fcntl if !matches!(args[1] as i32, libc::F_SETLKW | libc::F_OFD_SETLKW) => {
                 Ok(SyscallOutcome::PassToKernel)
             }
 
             libc::SYS_epoll_wait | libc::SYS_epoll_pwait => self.handle_timed_wait(
                 call,
-                TimeoutArgument::Milliseconds(3),
+                TimeoutArgument::MillisecondsAtArgIndex(3),
                 WakeCondition::ReadableOrWritable,
             ),
             libc::SYS_epoll_pwait2 => {
@@ -179,7 +186,7 @@ impl Tracer {
             }
             libc::SYS_poll => self.handle_timed_wait(
                 call,
-                TimeoutArgument::Milliseconds(2),
+                TimeoutArgument::MillisecondsAtArgIndex(2),
                 WakeCondition::ReadableOrWritable,
             ),
             libc::SYS_ppoll => {
@@ -200,23 +207,25 @@ impl Tracer {
             libc::SYS_getpid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.process).into())),
             libc::SYS_gettid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.tracee.0).into())),
             libc::SYS_set_tid_address => self.set_tid_address(call),
-            libc::SYS_getppid | libc::SYS_getpgrp | libc::SYS_setsid => self.handle_pid_query(call, 0),
-            libc::SYS_getpgid | libc::SYS_getsid => self.handle_pid_query(call, 1),
-            libc::SYS_setpgid => self.execute_with_real_ids(call, 2),
+            libc::SYS_getppid | libc::SYS_getpgrp | libc::SYS_setsid => {
+                self.handle_pid_returning_syscall(call, 0)
+            }
+            libc::SYS_getpgid | libc::SYS_getsid => self.handle_pid_returning_syscall(call, 1),
+            libc::SYS_setpgid => self.execute_translating_virtual_pids(call, 2),
             libc::SYS_prlimit64
             | libc::SYS_sched_getparam
             | libc::SYS_sched_setparam
             | libc::SYS_sched_getscheduler
-            | libc::SYS_sched_setscheduler => self.execute_with_real_ids(call, 1),
-            libc::SYS_kill | libc::SYS_tkill => self.send_signal(call, 1),
-            libc::SYS_tgkill => self.send_signal(call, 2),
+            | libc::SYS_sched_setscheduler => self.execute_translating_virtual_pids(call, 1),
+            libc::SYS_kill | libc::SYS_tkill => self.handle_kill_syscall(call, 1),
+            libc::SYS_tgkill => self.handle_kill_syscall(call, 2),
             libc::SYS_wait4 => self.wait4(call),
             libc::SYS_waitid => self.waitid(call),
 
             libc::SYS_getrandom => self.fill_with_entropy(call, &[(args[0], args[1])]),
             libc::SYS_sched_getaffinity => host::sched_getaffinity(call),
             libc::SYS_sched_setaffinity | libc::SYS_setpriority => Ok(SyscallOutcome::Return(0)),
-            libc::SYS_getpriority => Ok(SyscallOutcome::Return(host::DEFAULT_PRIORITY)),
+            libc::SYS_getpriority => Ok(SyscallOutcome::Return(host::GETPRIORITY_RESULT_FOR_NICE_ZERO)),
             libc::SYS_getcpu => host::getcpu(call),
             libc::SYS_sysinfo => self.sysinfo(call),
             libc::SYS_getrusage => self.getrusage(call),
@@ -249,17 +258,26 @@ impl Tracer {
     }
 
     /// Lets the kernel execute a call that cannot block, but may unblock others. They run only after it has finished.
-    fn proceed_and_retry_io(&mut self) -> Result<SyscallOutcome> {
+    fn pass_through_and_unblock_io(&mut self) -> Result<SyscallOutcome> {
         self.retry_blocked_io();
         Ok(SyscallOutcome::PassToKernel)
     }
 
     /// Has the kernel execute a call that cannot block, with other arguments, and returns its result.
-    pub(super) fn execute_with_args(&mut self, call: &Syscall, args: SyscallArgs) -> Result<i64> {
-        self.execute_as_syscall(call, call.number, args)
+    pub(super) fn execute_syscall_with_replaced_args(
+        &mut self,
+        call: &Syscall,
+        args: SyscallArgs,
+    ) -> Result<i64> {
+        self.execute_substitute_syscall(call, call.number, args)
     }
 
-    fn execute_as_syscall(&mut self, call: &Syscall, number: c_long, args: SyscallArgs) -> Result<i64> {
+    fn execute_substitute_syscall(
+        &mut self,
+        call: &Syscall,
+        number: c_long,
+        args: SyscallArgs,
+    ) -> Result<i64> {
         call.rewrite(number, args)?;
         call.tracee.resume_until_syscall_exit()?;
         self.wait_for_stop(call.tracee)?;

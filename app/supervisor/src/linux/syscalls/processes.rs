@@ -4,7 +4,7 @@ use nix::errno::Errno;
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::blocking::NonblockingAttempt;
+use super::blocking::NonblockingSyscallResult;
 use super::{Syscall, SyscallArgs, SyscallOutcome};
 use crate::linux::thread::WakeCondition;
 use crate::linux::tracee::Result;
@@ -12,7 +12,7 @@ use crate::linux::tracer::Tracer;
 
 impl Tracer {
     /// The call's arguments, with the first `count` translated from virtual to real IDs.
-    pub(in crate::linux) fn args_with_real_ids(&self, call: &Syscall, count: usize) -> Result<SyscallArgs> {
+    pub(in crate::linux) fn args_with_real_pids(&self, call: &Syscall, count: usize) -> Result<SyscallArgs> {
         let mut args = call.args;
         for id in &mut args[..count] {
             *id = self.pid_map.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
@@ -20,18 +20,26 @@ impl Tracer {
         Ok(args)
     }
 
-    pub(super) fn execute_with_real_ids(&mut self, call: &Syscall, count: usize) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_ids(call, count)?;
+    pub(super) fn execute_translating_virtual_pids(
+        &mut self,
+        call: &Syscall,
+        count: usize,
+    ) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_pids(call, count)?;
         if args == call.args {
             Ok(SyscallOutcome::PassToKernel)
         } else {
-            self.execute_with_args(call, args).map(SyscallOutcome::Return)
+            self.execute_syscall_with_replaced_args(call, args).map(SyscallOutcome::Return)
         }
     }
 
     /// Handles a call that takes `count` IDs and returns one.
-    pub(super) fn handle_pid_query(&mut self, call: &Syscall, count: usize) -> Result<SyscallOutcome> {
-        let result = self.execute_with_args(call, self.args_with_real_ids(call, count)?)?;
+    pub(super) fn handle_pid_returning_syscall(
+        &mut self,
+        call: &Syscall,
+        count: usize,
+    ) -> Result<SyscallOutcome> {
+        let result = self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, count)?)?;
         Ok(SyscallOutcome::Return(self.virtualize_pid_result(result)))
     }
 
@@ -41,15 +49,15 @@ impl Tracer {
 
     pub(super) fn set_tid_address(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         self.thread_mut(call.tracee)?.exit_futex_address = call.args[0];
-        self.handle_pid_query(call, 0)
+        self.handle_pid_returning_syscall(call, 0)
     }
 
     pub(super) fn wait4(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_ids(call, 1).map_err(|_| Errno::ECHILD)?;
+        let args = self.args_with_real_pids(call, 1).map_err(|_| Errno::ECHILD)?;
         match self.try_without_blocking(call, args)? {
-            NonblockingAttempt::Finished(0) => Ok(SyscallOutcome::ReturnAsPoll(0)),
-            NonblockingAttempt::Finished(child @ 1..) => {
-                clear_resource_usage(call, args[3])?;
+            NonblockingSyscallResult::Finished(0) => Ok(SyscallOutcome::ReturnAndCountAsPolling(0)),
+            NonblockingSyscallResult::Finished(child @ 1..) => {
+                write_zeroed_rusage(call, args[3])?;
                 Ok(SyscallOutcome::Return(self.virtualize_pid_result(child)))
             }
             attempt => Ok(attempt.finish_or_block(WakeCondition::Readable)),
@@ -64,7 +72,7 @@ impl Tracer {
         let attempt = self.try_without_blocking(call, args)?;
         if attempt.has_succeeded() {
             self.virtualize_signal_info_at(call, args[2])?;
-            clear_resource_usage(call, args[4])?;
+            write_zeroed_rusage(call, args[4])?;
         }
         Ok(attempt.finish_or_block(WakeCondition::Readable))
     }
@@ -81,6 +89,6 @@ impl Tracer {
 }
 
 /// Zeroes a `rusage`, unless its address is null.
-pub(super) fn clear_resource_usage(call: &Syscall, address: u64) -> Result<()> {
+pub(super) fn write_zeroed_rusage(call: &Syscall, address: u64) -> Result<()> {
     if address == 0 { Ok(()) } else { call.tracee.write(address, &[0; size_of::<libc::rusage>()]) }
 }

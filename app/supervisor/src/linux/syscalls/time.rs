@@ -15,7 +15,7 @@ use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 /// The offset of the time until expiration in an `itimerspec` or an `itimerval`. The interval comes before it.
-const IT_VALUE_OFFSET: u64 = 16;
+const ITIMER_REMAINING_TIME_OFFSET: u64 = 16;
 /// The shortest time that a wait takes, so that a loop of empty sleeps lets time pass. It is Linux's default timer slack.
 const MIN_WAIT_NS: u64 = 50 * MICROSECOND;
 
@@ -27,8 +27,8 @@ impl Tracer {
         address: u64,
         unit: u64,
     ) -> Result<SyscallOutcome> {
-        call.tracee.write_time(address, unit, self.clock.read(kind))?;
-        Ok(SyscallOutcome::ReturnAsPoll(0))
+        call.tracee.write_timespec_or_timeval(address, unit, self.clock.read(kind))?;
+        Ok(SyscallOutcome::ReturnAndCountAsPolling(0))
     }
 
     pub(super) fn handle_time_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
@@ -36,23 +36,25 @@ impl Tracer {
         if call.args[0] != 0 {
             call.tracee.write(call.args[0], &seconds.to_le_bytes())?;
         }
-        Ok(SyscallOutcome::ReturnAsPoll(seconds as i64))
+        Ok(SyscallOutcome::ReturnAndCountAsPolling(seconds as i64))
     }
 
     /// Reads the `timespec` of a wait. It is a reading of `clock` if one is given, and a duration otherwise.
-    pub(super) fn read_deadline(
+    pub(super) fn read_timespec_as_deadline(
         &self,
         call: &Syscall,
         clock: Option<ClockKind>,
         address: u64,
     ) -> Result<u64> {
         Ok(self
-            .deadline_from_timeout(clock, call.tracee.read_time(address, 1)?)
+            .deadline_from_timeout(clock, call.tracee.read_timespec_or_timeval_ns(address, 1)?)
             .max(self.clock.deadline_after(MIN_WAIT_NS)))
     }
 
     fn deadline_from_timeout(&self, clock: Option<ClockKind>, time: u64) -> u64 {
-        clock.map_or(self.clock.deadline_after(time), |clock| self.clock.time_of_reading(clock, time))
+        clock.map_or(self.clock.deadline_after(time), |clock| {
+            self.clock.deadline_for_clock_reading(clock, time)
+        })
     }
 
     pub(super) fn handle_sleep(
@@ -62,8 +64,12 @@ impl Tracer {
         time: u64,
         remainder_address: u64,
     ) -> Result<SyscallOutcome> {
-        let deadline = Some(self.read_deadline(call, clock, time)?);
-        Ok(SyscallOutcome::Wait { state: ThreadState::Sleeping { remainder_address }, deadline, result: 0 })
+        let deadline = Some(self.read_timespec_as_deadline(call, clock, time)?);
+        Ok(SyscallOutcome::Wait {
+            state: ThreadState::Sleeping { remainder_address },
+            deadline,
+            default_return_value: 0,
+        })
     }
 
     pub(super) fn clock_nanosleep(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
@@ -84,7 +90,7 @@ impl Tracer {
         let saved: [u8; 64] = call.tracee.read_array(scratch)?;
         call.tracee.write(scratch, path.as_bytes())?;
         let flags = call.args[1] & (libc::O_NONBLOCK | libc::O_CLOEXEC) as u64;
-        let fd = self.execute_as_syscall(call, libc::SYS_open, [scratch, flags, 0, 0, 0, 0])?;
+        let fd = self.execute_substitute_syscall(call, libc::SYS_open, [scratch, flags, 0, 0, 0, 0])?;
         call.tracee.write(scratch, &saved)?;
         if fd >= 0 {
             let clock = ClockKind::from_id(call.args[0] as i32);
@@ -104,12 +110,12 @@ impl Tracer {
             }
             _ => None,
         };
-        self.swap_timer_setting(call, index, clock, [new, old], 1)
+        self.get_and_set_timer(call, index, clock, [new, old], 1)
     }
 
     pub(super) fn timerfd_gettime(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let index = self.find_timerfd(call)?;
-        self.swap_timer_setting(call, index, None, [0, call.args[1]], 1)
+        self.get_and_set_timer(call, index, None, [0, call.args[1]], 1)
     }
 
     /// Handles `setitimer` and `getitimer`. Timers that count CPU time, which only profilers use, never fire.
@@ -120,20 +126,20 @@ impl Tracer {
             }
             return Ok(SyscallOutcome::Return(0));
         }
-        let index = self.find_or_add_alarm(call);
-        self.swap_timer_setting(call, index, None, [new, old], MICROSECOND)
+        let index = self.find_or_add_sigalrm_timer(call);
+        self.get_and_set_timer(call, index, None, [new, old], MICROSECOND)
     }
 
     pub(super) fn alarm(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let seconds = u64::from(call.args[0] as u32);
-        let index = self.find_or_add_alarm(call);
+        let index = self.find_or_add_sigalrm_timer(call);
         let remaining = self.timers[index].remaining(self.clock.now());
         self.timers[index].set((seconds > 0).then(|| self.clock.deadline_after(seconds * SECOND)), 0);
         Ok(SyscallOutcome::Return(remaining.div_ceil(SECOND) as i64))
     }
 
     /// Stores a timer's setting at the address `old`, and replaces it with the one at `new`. Either address may be null.
-    fn swap_timer_setting(
+    fn get_and_set_timer(
         &mut self,
         call: &Syscall,
         index: usize,
@@ -144,26 +150,32 @@ impl Tracer {
         let timer = &self.timers[index];
         let (old_interval, old_value) = (timer.interval, timer.remaining(self.clock.now()));
         if new != 0 {
-            let interval = call.tracee.read_time(new, unit)?;
-            let value = call.tracee.read_time(new.wrapping_add(IT_VALUE_OFFSET), unit)?;
+            let interval = call.tracee.read_timespec_or_timeval_ns(new, unit)?;
+            let value = call
+                .tracee
+                .read_timespec_or_timeval_ns(new.wrapping_add(ITIMER_REMAINING_TIME_OFFSET), unit)?;
             let deadline = (value > 0).then(|| self.deadline_from_timeout(clock, value));
             self.timers[index].set(deadline, interval);
         }
         if old != 0 {
-            call.tracee.write_time(old, unit, old_interval)?;
-            call.tracee.write_time(old.wrapping_add(IT_VALUE_OFFSET), unit, old_value)?;
+            call.tracee.write_timespec_or_timeval(old, unit, old_interval)?;
+            call.tracee.write_timespec_or_timeval(
+                old.wrapping_add(ITIMER_REMAINING_TIME_OFFSET),
+                unit,
+                old_value,
+            )?;
         }
         Ok(SyscallOutcome::Return(0))
     }
 
     fn find_timerfd(&mut self, call: &Syscall) -> Result<usize> {
-        let DescriptorKind::Pipe { inode } = self.classify_fd_argument(call) else {
+        let DescriptorKind::Pipe { inode } = self.descriptor_kind_of_first_arg(call) else {
             return Err(Errno::EINVAL.into());
         };
-        Ok(self.timers.iter().position(|timer| timer.uses_pipe(inode)).ok_or(Errno::EINVAL)?)
+        Ok(self.timers.iter().position(|timer| timer.notifies_timerfd_pipe(inode)).ok_or(Errno::EINVAL)?)
     }
 
-    fn find_or_add_alarm(&mut self, call: &Syscall) -> usize {
+    fn find_or_add_sigalrm_timer(&mut self, call: &Syscall) -> usize {
         let is_alarm = |timer: &Timer| {
             timer.owner == call.process && matches!(timer.on_expiry, ExpiryAction::SendSigalrm)
         };

@@ -57,7 +57,7 @@ pub(super) fn choose_sequential_search(
     if model.is_register_like() {
         // Most sequentially consistent histories are also linearizable.
         if let Some(order) = linearize_without_search(history) {
-            return Box::new(KnownResultDecider(OrderSearchStatus::Holds(order)));
+            return Box::new(DeciderWithKnownAnswer(OrderSearchStatus::Holds(order)));
         }
         let cells =
             SequentialRegisterCheck::new(history, options.memory.unwrap_or(DEFAULT_SEARCH_MEMORY_BYTES));
@@ -65,11 +65,11 @@ pub(super) fn choose_sequential_search(
             return Box::new(cells);
         }
     }
-    generic_model_search(model, history, options)
+    new_general_order_search(model, history, options)
 }
 
 /// Creates the general search, which handles any history.
-pub(super) fn generic_model_search(
+pub(super) fn new_general_order_search(
     model: DataModelName,
     history: &History,
     options: &ConsistencyOptions,
@@ -97,9 +97,9 @@ pub(super) fn generic_model_search(
 }
 
 /// A procedure whose answer is already known.
-struct KnownResultDecider(OrderSearchStatus);
+struct DeciderWithKnownAnswer(OrderSearchStatus);
 
-impl Decider for KnownResultDecider {
+impl Decider for DeciderWithKnownAnswer {
     fn answer(&self) -> &OrderSearchStatus {
         &self.0
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::history::Operation;
-use crate::models::{Model, ModelError, ProvidedDependencyToken};
+use crate::models::{Model, ModelError, WhatCallEnables};
 
 /// The product model, with one instance of `M` per key.
 #[derive(Clone, Debug)]
@@ -48,12 +48,8 @@ impl<M: Model> Model for PerKeyProductModel<M> {
         map as u64 + state.values().next().map_or(0, |object| self.0.size(object))
     }
 
-    fn offers(&self, call: &Self::Call) -> ProvidedDependencyToken {
-        if self.is_pure(call) {
-            ProvidedDependencyToken::EnablesNoCall
-        } else {
-            ProvidedDependencyToken::MayEnableAnyCall
-        }
+    fn offers(&self, call: &Self::Call) -> WhatCallEnables {
+        if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
     }
 
     fn feeds(&self, (key, writer): &Self::Call, (other, reader): &Self::Call) -> bool {

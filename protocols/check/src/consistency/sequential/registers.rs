@@ -10,10 +10,10 @@ use super::{Decider, OrderSearchStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::intern::InternMap;
 use crate::isolation::{
-    self, FormatConventions, IsolationCheck, KeyDataType, MicroOpInput, Model, ModelsToDecide,
-    TransactionDraft, TransactionHistory, TransactionHistoryBuilder, WitnessOrder,
+    self, HistoryFormatAssumptions, IsolationCheck, KeyDataType, Model, ModelsToDecide, TransactionDraft,
+    TransactionHistory, TransactionHistoryBuilder, TransactionStepInput, WitnessOrder,
 };
-use crate::models::{RegisterCall, SingleValueModel, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::value::Value;
 
 /// The sequential consistency check of one register history.
@@ -26,7 +26,7 @@ pub(super) struct SequentialRegisterCheck {
 
 impl SequentialRegisterCheck {
     pub(super) fn new(history: &History, max_bytes: u64) -> Self {
-        match as_transactions(history) {
+        match effective_operations_as_transactions(history) {
             Ok((transactions, op_index_by_txn)) => {
                 let goal = ModelsToDecide::One(Model::StrongSessionSerializable);
                 let examination =
@@ -76,19 +76,21 @@ struct RegisterAccess {
 }
 
 /// The writers of each key and value.
-type WritersByValue = InternMap<(Value, Value), Vec<usize>>;
+type WritersByKeyAndValue = InternMap<(Value, Value), Vec<usize>>;
 
 /// Converts the operations that definitely took effect into transactions, with the index of each. Returns `Err` with
 /// the answer if no check is needed or possible.
-fn as_transactions(history: &History) -> Result<(TransactionHistory, Vec<u32>), OrderSearchStatus> {
+fn effective_operations_as_transactions(
+    history: &History,
+) -> Result<(TransactionHistory, Vec<u32>), OrderSearchStatus> {
     let operations = history.operations();
-    let mut writers = WritersByValue::default();
+    let mut writers = WritersByKeyAndValue::default();
     let mut accesses: Vec<RegisterAccess> = Vec::new();
     for (op_index, operation) in operations.iter().enumerate() {
         let call = if has_definite_outcome(operation) {
-            model_call_with_outcome(&SingleValueModel::KeyValue, operation)
+            model_call_unless_failed(&SingleValueModel::KeyValue, operation)
         } else {
-            model_call_as_invoked(&SingleValueModel::KeyValue, operation)
+            model_call_ignoring_outcome(&SingleValueModel::KeyValue, operation)
         };
         match &call {
             None | Some(RegisterCall::Read(None)) => continue,
@@ -115,8 +117,9 @@ fn as_transactions(history: &History) -> Result<(TransactionHistory, Vec<u32>), 
         }
         accesses.push(RegisterAccess { op_index, key, read_value_id, written_value_id });
     }
-    let certain = took_effect_mask(operations, &accesses, &writers)?;
-    let mut builder = TransactionHistoryBuilder::new(KeyDataType::Registers, FormatConventions::jepsen());
+    let certain = mark_operations_known_effective(operations, &accesses, &writers)?;
+    let mut builder =
+        TransactionHistoryBuilder::new(KeyDataType::Registers, HistoryFormatAssumptions::jepsen());
     let mut op_indexes = Vec::new();
     let mut last: BTreeMap<u64, &Operation> = BTreeMap::new();
     for RegisterAccess { op_index, key, read_value_id, written_value_id } in
@@ -132,10 +135,14 @@ fn as_transactions(history: &History) -> Result<(TransactionHistory, Vec<u32>), 
         }
         let value =
             |number: usize| writers.get_index(number).map_or(Value::Nil, |((_, value), _)| value.clone());
-        let read = read_value_id
-            .map(|read_value_id| MicroOpInput::Read { key: key.clone(), seen: Some(value(read_value_id)) });
-        let write = written_value_id
-            .map(|written_value_id| MicroOpInput::Write { key: key.clone(), value: value(written_value_id) });
+        let read = read_value_id.map(|read_value_id| TransactionStepInput::Read {
+            key: key.clone(),
+            seen: Some(value(read_value_id)),
+        });
+        let write = written_value_id.map(|written_value_id| TransactionStepInput::Write {
+            key: key.clone(),
+            value: value(written_value_id),
+        });
         let steps = read.into_iter().chain(write).collect();
         let draft = TransactionDraft {
             process: operation.process,
@@ -155,10 +162,10 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 
 /// Marks the operations that definitely took effect: the completed ones and, transitively, the writes that they
 /// observed.
-fn took_effect_mask(
+fn mark_operations_known_effective(
     operations: &[Operation],
     accesses: &[RegisterAccess],
-    writers: &WritersByValue,
+    writers: &WritersByKeyAndValue,
 ) -> Result<Vec<bool>, OrderSearchStatus> {
     let mut certain = vec![false; operations.len()];
     let mut saw_of = vec![None; operations.len()];

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::{Decider, OrderSearchStatus};
 use crate::history::{History, Outcome};
 use crate::intern::InternSet;
-use crate::models::{Model, model_call_as_invoked, model_call_with_outcome};
+use crate::models::{Model, model_call_ignoring_outcome, model_call_unless_failed};
 
 /// Approximate overhead of one hash table entry, in bytes.
 const HASH_ENTRY_OVERHEAD_BYTES: u64 = 24;
@@ -25,7 +25,7 @@ struct SessionCall<C> {
 /// A node on the search path: the session that advanced to reach it, the state, and the next session to try.
 #[derive(Clone, Debug)]
 struct SearchFrame {
-    advanced_session: u32,
+    last_scheduled_session: u32,
     state_id: u32,
     next_session_to_try: u32,
     has_scheduled_legal_read: bool,
@@ -56,7 +56,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
     pub(super) fn new(model: M, history: &History, max_memory_bytes: u64, initial_write_count: u32) -> Self {
         let (first, _) =
             history.operations().split_at_checked(initial_write_count as usize).unwrap_or_default();
-        let calls = first.iter().filter_map(|operation| model_call_with_outcome(&model, operation));
+        let calls = first.iter().filter_map(|operation| model_call_unless_failed(&model, operation));
         let initial = calls.fold(model.initial(), |state, call| model.step(&state, &call).unwrap_or(state));
         let mut search = Self {
             calls_by_session: Vec::new(),
@@ -66,7 +66,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
             scheduled_count_by_session: Vec::new(),
             required_calls_left: 0,
             stack: vec![SearchFrame {
-                advanced_session: u32::MAX,
+                last_scheduled_session: u32::MAX,
                 state_id: 0,
                 next_session_to_try: 0,
                 has_scheduled_legal_read: false,
@@ -76,20 +76,20 @@ impl<M: Model> SequentialConsistencySearch<M> {
             status: OrderSearchStatus::Running,
             model,
         };
-        search.collect_sessions(history, first.len());
+        search.group_operations_into_sessions(history, first.len());
         search
     }
 
-    fn collect_sessions(&mut self, history: &History, skipped_count: usize) {
+    fn group_operations_into_sessions(&mut self, history: &History, skipped_count: usize) {
         let mut by_process: BTreeMap<u64, usize> = BTreeMap::new();
         // The last operation of each process. An indeterminate operation must not be followed by another.
         let mut last: BTreeMap<u64, u32> = BTreeMap::new();
         for (op_index, operation) in history.operations().iter().enumerate().skip(skipped_count) {
             let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
             let call = if answered {
-                model_call_with_outcome(&self.model, operation)
+                model_call_unless_failed(&self.model, operation)
             } else {
-                model_call_as_invoked(&self.model, operation)
+                model_call_ignoring_outcome(&self.model, operation)
             };
             let before = last.insert(operation.process, op_index as u32);
             let before = before.map(|before| &history.operations()[before as usize]);
@@ -113,9 +113,9 @@ impl<M: Model> SequentialConsistencySearch<M> {
         self.scheduled_count_by_session = vec![0; self.calls_by_session.len()];
     }
 
-    fn scheduled_order(&self) -> Vec<u32> {
+    fn call_order_from_stack(&self) -> Vec<u32> {
         let mut at = vec![0; self.calls_by_session.len()];
-        let sessions = self.stack.iter().skip(1).map(|node| node.advanced_session as usize);
+        let sessions = self.stack.iter().skip(1).map(|node| node.last_scheduled_session as usize);
         sessions
             .map(|session| {
                 at[session] += 1;
@@ -131,7 +131,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
         number as u32
     }
 
-    fn try_next_session(&mut self) {
+    fn advance_next_session_or_backtrack(&mut self) {
         let Some(top) = self.stack.last_mut() else { return };
         let (state, session, alone) =
             (top.state_id, top.next_session_to_try as usize, top.has_scheduled_legal_read);
@@ -140,11 +140,11 @@ impl<M: Model> SequentialConsistencySearch<M> {
                 self.backtrack();
                 return;
             }
-            if let Some(session) = self.session_with_legal_read(state) {
+            if let Some(session) = self.session_with_legal_next_read(state) {
                 if let Some(top) = self.stack.last_mut() {
                     (top.has_scheduled_legal_read, top.next_session_to_try) = (true, u32::MAX);
                 }
-                self.advance_session(session, state);
+                self.schedule_next_call_of_session(session, state);
                 return;
             }
         }
@@ -162,12 +162,12 @@ impl<M: Model> SequentialConsistencySearch<M> {
         };
         if let Some(after) = self.model.step(&self.interned_states[state as usize], &step.call) {
             let after = self.intern_state(after);
-            self.advance_session(session, after);
+            self.schedule_next_call_of_session(session, after);
         }
     }
 
     /// Finds a session whose next operation is a read that is legal in `state`.
-    fn session_with_legal_read(&self, state: u32) -> Option<usize> {
+    fn session_with_legal_next_read(&self, state: u32) -> Option<usize> {
         let state = &self.interned_states[state as usize];
         (0..self.calls_by_session.len()).find(|session| {
             let step =
@@ -188,7 +188,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
             })
     }
 
-    fn advance_session(&mut self, session: usize, state_id: u32) {
+    fn schedule_next_call_of_session(&mut self, session: usize, state_id: u32) {
         self.scheduled_count_by_session[session] += 1;
         let here: Box<[u32]> =
             [state_id].into_iter().chain(self.scheduled_count_by_session.iter().copied()).collect();
@@ -203,7 +203,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
                 .must_appear_in_order,
         );
         self.stack.push(SearchFrame {
-            advanced_session: session as u32,
+            last_scheduled_session: session as u32,
             state_id,
             next_session_to_try: 0,
             has_scheduled_legal_read: false,
@@ -212,13 +212,14 @@ impl<M: Model> SequentialConsistencySearch<M> {
 
     fn backtrack(&mut self) {
         let Some(node) = self.stack.pop() else { return };
-        let Some(placed) = self.scheduled_count_by_session.get_mut(node.advanced_session as usize) else {
+        let Some(placed) = self.scheduled_count_by_session.get_mut(node.last_scheduled_session as usize)
+        else {
             self.status = OrderSearchStatus::Violated;
             self.stack.push(node);
             return;
         };
         *placed -= 1;
-        let step = &self.calls_by_session[node.advanced_session as usize][*placed as usize];
+        let step = &self.calls_by_session[node.last_scheduled_session as usize][*placed as usize];
         self.required_calls_left += u32::from(step.must_appear_in_order);
     }
 }
@@ -241,10 +242,10 @@ impl<M: Model> Decider for SequentialConsistencySearch<M> {
                 return;
             }
             if self.required_calls_left == 0 {
-                self.status = OrderSearchStatus::Holds(self.scheduled_order());
+                self.status = OrderSearchStatus::Holds(self.call_order_from_stack());
                 return;
             }
-            self.try_next_session();
+            self.advance_next_session_or_backtrack();
         }
     }
 }

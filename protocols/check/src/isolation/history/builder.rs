@@ -19,7 +19,7 @@ pub struct TransactionHistoryBuilder {
 
 impl TransactionHistoryBuilder {
     /// Creates a builder with an empty history.
-    pub fn new(objects: KeyDataType, conventions: FormatConventions) -> Self {
+    pub fn new(objects: KeyDataType, conventions: HistoryFormatAssumptions) -> Self {
         let initial_value = match (&conventions.initial, objects) {
             (InitialValue::Written(value), KeyDataType::Registers) => value.clone(),
             _ => Value::Nil,
@@ -74,13 +74,13 @@ impl TransactionHistoryBuilder {
         };
         for step in &draft.steps {
             match (step, self.history.data_type) {
-                (MicroOpInput::Append { key, .. }, KeyDataType::Registers) => {
+                (TransactionStepInput::Append { key, .. }, KeyDataType::Registers) => {
                     return wrong("appends to", key, "registers");
                 }
-                (MicroOpInput::Write { key, .. }, KeyDataType::Lists) => {
+                (TransactionStepInput::Write { key, .. }, KeyDataType::Lists) => {
                     return wrong("writes", key, "lists");
                 }
-                (MicroOpInput::Read { key, seen: Some(seen) }, KeyDataType::Lists)
+                (TransactionStepInput::Read { key, seen: Some(seen) }, KeyDataType::Lists)
                     if !matches!(seen, Value::Nil | Value::List(_)) =>
                 {
                     return Err(TransactionHistoryError::NotAList {
@@ -97,7 +97,7 @@ impl TransactionHistoryBuilder {
 
     fn validate_event_positions(&self, draft: &TransactionDraft) -> Result<(), TransactionHistoryError> {
         let label = draft.label;
-        let at = |moment: Option<EventPosition>| moment.map(|moment| moment.at);
+        let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
         let (began, ended) = (at(draft.began), at(draft.ended));
         if began.max(ended).is_some_and(|at| at >= u64::MAX - 1) {
             return Err(TransactionHistoryError::TooLarge { label });
@@ -126,7 +126,7 @@ impl TransactionHistoryBuilder {
     fn validate_capacity(&self, draft: &TransactionDraft) -> Result<(), TransactionHistoryError> {
         let mut elements = draft.steps.len();
         for step in &draft.steps {
-            if let MicroOpInput::Read { seen: Some(Value::List(list)), .. } = step {
+            if let TransactionStepInput::Read { seen: Some(Value::List(list)), .. } = step {
                 elements = elements.saturating_add(list.len() + 1);
             }
         }
@@ -145,17 +145,17 @@ impl TransactionHistoryBuilder {
         Ok(())
     }
 
-    fn intern_micro_op(&mut self, step: &MicroOpInput, is_acknowledged: bool) -> MicroOp {
+    fn intern_micro_op(&mut self, step: &TransactionStepInput, is_acknowledged: bool) -> MicroOp {
         match step {
-            MicroOpInput::Append { key, value } => {
+            TransactionStepInput::Append { key, value } => {
                 let key = self.intern_key(key);
                 MicroOp::Append { key, version: self.intern_version(key, value) }
             }
-            MicroOpInput::Write { key, value } => {
+            TransactionStepInput::Write { key, value } => {
                 let key = self.intern_key(key);
                 MicroOp::Write { key, version: self.intern_version(key, value) }
             }
-            MicroOpInput::Read { key, seen } => {
+            TransactionStepInput::Read { key, seen } => {
                 let key = self.intern_key(key);
                 let seen = match seen {
                     Some(seen) if is_acknowledged && self.history.data_type == KeyDataType::Lists => {
@@ -170,7 +170,7 @@ impl TransactionHistoryBuilder {
         }
     }
 
-    fn intern_list(&mut self, key: u32, elements: &[Value]) -> ReadListHandle {
+    fn intern_list(&mut self, key: u32, elements: &[Value]) -> ObservedListHandle {
         let TransactionHistory { longest_read_list_by_key, version_table: versions, .. } = &self.history;
         let agrees = |(version, value): (&u32, &Value)| versions[*version as usize].value == *value;
         let shared = longest_read_list_by_key[key as usize]
@@ -203,7 +203,7 @@ impl TransactionHistoryBuilder {
         } else {
             self.intern_version(key_id, &value)
         };
-        self.history.initial_versions.push(initial);
+        self.history.initial_version_by_key.push(initial);
         key_id
     }
 
@@ -232,21 +232,22 @@ mod tests {
         Some(Value::from(elements.iter().map(|element| Value::Int(*element)).collect::<Vec<_>>()))
     }
 
-    fn draft(process: u64, steps: Vec<MicroOpInput>) -> TransactionDraft {
+    fn draft(process: u64, steps: Vec<TransactionStepInput>) -> TransactionDraft {
         TransactionDraft { process, outcome: Outcome::Ok, steps, ..TransactionDraft::default() }
     }
 
-    fn append(key: &str, value: i64) -> MicroOpInput {
-        MicroOpInput::Append { key: key.into(), value: value.into() }
+    fn append(key: &str, value: i64) -> TransactionStepInput {
+        TransactionStepInput::Append { key: key.into(), value: value.into() }
     }
 
-    fn read(key: &str, seen: Option<Value>) -> MicroOpInput {
-        MicroOpInput::Read { key: key.into(), seen }
+    fn read(key: &str, seen: Option<Value>) -> TransactionStepInput {
+        TransactionStepInput::Read { key: key.into(), seen }
     }
 
     #[test]
     fn lists_come_back_as_they_were_read() {
-        let mut builder = TransactionHistoryBuilder::new(KeyDataType::Lists, FormatConventions::jepsen());
+        let mut builder =
+            TransactionHistoryBuilder::new(KeyDataType::Lists, HistoryFormatAssumptions::jepsen());
         let reads: [&[i64]; 6] = [&[1, 2], &[], &[1, 2, 3], &[1, 3], &[1], &[2, 1, 3, 1]];
         let steps = std::iter::once(append("x", 1)).chain(reads.map(|seen| read("x", list(seen)))).collect();
         let txn = builder.add(&draft(7, steps)).unwrap();
@@ -269,15 +270,16 @@ mod tests {
 
     #[test]
     fn a_rejected_transaction_changes_nothing() {
-        let mut builder = TransactionHistoryBuilder::new(KeyDataType::Lists, FormatConventions::jepsen());
+        let mut builder =
+            TransactionHistoryBuilder::new(KeyDataType::Lists, HistoryFormatAssumptions::jepsen());
         let spanning = |label, began, ended| TransactionDraft {
             label,
-            began: Some(EventPosition::at_position(began)),
-            ended: Some(EventPosition::at_position(ended)),
+            began: Some(EventPositionAndTimestamp::at_position(began)),
+            ended: Some(EventPositionAndTimestamp::at_position(ended)),
             ..draft(1, vec![append("x", label as i64)])
         };
         builder.add(&spanning(1, 2, 5)).unwrap();
-        let write = MicroOpInput::Write { key: "x".into(), value: 1.into() };
+        let write = TransactionStepInput::Write { key: "x".into(), value: 1.into() };
         let refusals = [
             (draft(1, vec![write]), "writes key x, but the keys in this history hold lists"),
             (
@@ -300,7 +302,10 @@ mod tests {
 
     #[test]
     fn an_implicit_first_write_is_the_initial_version() {
-        let mut builder = TransactionHistoryBuilder::new(KeyDataType::Registers, FormatConventions::plume());
+        let mut builder = TransactionHistoryBuilder::new(
+            KeyDataType::Registers,
+            HistoryFormatAssumptions::for_plume_format(),
+        );
         let txn = builder.add(&draft(1, vec![read("x", Some(0.into()))])).unwrap();
         let history = builder.finish();
         let seen = history.micro_ops(txn).next();

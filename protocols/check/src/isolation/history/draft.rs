@@ -32,57 +32,66 @@ pub enum InitialValue {
 
 /// Which isolation levels must respect session order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum SessionOrderScope {
+pub enum LevelsRequiringSessionOrder {
     /// Only the strong session levels, and the levels that imply them, must respect session order (Adya, Elle).
     #[default]
     #[serde(rename = "WhereNamed")]
     OnlyStrongSessionLevels,
     /// Every isolation level must respect session order (Biswas and Enea; AWDIT, PolySI, Plume, Cobra).
     #[serde(rename = "Always")]
-    AllLevels,
+    RequiredAtAllIsolationLevels,
 }
 
 /// The assumptions that a history format makes implicitly.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FormatConventions {
+pub struct HistoryFormatAssumptions {
     /// The initial value of each key.
     pub initial: InitialValue,
     /// Which levels must respect session order.
-    pub sessions: SessionOrderScope,
+    pub sessions: LevelsRequiringSessionOrder,
 }
 
-impl FormatConventions {
+impl HistoryFormatAssumptions {
     /// Jepsen and Elle: keys start empty, and session order applies only to the levels that name it.
     pub fn jepsen() -> Self {
         Self::default()
     }
 
     /// AWDIT's text format: a value that was never written is the initial one, and session order always applies.
-    pub fn awdit() -> Self {
-        Self { initial: InitialValue::InferredFromReads, sessions: SessionOrderScope::AllLevels }
+    pub fn for_awdit_format() -> Self {
+        Self {
+            initial: InitialValue::InferredFromReads,
+            sessions: LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels,
+        }
     }
 
     /// Plume's and PolySI's text format: every key is initially 0, and session order always applies.
-    pub fn plume() -> Self {
-        Self { initial: InitialValue::Written(Value::Int(0)), sessions: SessionOrderScope::AllLevels }
+    pub fn for_plume_format() -> Self {
+        Self {
+            initial: InitialValue::Written(Value::Int(0)),
+            sessions: LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels,
+        }
     }
 
     /// The JSON format of dbcop: keys start empty, and session order always applies.
     pub fn dbcop() -> Self {
-        Self { initial: InitialValue::Empty, sessions: SessionOrderScope::AllLevels }
+        Self {
+            initial: InitialValue::Empty,
+            sessions: LevelsRequiringSessionOrder::RequiredAtAllIsolationLevels,
+        }
     }
 }
 
 /// The position and optional timestamp of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EventPosition {
+pub struct EventPositionAndTimestamp {
     /// The event's position among the events of the history.
     pub at: u64,
     /// The timestamp in nanoseconds since an arbitrary origin, if known. It is displayed but never used for checking.
     pub time: Option<i64>,
 }
 
-impl EventPosition {
+impl EventPositionAndTimestamp {
     /// An event at position `position`, without a timestamp.
     pub fn at_position(position: u64) -> Self {
         Self { at: position, time: None }
@@ -92,7 +101,7 @@ impl EventPosition {
 /// One step of a transaction, as input to a [`TransactionHistoryBuilder`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
-pub enum MicroOpInput {
+pub enum TransactionStepInput {
     /// Appends `value` to the list under `key`.
     Append { key: Value, value: Value },
     /// Writes `value` to the register under `key`.
@@ -113,13 +122,13 @@ pub struct TransactionDraft {
     /// The process (session) that ran it.
     pub process: u64,
     /// When the transaction was invoked, if known.
-    pub began: Option<EventPosition>,
+    pub began: Option<EventPositionAndTimestamp>,
     /// When the transaction completed, if known.
-    pub ended: Option<EventPosition>,
+    pub ended: Option<EventPositionAndTimestamp>,
     /// Whether it committed, aborted or is indeterminate.
     pub outcome: Outcome,
     /// Its reads and writes, in program order.
-    pub steps: Vec<MicroOpInput>,
+    pub steps: Vec<TransactionStepInput>,
 }
 
 /// Why a [`TransactionHistoryBuilder`] rejected a transaction. The builder is left unchanged.

@@ -10,7 +10,7 @@
 //! twenty bytes. Only a read that diverges is stored element by element.
 //!
 //! # Order and time
-//! Each process's transactions must be added in session order. Positions ([`EventPosition::at`]) are any numbers that
+//! Each process's transactions must be added in session order. Positions ([`EventPositionAndTimestamp::at`]) are any numbers that
 //! increase with time, such as line numbers. One transaction precedes another in real time if it ended at a smaller
 //! position than the other began. A history without positions has no real-time order.
 //!
@@ -30,8 +30,8 @@ use crate::value::Value;
 
 pub use builder::TransactionHistoryBuilder;
 pub use draft::{
-    EventPosition, FormatConventions, InitialValue, KeyDataType, MicroOpInput, SessionOrderScope,
-    TransactionDraft, TransactionHistoryError,
+    EventPositionAndTimestamp, HistoryFormatAssumptions, InitialValue, KeyDataType,
+    LevelsRequiringSessionOrder, TransactionDraft, TransactionHistoryError, TransactionStepInput,
 };
 
 /// The limit on every count. The rest of the 32 bits is reserved for edge kinds and auxiliary graph nodes.
@@ -39,7 +39,7 @@ const MAX_HISTORY_ITEM_COUNT: usize = 1 << 27;
 
 /// A handle to a list that a transaction read. [`TransactionHistory::list_elements`] returns its elements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ReadListHandle {
+pub struct ObservedListHandle {
     key_id: u32,
     /// For a prefix of the spine, its length. Otherwise the offset in `divergent_list_elements` of its length, which its elements
     /// follow.
@@ -47,7 +47,7 @@ pub struct ReadListHandle {
     is_prefix_of_longest_read: bool,
 }
 
-impl ReadListHandle {
+impl ObservedListHandle {
     /// The list's length, if it is a prefix of its key's spine.
     pub fn len_if_prefix_of_longest(self) -> Option<u32> {
         self.is_prefix_of_longest_read.then_some(self.prefix_len_or_storage_offset)
@@ -62,7 +62,7 @@ pub enum ReadResult {
     /// A version of a register, which may be its [`TransactionHistory::initial_version`] version.
     Version(u32),
     /// The contents of a list.
-    List(ReadListHandle),
+    List(ObservedListHandle),
 }
 
 /// One step of a transaction: a micro-operation.
@@ -102,9 +102,9 @@ pub struct Transaction {
     /// The number of the process that ran it: see [`TransactionHistory::original_process_id`].
     pub process: u32,
     /// When the transaction was invoked, if known.
-    pub began: Option<EventPosition>,
+    pub began: Option<EventPositionAndTimestamp>,
     /// When the transaction completed, if known.
-    pub ended: Option<EventPosition>,
+    pub ended: Option<EventPositionAndTimestamp>,
     /// Whether it committed, aborted or is indeterminate.
     pub outcome: Outcome,
 }
@@ -119,14 +119,14 @@ struct KeyVersion {
 #[derive(Clone, Debug)]
 pub struct TransactionHistory {
     data_type: KeyDataType,
-    conventions: FormatConventions,
+    conventions: HistoryFormatAssumptions,
     transactions: Vec<Transaction>,
     /// The end of each transaction's range in `micro_ops`, which is also the start of the next one's.
     micro_op_end_offsets: Vec<u32>,
     micro_ops: Vec<MicroOp>,
     key_names: Vec<Value>,
     /// The initial version of each key.
-    initial_versions: Vec<u32>,
+    initial_version_by_key: Vec<u32>,
     version_table: Vec<KeyVersion>,
     longest_read_list_by_key: Vec<Vec<u32>>,
     divergent_list_elements: Vec<u32>,
@@ -136,11 +136,11 @@ pub struct TransactionHistory {
 }
 
 /// The first process ID that the reader assigns to processes that have no number in the file.
-pub(crate) const FIRST_UNNAMED_PROCESS_ID: u64 = 1 << 62;
+pub(crate) const FIRST_SYNTHETIC_PROCESS_ID: u64 = 1 << 62;
 
 impl TransactionHistory {
     /// An empty history.
-    pub fn new(data_type: KeyDataType, conventions: FormatConventions) -> Self {
+    pub fn new(data_type: KeyDataType, conventions: HistoryFormatAssumptions) -> Self {
         Self {
             data_type,
             conventions,
@@ -148,7 +148,7 @@ impl TransactionHistory {
             micro_op_end_offsets: Vec::new(),
             micro_ops: Vec::new(),
             key_names: Vec::new(),
-            initial_versions: Vec::new(),
+            initial_version_by_key: Vec::new(),
             version_table: Vec::new(),
             longest_read_list_by_key: Vec::new(),
             divergent_list_elements: Vec::new(),
@@ -163,7 +163,7 @@ impl TransactionHistory {
     }
 
     /// The conventions of the history's format.
-    pub fn conventions(&self) -> &FormatConventions {
+    pub fn conventions(&self) -> &HistoryFormatAssumptions {
         &self.conventions
     }
 
@@ -233,7 +233,7 @@ impl TransactionHistory {
     }
 
     /// The elements of a list as versions of its key, oldest first.
-    pub fn list_elements(&self, list: ReadListHandle) -> &[u32] {
+    pub fn list_elements(&self, list: ObservedListHandle) -> &[u32] {
         if list.is_prefix_of_longest_read {
             return &self.longest_read_list_by_key[list.key_id as usize]
                 [..list.prefix_len_or_storage_offset as usize];
@@ -256,7 +256,7 @@ impl TransactionHistory {
 
     /// The initial version of a key. Its value is `Nil` unless the conventions say otherwise.
     pub fn initial_version(&self, key: u32) -> u32 {
-        self.initial_versions[key as usize]
+        self.initial_version_by_key[key as usize]
     }
 
     /// The key of a version.
@@ -279,7 +279,7 @@ impl TransactionHistory {
         let number = self.original_process_id(process);
         match self.process_names.get(&number) {
             Some(name) => name.to_string(),
-            None if number >= FIRST_UNNAMED_PROCESS_ID => "an unnamed client".to_owned(),
+            None if number >= FIRST_SYNTHETIC_PROCESS_ID => "an unnamed client".to_owned(),
             None => format!("process {number}"),
         }
     }
@@ -302,7 +302,7 @@ impl TransactionHistory {
     }
 
     /// Stores a list that consists of the first `shared_prefix_len` elements of its key's spine, followed by `rest`.
-    fn store_list(&mut self, key_id: u32, shared_prefix_len: usize, rest: &[u32]) -> ReadListHandle {
+    fn store_list(&mut self, key_id: u32, shared_prefix_len: usize, rest: &[u32]) -> ObservedListHandle {
         let spine = &mut self.longest_read_list_by_key[key_id as usize];
         let length = shared_prefix_len + rest.len();
         if shared_prefix_len < spine.len() && !rest.is_empty() {
@@ -310,10 +310,14 @@ impl TransactionHistory {
             self.divergent_list_elements.push(length as u32);
             self.divergent_list_elements.extend_from_slice(&spine[..shared_prefix_len]);
             self.divergent_list_elements.extend_from_slice(rest);
-            return ReadListHandle { key_id, prefix_len_or_storage_offset, is_prefix_of_longest_read: false };
+            return ObservedListHandle {
+                key_id,
+                prefix_len_or_storage_offset,
+                is_prefix_of_longest_read: false,
+            };
         }
         spine.extend_from_slice(rest);
-        ReadListHandle {
+        ObservedListHandle {
             key_id,
             prefix_len_or_storage_offset: length as u32,
             is_prefix_of_longest_read: true,

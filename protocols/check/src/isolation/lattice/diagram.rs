@@ -199,7 +199,7 @@ impl LayeredLayout {
             let depth = self.vertices_by_layer.len();
             for step in 1..depth {
                 let row = if downwards { step } else { depth - 1 - step };
-                let positions = self.positions_in_layer();
+                let positions = self.position_in_layer_by_vertex();
                 let neighbours = if downwards { &self.neighbours_above } else { &self.neighbours_below };
                 // The mean position, scaled by 1000 to stay an integer.
                 let mean = |vertex: &Vertex| match neighbours[*vertex].len() as u32 {
@@ -221,7 +221,7 @@ impl LayeredLayout {
         self.vertices_by_layer = best.1;
     }
 
-    fn positions_in_layer(&self) -> Vec<u32> {
+    fn position_in_layer_by_vertex(&self) -> Vec<u32> {
         let mut positions = vec![0; self.layer_by_vertex.len()];
         for row in &self.vertices_by_layer {
             for (vertex, place) in row.iter().zip(0..) {
@@ -232,7 +232,7 @@ impl LayeredLayout {
     }
 
     fn crossing_count(&self) -> u32 {
-        let positions = self.positions_in_layer();
+        let positions = self.position_in_layer_by_vertex();
         let mut crossings = 0;
         for row in &self.vertices_by_layer {
             let segments: Vec<(u32, u32)> = row

@@ -16,7 +16,7 @@ pub(crate) use descriptions::guarantee_name_in_prose;
 pub use diagram::{ImplicationEdge, ModelHierarchyDiagram, PositionedModel};
 pub use models::{Model, ModelHistoryKind, PartitionAvailability};
 
-use super::history::{FormatConventions, SessionOrderScope};
+use super::history::{HistoryFormatAssumptions, LevelsRequiringSessionOrder};
 
 /// A set of models.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,14 +59,14 @@ impl ModelSet {
     }
 
     /// The models in the set that imply no other member.
-    pub fn weakest(self) -> ModelSet {
+    pub fn weakest_models(self) -> ModelSet {
         let implies_another =
             |model: Model| self.iter().any(|other| other != model && model.is_at_least_as_strong_as(other));
         self.iter().filter(|model| !implies_another(*model)).collect()
     }
 
     /// The models in the set that no other member implies.
-    pub fn strongest(self) -> ModelSet {
+    pub fn strongest_models(self) -> ModelSet {
         let is_implied =
             |model: Model| self.iter().any(|other| other != model && other.is_at_least_as_strong_as(model));
         self.iter().filter(|model| !is_implied(*model)).collect()
@@ -102,12 +102,12 @@ impl Model {
 
     /// The model that a guarantee's name refers to under the given conventions. If session order always applies, that
     /// is the model's strong session variant. *Causal* always includes session order.
-    pub fn from_guarantee_name(name: &str, conventions: &FormatConventions) -> Option<Model> {
+    pub fn from_guarantee_name(name: &str, conventions: &HistoryFormatAssumptions) -> Option<Model> {
         let model = Model::from_name(name)?;
         if model == Model::Causal {
             return Some(Model::StrongSessionCausal);
         }
-        if conventions.sessions == SessionOrderScope::OnlyStrongSessionLevels {
+        if conventions.sessions == LevelsRequiringSessionOrder::OnlyStrongSessionLevels {
             return Some(model);
         }
         Some(match model {
@@ -145,13 +145,13 @@ impl Anomaly {
     pub fn ruled_out_models(self) -> ModelSet {
         models_ruled_out_by(self, |model, anomaly| {
             model.anomalies_forbidden_by_elle().contains(&anomaly)
-                || model.anomalies_forbidden_beyond_elle().contains(&anomaly)
+                || model.forbidden_anomalies_elle_omits().contains(&anomaly)
                 || anomaly == Anomaly::NoValidVersionOrder(model)
         })
     }
 
     /// The subset of Elle's 36 models that this anomaly rules out according to Elle's table alone.
-    pub fn ruled_out_by_elle(self) -> ModelSet {
+    pub fn models_ruled_out_per_elle(self) -> ModelSet {
         models_ruled_out_by(self, |model, anomaly| {
             model.anomalies_forbidden_by_elle().contains(&anomaly)
                 || anomaly == Anomaly::NoValidVersionOrder(model)
@@ -273,8 +273,8 @@ mod tests {
             let mut words = line.split_whitespace();
             let anomaly = Anomaly::from_name(words.next().unwrap()).unwrap();
             let count: u32 = words.next().unwrap().parse().unwrap();
-            let broken = anomaly.ruled_out_by_elle();
-            let mut weakest: Vec<&str> = broken.weakest().iter().map(Model::name).collect();
+            let broken = anomaly.models_ruled_out_per_elle();
+            let mut weakest: Vec<&str> = broken.weakest_models().iter().map(Model::name).collect();
             weakest.sort_unstable();
             assert_eq!((broken.count(), weakest), (count, words.collect()), "{anomaly}");
         }
@@ -283,7 +283,7 @@ mod tests {
     #[test]
     fn our_table_extends_elles() {
         for anomaly in Anomaly::all() {
-            for model in anomaly.ruled_out_by_elle().iter() {
+            for model in anomaly.models_ruled_out_per_elle().iter() {
                 assert!(anomaly.ruled_out_models().contains(model), "{anomaly} {}", model.name());
             }
         }
@@ -324,7 +324,7 @@ mod tests {
             PartitionAvailability::Unavailable => Some(0),
             PartitionAvailability::StickyAvailable => Some(1),
             PartitionAvailability::TotallyAvailable => Some(2),
-            PartitionAvailability::NotStated => None,
+            PartitionAvailability::NotStatedInLiterature => None,
         };
         for model in Model::ALL {
             for implied in model.all_implied_models().iter() {
@@ -348,21 +348,24 @@ mod tests {
         }
         assert_eq!(
             Model::StrongReadCommitted.availability_under_partition(),
-            PartitionAvailability::NotStated
+            PartitionAvailability::NotStatedInLiterature
         );
     }
 
     #[test]
     fn a_guarantee_keeps_sessions_where_the_format_does() {
         let promised = |name, conventions| Model::from_guarantee_name(name, &conventions).map(Model::name);
-        assert_eq!(promised("serializable", FormatConventions::jepsen()), Some("serializable"));
-        assert_eq!(promised("serializable", FormatConventions::plume()), Some("strong-session-serializable"));
-        assert_eq!(promised("causal", FormatConventions::jepsen()), Some("strong-session-causal"));
+        assert_eq!(promised("serializable", HistoryFormatAssumptions::jepsen()), Some("serializable"));
         assert_eq!(
-            promised("read-committed", FormatConventions::awdit()),
+            promised("serializable", HistoryFormatAssumptions::for_plume_format()),
+            Some("strong-session-serializable")
+        );
+        assert_eq!(promised("causal", HistoryFormatAssumptions::jepsen()), Some("strong-session-causal"));
+        assert_eq!(
+            promised("read-committed", HistoryFormatAssumptions::for_awdit_format()),
             Some("strong-session-monotonic-atomic-view")
         );
-        assert_eq!(promised("PL-2+", FormatConventions::awdit()), Some("consistent-view"));
-        assert_eq!(promised("eventual", FormatConventions::awdit()), None);
+        assert_eq!(promised("PL-2+", HistoryFormatAssumptions::for_awdit_format()), Some("consistent-view"));
+        assert_eq!(promised("eventual", HistoryFormatAssumptions::for_awdit_format()), None);
     }
 }

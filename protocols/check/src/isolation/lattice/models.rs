@@ -6,7 +6,7 @@
 //! PolySI check. The last six are single-object guarantees from [`crate::names::Guarantee`]: the other two variants
 //! of causal consistency (Bouajjani, Enea, Guerraoui and Hamza 2017), and the recency guarantees (Lamport 1986;
 //! Bailis et al. 2012). Anomalies that the papers forbid but Elle does not are listed separately in
-//! [`Model::anomalies_forbidden_beyond_elle`].
+//! [`Model::forbidden_anomalies_elle_omits`].
 
 use serde::{Deserialize, Serialize};
 
@@ -201,7 +201,8 @@ pub enum PartitionAvailability {
     /// Unavailable: some nodes must stop serving requests.
     Unavailable,
     /// The sources do not say.
-    NotStated,
+    #[serde(rename = "not-stated")]
+    NotStatedInLiterature,
 }
 
 /// The kind of history that a model applies to.
@@ -211,7 +212,8 @@ pub enum ModelHistoryKind {
     /// Multi-step transactions.
     Transactions,
     /// Single operations on objects.
-    Operations,
+    #[serde(rename = "operations")]
+    SingleObjectOperations,
 }
 
 impl Model {
@@ -259,7 +261,7 @@ impl Model {
         match self {
             Linearizable | Sequential | Causal | WritesFollowReads | Pram | MonotonicReads
             | MonotonicWrites | ReadYourWrites | Regular | BoundedStaleness | NoLostWrite | Convergent
-            | WeakCausal | CausalConvergence => ModelHistoryKind::Operations,
+            | WeakCausal | CausalConvergence => ModelHistoryKind::SingleObjectOperations,
             _ => ModelHistoryKind::Transactions,
         }
     }
@@ -385,7 +387,7 @@ impl Model {
     }
 
     /// Further anomalies that the model's published definition forbids but Elle's table omits.
-    pub fn anomalies_forbidden_beyond_elle(self) -> Vec<Anomaly> {
+    pub fn forbidden_anomalies_elle_omits(self) -> Vec<Anomaly> {
         use Anomaly::*;
         use ExtraOrderingEdges::*;
         match self {
@@ -436,15 +438,15 @@ impl Model {
             || self
                 .all_implied_models()
                 .iter()
-                .any(|model| model.published_availability() == PartitionAvailability::Unavailable)
+                .any(|model| model.availability_stated_in_literature() == PartitionAvailability::Unavailable)
         {
             return PartitionAvailability::Unavailable;
         }
-        self.published_availability()
+        self.availability_stated_in_literature()
     }
 
     /// The availability that the sources state directly.
-    fn published_availability(self) -> PartitionAvailability {
+    fn availability_stated_in_literature(self) -> PartitionAvailability {
         match self {
             StrictSerializable | Serializable | RepeatableRead | CursorStability | SnapshotIsolation
             | Linearizable | Sequential | OneCopySerializable | Regular | BoundedStaleness => {
@@ -455,7 +457,7 @@ impl Model {
             }
             ReadUncommitted | ReadCommitted | MonotonicAtomicView | WritesFollowReads | MonotonicReads
             | MonotonicWrites | Convergent => PartitionAvailability::TotallyAvailable,
-            _ => PartitionAvailability::NotStated,
+            _ => PartitionAvailability::NotStatedInLiterature,
         }
     }
 }

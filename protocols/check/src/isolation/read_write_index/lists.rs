@@ -4,8 +4,8 @@
 //! analysed once per spine, and a prefix read needs only its length checked. Divergent lists are analysed element by
 //! element; each is evidence of [`Anomaly::IncompatibleOrder`] anyway.
 
-use super::super::evidence::{AnomalyFindings, AnomalyProof, ExpectedReadResult};
-use super::super::history::{MicroOp, ReadListHandle, ReadResult, TransactionHistory};
+use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
+use super::super::history::{MicroOp, ObservedListHandle, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
 
@@ -17,9 +17,9 @@ pub(super) struct LongestReadListSummaries {
     /// For each key, the index in its list of the first element that no transaction wrote.
     first_unwritten_index_by_key: Vec<u32>,
     /// For each key, the length of the longest prefix read, and its reader.
-    longest_prefix_and_reader_by_key: Vec<(u32, u32)>,
+    longest_read_len_and_reader: Vec<(u32, u32)>,
     /// The divergent reads, as (key, reader, index of the divergence).
-    divergent_reads: Vec<(u32, u32, u32)>,
+    divergences_as_key_reader_index: Vec<(u32, u32, u32)>,
 }
 
 impl ReadWriteIndexBuilder {
@@ -35,10 +35,10 @@ impl ReadWriteIndexBuilder {
             let version = *version;
             if self.index.list_index_by_version[version as usize] != NO_INDEX {
                 // A duplicate. The spine's order is unreliable from here on.
-                self.index.agreed_prefix_len_by_key[key as usize] =
-                    self.index.agreed_prefix_len_by_key[key as usize].min(index);
+                self.index.undisputed_list_prefix_lens[key as usize] =
+                    self.index.undisputed_list_prefix_lens[key as usize].min(index);
                 if !self.index.versions_written_repeatedly.contains(version) {
-                    let reader = || find_txn_reading_past(history, key, index);
+                    let reader = || find_reader_beyond_list_index(history, key, index);
                     findings.record(Anomaly::DuplicateElements, || AnomalyProof::Duplicate {
                         reader: reader(),
                         version,
@@ -58,7 +58,7 @@ impl ReadWriteIndexBuilder {
                     let prior = self.previous_append_by_version[version as usize];
                     if prior != NO_INDEX && self.index.list_index_by_version[prior as usize] == NO_INDEX {
                         findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::OutOfOrder {
-                            reader: find_txn_reading_past(history, key, index),
+                            reader: find_reader_beyond_list_index(history, key, index),
                             writer,
                             earlier: prior,
                             later: version,
@@ -72,7 +72,7 @@ impl ReadWriteIndexBuilder {
         }
         self.longest_read_list_summaries.first_aborted_index_by_key.push(failed);
         self.longest_read_list_summaries.first_unwritten_index_by_key.push(unwritten);
-        self.longest_read_list_summaries.longest_prefix_and_reader_by_key.push((0, NO_INDEX));
+        self.longest_read_list_summaries.longest_read_len_and_reader.push((0, NO_INDEX));
         if failed != NO_INDEX {
             self.check_dirty_update(history, findings, key, failed);
         }
@@ -91,7 +91,7 @@ impl ReadWriteIndexBuilder {
             Some(writer) => self.index.commit_status_by_txn[writer as usize] != CommitStatus::Aborted,
             None => false,
         };
-        let agreed = self.index.agreed_prefix_len_by_key[key as usize];
+        let agreed = self.index.undisputed_list_prefix_lens[key as usize];
         let Some(later) = (aborted_index + 1..agreed).find(|index| is_good(spine[*index as usize])) else {
             return;
         };
@@ -111,7 +111,7 @@ impl ReadWriteIndexBuilder {
             (self.index.unique_writer(version), self.index.unique_writer(later_version))
         {
             findings.record(Anomaly::DirtyUpdate, || AnomalyProof::DirtyUpdate {
-                reader: find_txn_reading_past(history, key, later),
+                reader: find_reader_beyond_list_index(history, key, later),
                 failed: aborted_index,
                 version,
                 by,
@@ -127,11 +127,11 @@ impl ReadWriteIndexBuilder {
         findings: &mut AnomalyFindings,
         step: u32,
         key: u32,
-        list: ReadListHandle,
+        list: ObservedListHandle,
     ) {
         let txn = self.current_item_in_pass;
         let elements = history.list_elements(list);
-        self.check_list_elements(history, findings, key, list);
+        self.check_list_for_anomalous_elements(history, findings, key, list);
         let before = *self.key_state_mut(key);
         let earlier = (before.last_read_micro_op != NO_INDEX)
             .then(|| list_read_at_step(history, txn, before.last_read_micro_op))
@@ -173,12 +173,12 @@ impl ReadWriteIndexBuilder {
     }
 
     /// Checks the elements of a list for aborted, unwritten, duplicate and future values.
-    fn check_list_elements(
+    fn check_list_for_anomalous_elements(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
         key: u32,
-        list: ReadListHandle,
+        list: ObservedListHandle,
     ) {
         let txn = self.current_item_in_pass;
         let elements = history.list_elements(list);
@@ -188,8 +188,7 @@ impl ReadWriteIndexBuilder {
             }
         };
         if let Some(length) = list.len_if_prefix_of_longest() {
-            let longest =
-                &mut self.longest_read_list_summaries.longest_prefix_and_reader_by_key[key as usize];
+            let longest = &mut self.longest_read_list_summaries.longest_read_len_and_reader[key as usize];
             if length > longest.0 {
                 *longest = (length, txn);
             }
@@ -208,8 +207,8 @@ impl ReadWriteIndexBuilder {
         }
         let spine = history.longest_read_list(key);
         let index = spine.iter().zip(elements).take_while(|(ours, theirs)| ours == theirs).count() as u32;
-        self.longest_read_list_summaries.divergent_reads.push((key, txn, index));
-        let agreed = &mut self.index.agreed_prefix_len_by_key[key as usize];
+        self.longest_read_list_summaries.divergences_as_key_reader_index.push((key, txn, index));
+        let agreed = &mut self.index.undisputed_list_prefix_lens[key as usize];
         *agreed = (*agreed).min(index);
         let mut sorted = elements.to_vec();
         sorted.sort_unstable();
@@ -253,9 +252,9 @@ impl ReadWriteIndexBuilder {
         history: &TransactionHistory,
         key: u32,
         elements: &[u32],
-        list: ReadListHandle,
-        earlier_read: Option<ReadListHandle>,
-    ) -> Option<ExpectedReadResult> {
+        list: ObservedListHandle,
+        earlier_read: Option<ObservedListHandle>,
+    ) -> Option<ReadExpectedWithinTransaction> {
         let state = *self.key_state_mut(key);
         let mut own = Vec::new();
         let mut number = if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_write_index };
@@ -266,7 +265,7 @@ impl ReadWriteIndexBuilder {
         }
         own.reverse();
         let Some(earlier_read) = earlier_read else {
-            return (!elements.ends_with(&own)).then_some(ExpectedReadResult::Ending(own));
+            return (!elements.ends_with(&own)).then_some(ReadExpectedWithinTransaction::Ending(own));
         };
         let base = history.list_elements(earlier_read);
         let both_on_spine =
@@ -274,14 +273,15 @@ impl ReadWriteIndexBuilder {
         let fits = elements.len() == base.len() + own.len()
             && (both_on_spine || elements.starts_with(base))
             && elements.ends_with(&own);
-        (!fits).then(|| ExpectedReadResult::List([base, &own].concat()))
+        (!fits).then(|| ReadExpectedWithinTransaction::List([base, &own].concat()))
     }
 
     /// After all reads, reports each divergent list as incompatible with a longer read of the spine.
     pub(super) fn report_divergent_lists(&mut self, findings: &mut AnomalyFindings) {
-        for (key, txn, index) in std::mem::take(&mut self.longest_read_list_summaries.divergent_reads) {
-            let (length, other) =
-                self.longest_read_list_summaries.longest_prefix_and_reader_by_key[key as usize];
+        for (key, txn, index) in
+            std::mem::take(&mut self.longest_read_list_summaries.divergences_as_key_reader_index)
+        {
+            let (length, other) = self.longest_read_list_summaries.longest_read_len_and_reader[key as usize];
             if other != NO_INDEX && length > index {
                 let (first, second) = (other.min(txn), other.max(txn));
                 findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::Incompatible {
@@ -295,7 +295,7 @@ impl ReadWriteIndexBuilder {
         // Reads beyond the agreed prefix have no usable length.
         for read in &mut self.index.external_reads {
             if read.observed_list_len != NO_INDEX
-                && read.observed_list_len > self.index.agreed_prefix_len_by_key[read.key_id as usize]
+                && read.observed_list_len > self.index.undisputed_list_prefix_lens[read.key_id as usize]
             {
                 read.observed_list_len = NO_INDEX;
             }
@@ -304,7 +304,7 @@ impl ReadWriteIndexBuilder {
 }
 
 /// Finds a transaction that read the spine of `key` beyond index `index`.
-fn find_txn_reading_past(history: &TransactionHistory, key: u32, index: u32) -> u32 {
+fn find_reader_beyond_list_index(history: &TransactionHistory, key: u32, index: u32) -> u32 {
     let saw = |txn: &u32| {
         history.micro_ops(*txn).any(|mop| match mop {
             MicroOp::Read { key: read, seen: ReadResult::List(list) } => {
@@ -317,7 +317,7 @@ fn find_txn_reading_past(history: &TransactionHistory, key: u32, index: u32) -> 
 }
 
 /// The list that a step of a transaction read.
-fn list_read_at_step(history: &TransactionHistory, txn: u32, step: u32) -> Option<ReadListHandle> {
+fn list_read_at_step(history: &TransactionHistory, txn: u32, step: u32) -> Option<ObservedListHandle> {
     match history.micro_op(history.micro_op_range(txn).start + step) {
         MicroOp::Read { seen: ReadResult::List(list), .. } => Some(list),
         _ => None,

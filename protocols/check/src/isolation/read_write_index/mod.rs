@@ -13,7 +13,7 @@
 //!
 //! # Values written more than once
 //! A read is ambiguous if several non-aborted transactions wrote its version. Such reads yield no facts and set
-//! [`ReadWriteIndex::ambiguous_read_version`]. Any violation found is still real, but no model can be shown to hold.
+//! [`ReadWriteIndex::read_version_with_multiple_writers`]. Any violation found is still real, but no model can be shown to hold.
 
 mod lists;
 mod registers;
@@ -36,9 +36,9 @@ pub(crate) enum CommitStatus {
     /// The transaction committed, and its client received the acknowledgement.
     Acknowledged,
     /// The transaction's outcome is unknown, but its writes were read, so it committed. Its own reads are unknown.
-    IndeterminateObserved,
+    IndeterminateWithObservedWrites,
     /// The transaction's outcome is unknown, and none of its writes was read.
-    IndeterminateUnobserved,
+    IndeterminateWithoutObservedWrites,
     /// The transaction aborted.
     Aborted,
 }
@@ -91,9 +91,9 @@ pub(crate) struct ReadWriteIndex {
     /// For lists, each version's index in its key's spine: the list that the other reads are compared with.
     list_index_by_version: Vec<u32>,
     /// For lists, the length of each spine's prefix that all reads agree on.
-    agreed_prefix_len_by_key: Vec<u32>,
+    undisputed_list_prefix_lens: Vec<u32>,
     /// A version that was read and has several writers, if there is one.
-    pub(crate) ambiguous_read_version: Option<u32>,
+    pub(crate) read_version_with_multiple_writers: Option<u32>,
 }
 
 impl ReadWriteIndex {
@@ -110,7 +110,7 @@ impl ReadWriteIndex {
                 .map(|txn| match history.outcome_of(txn) {
                     Outcome::Ok => CommitStatus::Acknowledged,
                     Outcome::Failed => CommitStatus::Aborted,
-                    Outcome::Pending | Outcome::Unknown => CommitStatus::IndeterminateUnobserved,
+                    Outcome::Pending | Outcome::Unknown => CommitStatus::IndeterminateWithoutObservedWrites,
                 })
                 .collect(),
             writer_by_version: vec![NO_INDEX; versions],
@@ -122,12 +122,12 @@ impl ReadWriteIndex {
             write_offsets_by_txn: Vec::with_capacity(transactions + 1),
             final_writes: Vec::new(),
             list_index_by_version: vec![NO_INDEX; if is_list { versions } else { 0 }],
-            agreed_prefix_len_by_key: if is_list {
+            undisputed_list_prefix_lens: if is_list {
                 (0..history.key_count()).map(|key| history.longest_read_list(key).len() as u32).collect()
             } else {
                 Vec::new()
             },
-            ambiguous_read_version: None,
+            read_version_with_multiple_writers: None,
         }
     }
 
@@ -135,12 +135,12 @@ impl ReadWriteIndex {
     pub(crate) fn is_committed(&self, txn: u32) -> bool {
         matches!(
             self.commit_status_by_txn[txn as usize],
-            CommitStatus::Acknowledged | CommitStatus::IndeterminateObserved
+            CommitStatus::Acknowledged | CommitStatus::IndeterminateWithObservedWrites
         )
     }
 
     /// Whether the transaction's commit was acknowledged.
-    pub(crate) fn is_acknowledged(&self, txn: u32) -> bool {
+    pub(crate) fn is_commit_acknowledged(&self, txn: u32) -> bool {
         self.commit_status_by_txn[txn as usize] == CommitStatus::Acknowledged
     }
 
@@ -174,7 +174,7 @@ impl ReadWriteIndex {
     }
 
     /// The external reads of the current transaction so far, latest first.
-    fn current_txn_reads(&self) -> impl Iterator<Item = &ExternalRead> {
+    fn current_txn_external_reads(&self) -> impl Iterator<Item = &ExternalRead> {
         let start = self.read_offsets_by_txn.last().copied().unwrap_or(0);
         self.external_reads[start as usize..].iter().rev()
     }
@@ -219,16 +219,16 @@ impl ReadWriteIndex {
     /// A version's index in its list, if it is within the agreed prefix.
     pub(crate) fn version_index_in_list(&self, key: u32, version: u32) -> Option<u32> {
         Some(self.list_index_by_version[version as usize])
-            .filter(|index| *index < self.agreed_prefix_len_by_key[key as usize])
+            .filter(|index| *index < self.undisputed_list_prefix_lens[key as usize])
     }
 
     /// The length of the prefix of a key's list that all reads agree on.
     pub(crate) fn agreed_prefix_len(&self, key: u32) -> u32 {
-        self.agreed_prefix_len_by_key[key as usize]
+        self.undisputed_list_prefix_lens[key as usize]
     }
 
     fn record_ambiguous_version(&mut self, version: u32) {
-        self.ambiguous_read_version.get_or_insert(version);
+        self.read_version_with_multiple_writers.get_or_insert(version);
     }
 }
 
@@ -256,7 +256,7 @@ impl BitSet {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum IndexingPass {
+enum ReadWriteIndexingPass {
     IndexWriters,
     ScanLongestReadLists,
     CollectReads,
@@ -301,7 +301,7 @@ impl TxnKeyState {
 #[derive(Clone, Debug)]
 pub(crate) struct ReadWriteIndexBuilder {
     index: ReadWriteIndex,
-    pass: IndexingPass,
+    current_pass: ReadWriteIndexingPass,
     current_item_in_pass: u32,
     key_states: Vec<TxnKeyState>,
     /// For lists, the current transaction's appends, each linked to its previous append to the same key.
@@ -318,7 +318,7 @@ impl ReadWriteIndexBuilder {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
             index: ReadWriteIndex::new(history),
-            pass: IndexingPass::IndexWriters,
+            current_pass: ReadWriteIndexingPass::IndexWriters,
             current_item_in_pass: 0,
             key_states: vec![TxnKeyState::UNTOUCHED; history.key_count() as usize],
             current_txn_appends: Vec::new(),
@@ -331,21 +331,21 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// The facts, once [`Self::advance`] has returned true.
+    /// The facts, once [`Self::advance_and_check_complete`] has returned true.
     pub(crate) fn into_index(self) -> ReadWriteIndex {
         self.index
     }
 
     /// Runs for about `steps_left` steps. Returns true once the facts are complete.
-    pub(crate) fn advance(
+    pub(crate) fn advance_and_check_complete(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.pass != IndexingPass::Done {
+        while *steps_left > 0 && self.current_pass != ReadWriteIndexingPass::Done {
             let is_list = history.data_type() == KeyDataType::Lists;
-            let end = if self.pass == IndexingPass::ScanLongestReadLists {
+            let end = if self.current_pass == ReadWriteIndexingPass::ScanLongestReadLists {
                 history.key_count()
             } else {
                 history.len()
@@ -353,40 +353,44 @@ impl ReadWriteIndexBuilder {
             if self.current_item_in_pass == end {
                 self.current_item_in_pass = 0;
                 self.key_states.fill(TxnKeyState::UNTOUCHED);
-                self.pass = match self.pass {
-                    IndexingPass::IndexWriters if is_list => IndexingPass::ScanLongestReadLists,
-                    IndexingPass::IndexWriters | IndexingPass::ScanLongestReadLists => {
-                        IndexingPass::CollectReads
+                self.current_pass = match self.current_pass {
+                    ReadWriteIndexingPass::IndexWriters if is_list => {
+                        ReadWriteIndexingPass::ScanLongestReadLists
                     }
-                    IndexingPass::CollectReads => {
+                    ReadWriteIndexingPass::IndexWriters | ReadWriteIndexingPass::ScanLongestReadLists => {
+                        ReadWriteIndexingPass::CollectReads
+                    }
+                    ReadWriteIndexingPass::CollectReads => {
                         self.index.read_offsets_by_txn.push(self.index.external_reads.len() as u32);
                         self.report_divergent_lists(findings);
-                        IndexingPass::CollectFinalWrites
+                        ReadWriteIndexingPass::CollectFinalWrites
                     }
-                    IndexingPass::CollectFinalWrites | IndexingPass::Done => {
+                    ReadWriteIndexingPass::CollectFinalWrites | ReadWriteIndexingPass::Done => {
                         self.index.write_offsets_by_txn.push(self.index.final_writes.len() as u32);
-                        IndexingPass::Done
+                        ReadWriteIndexingPass::Done
                     }
                 };
                 continue;
             }
-            let cost = match self.pass {
-                IndexingPass::ScanLongestReadLists => {
+            let cost = match self.current_pass {
+                ReadWriteIndexingPass::ScanLongestReadLists => {
                     history.longest_read_list(self.current_item_in_pass).len() as u64
                 }
                 _ => history.micro_op_range(self.current_item_in_pass).len() as u64,
             };
             *steps_left = steps_left.saturating_sub(cost + 1);
-            match self.pass {
-                IndexingPass::IndexWriters => self.index_version_writers(history),
-                IndexingPass::ScanLongestReadLists => self.scan_longest_read_list(history, findings),
-                IndexingPass::CollectReads => self.collect_external_reads(history, findings, is_list),
-                IndexingPass::CollectFinalWrites => self.collect_final_writes(history),
-                IndexingPass::Done => {}
+            match self.current_pass {
+                ReadWriteIndexingPass::IndexWriters => self.index_version_writers(history),
+                ReadWriteIndexingPass::ScanLongestReadLists => self.scan_longest_read_list(history, findings),
+                ReadWriteIndexingPass::CollectReads => {
+                    self.collect_external_reads(history, findings, is_list)
+                }
+                ReadWriteIndexingPass::CollectFinalWrites => self.collect_final_writes(history),
+                ReadWriteIndexingPass::Done => {}
             }
             self.current_item_in_pass += 1;
         }
-        self.pass == IndexingPass::Done
+        self.current_pass == ReadWriteIndexingPass::Done
     }
 
     fn key_state_mut(&mut self, key: u32) -> &mut TxnKeyState {
@@ -446,7 +450,7 @@ impl ReadWriteIndexBuilder {
         for (mop, step) in history.micro_ops(self.current_item_in_pass).zip(0_u32..) {
             match mop {
                 MicroOp::Append { key, version } | MicroOp::Write { key, version } => {
-                    self.process_own_write(key, version, findings);
+                    self.process_write_by_current_txn(key, version, findings);
                 }
                 MicroOp::Read { key, seen: ReadResult::Unknown } => {
                     self.key_state_mut(key);
@@ -463,7 +467,7 @@ impl ReadWriteIndexBuilder {
     }
 
     /// Processes a write by the current transaction.
-    fn process_own_write(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
+    fn process_write_by_current_txn(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
         let txn = self.current_item_in_pass;
         let number = self.current_txn_appends.len() as u32;
         let state = self.key_state_mut(key);
@@ -509,8 +513,8 @@ impl ReadWriteIndexBuilder {
     fn mark_writer_committed(&mut self, version: u32) {
         if let Some(writer) = self.index.unique_writer(version) {
             let status = &mut self.index.commit_status_by_txn[writer as usize];
-            if *status == CommitStatus::IndeterminateUnobserved {
-                *status = CommitStatus::IndeterminateObserved;
+            if *status == CommitStatus::IndeterminateWithoutObservedWrites {
+                *status = CommitStatus::IndeterminateWithObservedWrites;
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Gathers facts and anomalies from register reads.
 
-use super::super::evidence::{AnomalyFindings, AnomalyProof, ExpectedReadResult};
+use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
 use super::super::history::{InitialValue, MicroOp, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
@@ -21,27 +21,31 @@ impl ReadWriteIndexBuilder {
         if state.has_written {
             let own = state.last_written_version;
             if own != version {
-                let expected = ExpectedReadResult::Version(own);
+                let expected = ReadExpectedWithinTransaction::Version(own);
                 findings.record(Anomaly::Internal, || AnomalyProof::Internal {
                     transaction: txn,
                     step,
                     expected,
                 });
-                self.check_version_source(history, findings, key, version);
+                self.validate_and_is_external_read(history, findings, key, version);
             }
             return;
         }
         let earlier = (earlier != NO_INDEX).then(|| version_read_at_step(history, txn, earlier)).flatten();
         if earlier == Some(version) {
             // This version was already checked, but the reads in between may forbid reading it again.
-            if self.index.current_txn_reads().any(|read| (read.key_id, read.version_id) == (key, version)) {
+            if self
+                .index
+                .current_txn_external_reads()
+                .any(|read| (read.key_id, read.version_id) == (key, version))
+            {
                 self.push_external_read(key, version, NO_INDEX);
             }
             return;
         }
-        let is_external = self.check_version_source(history, findings, key, version);
+        let is_external = self.validate_and_is_external_read(history, findings, key, version);
         if let Some(first) = earlier {
-            let expected = ExpectedReadResult::Version(first);
+            let expected = ReadExpectedWithinTransaction::Version(first);
             findings.record(Anomaly::Internal, || AnomalyProof::Internal {
                 transaction: txn,
                 step,
@@ -61,7 +65,7 @@ impl ReadWriteIndexBuilder {
     }
 
     /// Checks a version's origin for anomalies. Returns true if reading it counts as an external read.
-    fn check_version_source(
+    fn validate_and_is_external_read(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,

@@ -93,19 +93,19 @@ impl TargetIsolationLevel {
 
 /// The numbering of the event graph's nodes: each transaction's events, followed by the auxiliary nodes.
 #[derive(Clone, Copy, Debug)]
-struct TxnEventNumbering {
+struct EventGraphNodeNumbering {
     target_level: TargetIsolationLevel,
     transaction_count: u32,
 }
 
-impl TxnEventNumbering {
+impl EventGraphNodeNumbering {
     /// A transaction's snapshot event.
     fn snapshot_event_of(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction } else { transaction }
     }
 
     /// A transaction's commit event.
-    fn commit_event_of(self, transaction: u32) -> u32 {
+    fn commit_event_index(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction + 1 } else { transaction }
     }
 
@@ -123,18 +123,18 @@ impl TxnEventNumbering {
     }
 
     /// The two events that a dependency connects.
-    fn events_for_dependency(self, from: u32, kind: EdgeKind, to: u32) -> (u32, u32) {
+    fn dependency_endpoint_events(self, from: u32, kind: EdgeKind, to: u32) -> (u32, u32) {
         let leaves = if kind == EdgeKind::ReadWrite {
             self.snapshot_event_of(from)
         } else {
-            self.commit_event_of(from)
+            self.commit_event_index(from)
         };
         let enters = match kind {
-            EdgeKind::ReadWrite => self.commit_event_of(to),
+            EdgeKind::ReadWrite => self.commit_event_index(to),
             EdgeKind::WriteWrite | EdgeKind::InferredCommitOrder
                 if self.target_level == TargetIsolationLevel::PrefixConsistency =>
             {
-                self.commit_event_of(to)
+                self.commit_event_index(to)
             }
             _ => self.snapshot_event_of(to),
         };
@@ -143,7 +143,7 @@ impl TxnEventNumbering {
 
     /// Builds the event graph from the dependency graph. Auxiliary nodes before `first_real_time_node` carry anti-dependencies,
     /// and the rest carry real-time order.
-    fn build_event_graph(
+    fn event_graph_from_dependencies(
         self,
         dependencies: &Graph,
         first_real_time_node: u32,
@@ -163,10 +163,12 @@ impl TxnEventNumbering {
             }
             let (is_from, is_to) = (from < self.transaction_count, to < self.transaction_count);
             let (leaves, enters) = match (is_from, is_to) {
-                (true, true) => self.events_for_dependency(from, kind, to),
+                (true, true) => self.dependency_endpoint_events(from, kind, to),
                 (true, false) if kind == EdgeKind::ReadWrite => (self.snapshot_event_of(from), auxiliary(to)),
-                (true, false) => (self.commit_event_of(from), auxiliary(to)),
-                (false, true) if from < first_real_time_node => (auxiliary(from), self.commit_event_of(to)),
+                (true, false) => (self.commit_event_index(from), auxiliary(to)),
+                (false, true) if from < first_real_time_node => {
+                    (auxiliary(from), self.commit_event_index(to))
+                }
                 (false, true) => (auxiliary(from), self.snapshot_event_of(to)),
                 (false, false) => (auxiliary(from), auxiliary(to)),
             };
@@ -177,7 +179,7 @@ impl TxnEventNumbering {
                 edges.push(
                     self.snapshot_event_of(transaction),
                     EdgeKind::ContinuesFromAuxiliaryNode,
-                    self.commit_event_of(transaction),
+                    self.commit_event_index(transaction),
                 );
             }
         }
@@ -191,23 +193,23 @@ struct WriteOrderChoice {
     first_writer: u32,
     second_writer: u32,
     /// A key that both wrote.
-    shared_key: u32,
+    key_written_by_both: u32,
 }
 
-/// A polygraph constraint: if writer `observed_writer` precedes writer `other_writer`, then so must `reader`.
+/// A polygraph constraint: if writer `writer_of_version_read` precedes writer `other_writer`, then so must `reader`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct PolygraphConstraint {
     reader: u32,
     key_id: u32,
     /// The writer of the version that was read, or [`NO_INDEX`] for the initial version.
-    observed_writer: u32,
+    writer_of_version_read: u32,
     other_writer: u32,
 }
 
 /// A resumable search for a version order that satisfies one level.
 #[derive(Clone, Debug)]
 pub(crate) struct VersionOrderSearch {
-    event_numbering: TxnEventNumbering,
+    event_numbering: EventGraphNodeNumbering,
     solver: AcyclicitySolver,
     /// The solver's variables: pairs of writers, lower number first, each with a key that both wrote.
     shared_key_by_writer_pair: InternMap<(u32, u32), u32>,
@@ -216,15 +218,15 @@ pub(crate) struct VersionOrderSearch {
     writers_by_key: JaggedArray,
     /// The result once decided: the witness order, in which transactions appear twice if they have snapshots, or
     /// `None` if there is none.
-    result_if_finished: Option<Option<Vec<u32>>>,
+    witness_order_once_decided: Option<Option<Vec<u32>>>,
     /// Progress in checking the candidate order: counts the keys checked so far, and then the readers.
-    candidate_check_cursor: u32,
+    checked_key_and_reader_count: u32,
     /// The conflicts between the candidate order and the history found so far.
     conflicts: Vec<VersionOrderConflict>,
 }
 
 /// The version-order choices along a path, as (key, earlier writer, later writer).
-type WriteOrderChoicePath = Vec<(u32, u32, u32)>;
+type ChosenWriteOrders = Vec<(u32, u32, u32)>;
 
 /// A conflict between the candidate order and the history.
 #[derive(Clone, Debug)]
@@ -235,7 +237,7 @@ enum VersionOrderConflict {
     OverlappingWriters { key_id: u32, first_writer: u32, second_writer: u32 },
     /// For parallel snapshot isolation: a reader missed a writer that precedes it through these version-order
     /// choices.
-    MissedPrecedingWriter(PolygraphConstraint, WriteOrderChoicePath),
+    ReaderMissedPrecedingWriter(PolygraphConstraint, ChosenWriteOrders),
 }
 
 impl VersionOrderSearch {
@@ -249,8 +251,8 @@ impl VersionOrderSearch {
         target_level: TargetIsolationLevel,
         order: ExtraOrderingEdges,
     ) -> Result<Self, Vec<(EdgeKind, u32)>> {
-        let event_numbering = TxnEventNumbering { target_level, transaction_count: history.len() };
-        let graph = event_numbering.build_event_graph(dependencies, first_real_time_node, order);
+        let event_numbering = EventGraphNodeNumbering { target_level, transaction_count: history.len() };
+        let graph = event_numbering.event_graph_from_dependencies(dependencies, first_real_time_node, order);
         let keys = initial_event_sort_keys(history, event_numbering);
         let Some(sorted) = graph.topological_order_by(|event| keys.get(event as usize).copied().unwrap_or(0))
         else {
@@ -262,8 +264,8 @@ impl VersionOrderSearch {
             shared_key_by_writer_pair: InternMap::default(),
             read_constraints: Default::default(),
             writers_by_key: facts.writers_by_key(history),
-            result_if_finished: None,
-            candidate_check_cursor: 0,
+            witness_order_once_decided: None,
+            checked_key_and_reader_count: 0,
             conflicts: Vec::new(),
         })
     }
@@ -275,7 +277,7 @@ impl VersionOrderSearch {
 
     /// `None` while the search is running, and then the order that it found, if any.
     pub(crate) fn result_if_finished(&self) -> Option<&Option<Vec<u32>>> {
-        self.result_if_finished.as_ref()
+        self.witness_order_once_decided.as_ref()
     }
 
     /// Runs for about `steps_left` steps. Returns true once decided.
@@ -285,39 +287,40 @@ impl VersionOrderSearch {
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.result_if_finished.is_none() {
+        while *steps_left > 0 && self.witness_order_once_decided.is_none() {
             match self.solver.step(steps_left) {
                 SolverStatus::Running => {}
-                SolverStatus::Unsatisfiable => self.result_if_finished = Some(None),
-                SolverStatus::Satisfied if self.candidate_check_cursor < history.key_count() => {
+                SolverStatus::Unsatisfiable => self.witness_order_once_decided = Some(None),
+                SolverStatus::Satisfied if self.checked_key_and_reader_count < history.key_count() => {
                     self.check_next_key_writers(steps_left)
                 }
                 SolverStatus::Satisfied
-                    if self.candidate_check_cursor < history.key_count() + history.len() =>
+                    if self.checked_key_and_reader_count < history.key_count() + history.len() =>
                 {
-                    let reader = self.candidate_check_cursor - history.key_count();
-                    self.candidate_check_cursor += 1;
-                    self.detect_read_conflicts(facts, reader, steps_left);
+                    let reader = self.checked_key_and_reader_count - history.key_count();
+                    self.checked_key_and_reader_count += 1;
+                    self.check_reads_against_candidate_order(facts, reader, steps_left);
                 }
-                SolverStatus::Satisfied => self.finish_candidate_order(steps_left),
+                SolverStatus::Satisfied => self.accept_order_or_add_constraints(steps_left),
             }
         }
-        self.result_if_finished.is_some()
+        self.witness_order_once_decided.is_some()
     }
 
     /// Sorts the next key's writers by the candidate order, and records any that overlap.
     fn check_next_key_writers(&mut self, steps_left: &mut u64) {
-        let Self { writers_by_key, solver, event_numbering, conflicts, candidate_check_cursor, .. } = self;
-        let key_id = *candidate_check_cursor;
-        *candidate_check_cursor += 1;
+        let Self { writers_by_key, solver, event_numbering, conflicts, checked_key_and_reader_count, .. } =
+            self;
+        let key_id = *checked_key_and_reader_count;
+        *checked_key_and_reader_count += 1;
         let position = |event: u32| solver.topological_order.position(event);
         let row = writers_by_key.row_mut(key_id);
-        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_of(*writer)));
+        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_index(*writer)));
         *steps_left = steps_left.saturating_sub(1 + row.len() as u64);
         if event_numbering.target_level == TargetIsolationLevel::SnapshotIsolation {
             let overlap = |pair: &&[u32]| {
                 position(event_numbering.snapshot_event_of(pair[1]))
-                    < position(event_numbering.commit_event_of(pair[0]))
+                    < position(event_numbering.commit_event_index(pair[0]))
             };
             conflicts.extend(row.windows(2).filter(overlap).map(|pair| {
                 VersionOrderConflict::OverlappingWriters {
@@ -330,7 +333,12 @@ impl VersionOrderSearch {
     }
 
     /// Checks a transaction's reads against the candidate order.
-    fn detect_read_conflicts(&mut self, facts: &ReadWriteIndex, reader: u32, steps_left: &mut u64) {
+    fn check_reads_against_candidate_order(
+        &mut self,
+        facts: &ReadWriteIndex,
+        reader: u32,
+        steps_left: &mut u64,
+    ) {
         for read in facts.external_reads(reader) {
             *steps_left = steps_left.saturating_sub(1);
             if facts.version_source(read.key_id, read.version_id) == VersionSource::Ambiguous {
@@ -339,11 +347,11 @@ impl VersionOrderSearch {
             let read = PolygraphConstraint {
                 reader,
                 key_id: read.key_id,
-                observed_writer: writer_of_read(facts, read),
+                writer_of_version_read: writer_of_read(facts, read),
                 other_writer: NO_INDEX,
             };
             if self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation {
-                self.check_parallel_snapshot_read(facts, read, steps_left);
+                self.check_read_missed_preceding_writer(facts, read, steps_left);
             } else {
                 self.detect_read_conflict(read);
             }
@@ -356,16 +364,16 @@ impl VersionOrderSearch {
         let snapshot = position(self.event_numbering.snapshot_event_of(read.reader));
         let writers = self.writers_by_key.row(read.key_id);
         let count = writers
-            .partition_point(|writer| position(self.event_numbering.commit_event_of(*writer)) < snapshot);
+            .partition_point(|writer| position(self.event_numbering.commit_event_index(*writer)) < snapshot);
         let last = writers[..count].iter().rev().find(|writer| **writer != read.reader).copied();
-        if let Some(other_writer) = last.filter(|last| *last != read.observed_writer) {
+        if let Some(other_writer) = last.filter(|last| *last != read.writer_of_version_read) {
             self.conflicts
                 .push(VersionOrderConflict::WrongVersionRead(PolygraphConstraint { other_writer, ..read }));
         }
     }
 
     /// Records a conflict if the reader missed a writer that precedes it, given the candidate version order.
-    fn check_parallel_snapshot_read(
+    fn check_read_missed_preceding_writer(
         &mut self,
         facts: &ReadWriteIndex,
         read: PolygraphConstraint,
@@ -374,10 +382,10 @@ impl VersionOrderSearch {
         let position = |node| self.solver.topological_order.position(node);
         let writers = self.writers_by_key.row(read.key_id);
         // The writers of the key between the observed writer and the reader.
-        let from = if read.observed_writer == NO_INDEX {
+        let from = if read.writer_of_version_read == NO_INDEX {
             0
         } else {
-            writers.partition_point(|writer| position(*writer) <= position(read.observed_writer))
+            writers.partition_point(|writer| position(*writer) <= position(read.writer_of_version_read))
         };
         let to = writers.partition_point(|writer| position(*writer) < position(read.reader));
         if from >= to {
@@ -388,7 +396,7 @@ impl VersionOrderSearch {
         else {
             return;
         };
-        self.conflicts.push(VersionOrderConflict::MissedPrecedingWriter(
+        self.conflicts.push(VersionOrderConflict::ReaderMissedPrecedingWriter(
             PolygraphConstraint { other_writer, ..read },
             path,
         ));
@@ -402,7 +410,7 @@ impl VersionOrderSearch {
         read: PolygraphConstraint,
         min_position: u32,
         steps_left: &mut u64,
-    ) -> Option<(u32, WriteOrderChoicePath)> {
+    ) -> Option<(u32, ChosenWriteOrders)> {
         let position = |node: u32| self.solver.topological_order.position(node);
         let mut parents: std::collections::BTreeMap<u32, (u32, u32)> = Default::default();
         let mut queue = std::collections::VecDeque::from([read.reader]);
@@ -422,7 +430,11 @@ impl VersionOrderSearch {
                 }
                 return Some((node, path));
             }
-            let known = self.solver.topological_order.fixed_predecessors(node).map(|from| (from, NO_INDEX));
+            let known = self
+                .solver
+                .topological_order
+                .predecessors_over_unconditional_edges(node)
+                .map(|from| (from, NO_INDEX));
             let writes = if is_transaction { facts.final_writes(node) } else { &[] };
             let versions = writes.iter().filter_map(|write| {
                 let writers = self.writers_by_key.row(write.key_id);
@@ -441,11 +453,11 @@ impl VersionOrderSearch {
     }
 
     /// Finishes checking a candidate order: accepts it, or turns its conflicts into constraints.
-    fn finish_candidate_order(&mut self, steps_left: &mut u64) {
-        self.candidate_check_cursor = 0;
+    fn accept_order_or_add_constraints(&mut self, steps_left: &mut u64) {
+        self.checked_key_and_reader_count = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
         if conflicts.is_empty() {
-            self.result_if_finished = Some(Some(self.witness_order()));
+            self.witness_order_once_decided = Some(Some(self.witness_order()));
             return;
         }
         self.solver.restart();
@@ -457,8 +469,8 @@ impl VersionOrderSearch {
                 VersionOrderConflict::WrongVersionRead(constraint) => {
                     self.add_read_constraint(constraint, steps_left)
                 }
-                VersionOrderConflict::MissedPrecedingWriter(constraint, path) => {
-                    self.forbid_choice_path(constraint, &path, steps_left)
+                VersionOrderConflict::ReaderMissedPrecedingWriter(constraint, path) => {
+                    self.add_clause_forbidding_choices(constraint, &path, steps_left)
                 }
             }
         }
@@ -479,11 +491,15 @@ impl VersionOrderSearch {
         let variable = entry.index() as u32;
         if let Entry::Vacant(entry) = entry {
             entry.insert(key);
-            solver
-                .add_variable((event_numbering.commit_event_of(low), event_numbering.commit_event_of(high)));
-            let (from, to) = event_numbering.events_for_dependency(low, EdgeKind::InferredCommitOrder, high);
+            solver.add_variable((
+                event_numbering.commit_event_index(low),
+                event_numbering.commit_event_index(high),
+            ));
+            let (from, to) =
+                event_numbering.dependency_endpoint_events(low, EdgeKind::InferredCommitOrder, high);
             solver.add_edge(2 * variable, from, to, steps_left);
-            let (from, to) = event_numbering.events_for_dependency(high, EdgeKind::InferredCommitOrder, low);
+            let (from, to) =
+                event_numbering.dependency_endpoint_events(high, EdgeKind::InferredCommitOrder, low);
             solver.add_edge(2 * variable + 1, from, to, steps_left);
         }
         2 * variable + u32::from(first != low)
@@ -492,18 +508,18 @@ impl VersionOrderSearch {
     /// Adds a polygraph constraint to the solver.
     fn add_read_constraint(&mut self, constraint: PolygraphConstraint, steps_left: &mut u64) {
         // Readers of the initial version already have fixed edges to all writers, so they cannot conflict.
-        debug_assert_ne!(constraint.observed_writer, NO_INDEX);
-        if constraint.observed_writer == NO_INDEX {
+        debug_assert_ne!(constraint.writer_of_version_read, NO_INDEX);
+        if constraint.writer_of_version_read == NO_INDEX {
             return;
         }
         let literal = self.literal_for_write_order(
             constraint.key_id,
-            constraint.observed_writer,
+            constraint.writer_of_version_read,
             constraint.other_writer,
             steps_left,
         );
         if self.read_constraints.insert(constraint) {
-            let (from, to) = self.event_numbering.events_for_dependency(
+            let (from, to) = self.event_numbering.dependency_endpoint_events(
                 constraint.reader,
                 EdgeKind::ReadWrite,
                 constraint.other_writer,
@@ -513,18 +529,18 @@ impl VersionOrderSearch {
     }
 
     /// For parallel snapshot isolation: adds a clause that forbids this combination of choices.
-    fn forbid_choice_path(
+    fn add_clause_forbidding_choices(
         &mut self,
         constraint: PolygraphConstraint,
         path: &[(u32, u32, u32)],
         steps_left: &mut u64,
     ) {
         let mut clause = Vec::new();
-        if constraint.observed_writer != NO_INDEX {
+        if constraint.writer_of_version_read != NO_INDEX {
             clause.push(
                 self.literal_for_write_order(
                     constraint.key_id,
-                    constraint.observed_writer,
+                    constraint.writer_of_version_read,
                     constraint.other_writer,
                     steps_left,
                 ) ^ 1,
@@ -544,7 +560,7 @@ impl VersionOrderSearch {
 }
 
 /// The sort key of each event for the first candidate order: its time, or else its index in its session.
-fn initial_event_sort_keys(history: &TransactionHistory, events: TxnEventNumbering) -> Vec<u64> {
+fn initial_event_sort_keys(history: &TransactionHistory, events: EventGraphNodeNumbering) -> Vec<u64> {
     let by_time = history.has_real_time();
     let mut places = vec![0_u64; history.process_count() as usize];
     let mut keys = Vec::with_capacity(events.event_count() as usize);
@@ -578,7 +594,7 @@ fn find_short_cycle(graph: &Graph) -> Vec<(EdgeKind, u32)> {
     PathFinder::shortest_cycle(graph, closing, EdgeKindSet::ALL, &mut u64::MAX.clone()).unwrap_or_default()
 }
 
-impl TxnEventNumbering {
+impl EventGraphNodeNumbering {
     /// Converts a cycle of events into a cycle of transactions and auxiliary nodes.
     fn to_transaction_cycle(self, path: Vec<DependencyPathStep>) -> Vec<DependencyPathStep> {
         let node = |event: u32| {
@@ -605,7 +621,7 @@ pub(crate) fn explain_event_cycle(
     target_level: TargetIsolationLevel,
     path: &[(EdgeKind, u32)],
 ) -> Vec<super::evidence::Dependency> {
-    let events = TxnEventNumbering { target_level, transaction_count: explainer.history.len() };
+    let events = EventGraphNodeNumbering { target_level, transaction_count: explainer.history.len() };
     explainer.explain_cycle_steps(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 

@@ -8,7 +8,7 @@
 use super::super::graph::Graph;
 
 /// The pseudo-literal of a fixed edge.
-pub(super) const FIXED_EDGE_LITERAL: u32 = u32::MAX;
+pub(super) const UNCONDITIONAL_EDGE_PSEUDO_LITERAL: u32 = u32::MAX;
 const NO_CONDITIONAL_EDGES: u32 = u32::MAX;
 
 /// An acyclic graph with a dynamically maintained topological order.
@@ -20,7 +20,7 @@ pub(crate) struct DynamicTopologicalOrder {
     position_by_node: Vec<u32>,
     /// The conditional edges in both directions, stored only for the nodes that have any.
     conditional_edge_list_by_node: Vec<u32>,
-    conditional_edge_lists: Vec<ConditionalEdges>,
+    conditional_edge_lists: Vec<LiteralGuardedAdjacency>,
     /// The conditional edges in insertion order.
     conditional_edge_stack: Vec<(u32, u32)>,
     // Scratch.
@@ -28,13 +28,13 @@ pub(crate) struct DynamicTopologicalOrder {
     visit_generation: u32,
     search_parent_by_node: Vec<(u32, u32)>,
     dfs_stack: Vec<u32>,
-    reached_forward: Vec<u32>,
-    reached_backward: Vec<u32>,
+    nodes_reached_by_forward_search: Vec<u32>,
+    nodes_reached_by_backward_search: Vec<u32>,
     position_scratch: Vec<u32>,
 }
 
 #[derive(Clone, Debug, Default)]
-struct ConditionalEdges {
+struct LiteralGuardedAdjacency {
     successors_with_literals: Vec<(u32, u32)>,
     predecessors_with_literals: Vec<(u32, u32)>,
 }
@@ -58,8 +58,8 @@ impl DynamicTopologicalOrder {
             visit_generation: 0,
             search_parent_by_node: vec![(0, 0); nodes],
             dfs_stack: Vec::new(),
-            reached_forward: Vec::new(),
-            reached_backward: Vec::new(),
+            nodes_reached_by_forward_search: Vec::new(),
+            nodes_reached_by_backward_search: Vec::new(),
             position_scratch: Vec::new(),
         }
     }
@@ -75,12 +75,12 @@ impl DynamicTopologicalOrder {
     }
 
     /// The graph of fixed edges.
-    pub(super) fn fixed_graph(&self) -> &Graph {
+    pub(super) fn graph_of_fixed_edges(&self) -> &Graph {
         &self.successors
     }
 
     /// A node's predecessors over fixed edges.
-    pub(super) fn fixed_predecessors(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
+    pub(super) fn predecessors_over_unconditional_edges(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
         self.predecessors.outgoing_edges(node).map(|(_, from)| from)
     }
 
@@ -121,39 +121,46 @@ impl DynamicTopologicalOrder {
         let (min_position, max_position) =
             (self.position_by_node[to as usize], self.position_by_node[from as usize]);
         if min_position <= max_position {
-            if from == to || self.search_forward(to, from, max_position, steps_left) {
-                return Err(self.cycle_literals(to, from, literal));
+            if from == to || self.collect_reachable_and_find_goal(to, from, max_position, steps_left) {
+                return Err(self.edge_literals_on_cycle(to, from, literal));
             }
             self.search_backward(from, min_position, steps_left);
             self.reassign_positions();
         }
-        let row = self.ensure_conditional_edge_list(from);
+        let row = self.get_or_create_edge_list(from);
         self.conditional_edge_lists[row].successors_with_literals.push((to, literal));
-        let row = self.ensure_conditional_edge_list(to);
+        let row = self.get_or_create_edge_list(to);
         self.conditional_edge_lists[row].predecessors_with_literals.push((from, literal));
         self.conditional_edge_stack.push((from, to));
         Ok(())
     }
 
-    fn ensure_conditional_edge_list(&mut self, node: u32) -> usize {
+    fn get_or_create_edge_list(&mut self, node: u32) -> usize {
         let slot = &mut self.conditional_edge_list_by_node[node as usize];
         if *slot == NO_CONDITIONAL_EDGES {
             *slot = self.conditional_edge_lists.len() as u32;
-            self.conditional_edge_lists.push(ConditionalEdges::default());
+            self.conditional_edge_lists.push(LiteralGuardedAdjacency::default());
         }
         *slot as usize
     }
 
     /// Collects the nodes reachable from `start` up to position `max_position`. Returns true if `goal` is among them.
-    fn search_forward(&mut self, start: u32, goal: u32, max_position: u32, steps_left: &mut u64) -> bool {
+    fn collect_reachable_and_find_goal(
+        &mut self,
+        start: u32,
+        goal: u32,
+        max_position: u32,
+        steps_left: &mut u64,
+    ) -> bool {
         self.visit_generation += 1;
-        self.reached_forward.clear();
+        self.nodes_reached_by_forward_search.clear();
         self.dfs_stack.clear();
         self.dfs_stack.push(start);
         self.last_visit_by_node[start as usize] = self.visit_generation;
         while let Some(node) = self.dfs_stack.pop() {
-            self.reached_forward.push(node);
-            let fixed = self.successors.outgoing_edges(node).map(|(_, to)| (to, FIXED_EDGE_LITERAL));
+            self.nodes_reached_by_forward_search.push(node);
+            let fixed =
+                self.successors.outgoing_edges(node).map(|(_, to)| (to, UNCONDITIONAL_EDGE_PSEUDO_LITERAL));
             let row =
                 self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
             let chosen = row.into_iter().flat_map(|row| row.successors_with_literals.iter().copied());
@@ -178,12 +185,12 @@ impl DynamicTopologicalOrder {
     /// Collects the nodes that reach `start`, down to position `min_position`.
     fn search_backward(&mut self, start: u32, min_position: u32, steps_left: &mut u64) {
         self.visit_generation += 1;
-        self.reached_backward.clear();
+        self.nodes_reached_by_backward_search.clear();
         self.dfs_stack.clear();
         self.dfs_stack.push(start);
         self.last_visit_by_node[start as usize] = self.visit_generation;
         while let Some(node) = self.dfs_stack.pop() {
-            self.reached_backward.push(node);
+            self.nodes_reached_by_backward_search.push(node);
             let fixed = self.predecessors.outgoing_edges(node).map(|(_, from)| from);
             let row =
                 self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
@@ -203,29 +210,39 @@ impl DynamicTopologicalOrder {
 
     /// Reassigns the affected positions so that the new edge's ancestors come before its descendants.
     fn reassign_positions(&mut self) {
-        let Self { position_by_node, reached_backward, reached_forward, position_scratch, .. } = self;
-        reached_backward.sort_unstable_by_key(|node| position_by_node[*node as usize]);
-        reached_forward.sort_unstable_by_key(|node| position_by_node[*node as usize]);
+        let Self {
+            position_by_node,
+            nodes_reached_by_backward_search,
+            nodes_reached_by_forward_search,
+            position_scratch,
+            ..
+        } = self;
+        nodes_reached_by_backward_search.sort_unstable_by_key(|node| position_by_node[*node as usize]);
+        nodes_reached_by_forward_search.sort_unstable_by_key(|node| position_by_node[*node as usize]);
         position_scratch.clear();
         position_scratch.extend(
-            reached_backward
+            nodes_reached_by_backward_search
                 .iter()
-                .chain(reached_forward.iter())
+                .chain(nodes_reached_by_forward_search.iter())
                 .map(|node| position_by_node[*node as usize]),
         );
         position_scratch.sort_unstable();
-        for (node, at) in reached_backward.iter().chain(reached_forward.iter()).zip(position_scratch.iter()) {
+        for (node, at) in nodes_reached_by_backward_search
+            .iter()
+            .chain(nodes_reached_by_forward_search.iter())
+            .zip(position_scratch.iter())
+        {
             position_by_node[*node as usize] = *at;
         }
     }
 
-    /// The literals on the path that [`Self::search_forward`] found, plus that of the edge that closes the cycle.
-    fn cycle_literals(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
+    /// The literals on the path that [`Self::collect_reachable_and_find_goal`] found, plus that of the edge that closes the cycle.
+    fn edge_literals_on_cycle(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
         let mut literals = vec![literal];
         let mut node = goal;
         while node != start {
             let (before, literal) = self.search_parent_by_node[node as usize];
-            if literal != FIXED_EDGE_LITERAL {
+            if literal != UNCONDITIONAL_EDGE_PSEUDO_LITERAL {
                 literals.push(literal);
             }
             node = before;

@@ -11,9 +11,9 @@ use super::super::evidence::{AnomalyProof, Dependency, DependencyReason, Version
 use super::super::explain::{DependencyPathStep, EdgeExplainer};
 use super::super::graph::{EdgeKind, Graph};
 use super::super::read_write_index::NO_INDEX;
-use super::order::FIXED_EDGE_LITERAL;
+use super::order::UNCONDITIONAL_EDGE_PSEUDO_LITERAL;
 use super::{
-    PolygraphConstraint, TargetIsolationLevel, TxnEventNumbering, VersionOrderSearch, WriteOrderChoice,
+    EventGraphNodeNumbering, PolygraphConstraint, TargetIsolationLevel, VersionOrderSearch, WriteOrderChoice,
 };
 
 /// The step budget for building a proof, and the most cycles that it may contain.
@@ -23,7 +23,7 @@ const MAX_PROOF_CYCLES: u32 = 24;
 /// The builder of a proof that no version order exists.
 #[derive(Clone, Debug)]
 pub(crate) struct RefutationBuilder {
-    event_numbering: TxnEventNumbering,
+    event_numbering: EventGraphNodeNumbering,
     /// The fixed edges, restricted to the events that can lie on a cycle through a choice.
     graph: Graph,
     full_graph_node_ids: Vec<u32>,
@@ -38,7 +38,7 @@ pub(crate) struct RefutationBuilder {
 struct AssumedEdge {
     to: u32,
     kind: EdgeKind,
-    literal: u32,
+    sat_literal: u32,
     /// For an anti-dependency, the read that causes it.
     causing_read: Option<PolygraphConstraint>,
 }
@@ -53,7 +53,7 @@ struct RefutingCycle {
 }
 
 /// A subproof and the literals that it depends on.
-struct CaseRefutation {
+struct SubproofWithAssumptions {
     case_analysis: VersionOrderCaseAnalysis,
     assumed_literals: BTreeSet<u32>,
 }
@@ -70,17 +70,17 @@ impl RefutationBuilder {
         let core = search.solver.unsatisfiable_core();
         let choice = |variable: &u32| {
             let ((first, second), key) = search.shared_key_by_writer_pair.get_index(*variable as usize)?;
-            Some(WriteOrderChoice { first_writer: *first, second_writer: *second, shared_key: *key })
+            Some(WriteOrderChoice { first_writer: *first, second_writer: *second, key_written_by_both: *key })
         };
         let write_order_choices: Vec<WriteOrderChoice> = core.iter().filter_map(choice).collect();
         let pairs: BTreeSet<(u32, u32)> =
             write_order_choices.iter().map(|choice| (choice.first_writer, choice.second_writer)).collect();
         let matters = |constraint: &&PolygraphConstraint| {
             let pair = (
-                constraint.observed_writer.min(constraint.other_writer),
-                constraint.observed_writer.max(constraint.other_writer),
+                constraint.writer_of_version_read.min(constraint.other_writer),
+                constraint.writer_of_version_read.max(constraint.other_writer),
             );
-            constraint.observed_writer == NO_INDEX || pairs.contains(&pair)
+            constraint.writer_of_version_read == NO_INDEX || pairs.contains(&pair)
         };
         let read_constraints: Vec<PolygraphConstraint> =
             search.read_constraints.iter().filter(matters).copied().collect();
@@ -93,10 +93,10 @@ impl RefutationBuilder {
         for transaction in readers.chain(others).chain(writers) {
             ends.extend([
                 event_numbering.snapshot_event_of(transaction),
-                event_numbering.commit_event_of(transaction),
+                event_numbering.commit_event_index(transaction),
             ]);
         }
-        let whole = search.solver.topological_order.fixed_graph();
+        let whole = search.solver.topological_order.graph_of_fixed_edges();
         let full_graph_node_ids = nodes_on_paths_between(whole, &ends);
         let graph =
             whole.induced_subgraph(&full_graph_node_ids, &mut vec![u32::MAX; whole.node_count() as usize]);
@@ -116,9 +116,9 @@ impl RefutationBuilder {
     pub(crate) fn build_proof(mut self, explainer: EdgeExplainer<'_>) -> AnomalyProof {
         let mut assumed = WriteOrderAssumptions::default();
         match self.refute_assumptions(explainer, &mut assumed, MAX_PROOF_CYCLES) {
-            Some(CaseRefutation { case_analysis: VersionOrderCaseAnalysis::Circle(links), .. }) => {
-                AnomalyProof::Cycle(links)
-            }
+            Some(SubproofWithAssumptions {
+                case_analysis: VersionOrderCaseAnalysis::Circle(links), ..
+            }) => AnomalyProof::Cycle(links),
             Some(part) => AnomalyProof::Cases(part.case_analysis),
             None => {
                 let mut transactions: Vec<u32> = self
@@ -140,7 +140,7 @@ impl RefutationBuilder {
         explainer: EdgeExplainer<'_>,
         assumed: &mut WriteOrderAssumptions,
         max_cycles: u32,
-    ) -> Option<CaseRefutation> {
+    ) -> Option<SubproofWithAssumptions> {
         if assumed.literals.is_empty()
             && let Some(cycle) = self.find_cycle(explainer, assumed, None)
         {
@@ -158,8 +158,8 @@ impl RefutationBuilder {
                 continue;
             }
             open = open.or(Some(first));
-            let if_first = self.cycle_if_assumed(explainer, assumed, first);
-            let if_second = self.cycle_if_assumed(explainer, assumed, second);
+            let if_first = self.cycle_created_by_assuming(explainer, assumed, first);
+            let if_second = self.cycle_created_by_assuming(explainer, assumed, second);
             match (if_first, if_second) {
                 (Some(if_first), Some(if_second)) => {
                     return Some(self.combine_cases(variable, if_first.into(), if_second.into()));
@@ -170,17 +170,17 @@ impl RefutationBuilder {
             }
         }
         let (literal, known) = match half {
-            Some((literal, cycle)) => (literal, Some(CaseRefutation::from(cycle))),
+            Some((literal, cycle)) => (literal, Some(SubproofWithAssumptions::from(cycle))),
             None => (open?, None),
         };
         let one = match known {
             Some(part) => part,
-            None => self.refute_with_literal(explainer, assumed, literal, max_cycles - 1)?,
+            None => self.refute_assuming_literal(explainer, assumed, literal, max_cycles - 1)?,
         };
         if !one.assumed_literals.contains(&literal) {
             return Some(one);
         }
-        let other = self.refute_with_literal(
+        let other = self.refute_assuming_literal(
             explainer,
             assumed,
             literal ^ 1,
@@ -194,22 +194,22 @@ impl RefutationBuilder {
     }
 
     /// Refutes the current assumptions together with `literal`.
-    fn refute_with_literal(
+    fn refute_assuming_literal(
         &mut self,
         explainer: EdgeExplainer<'_>,
         assumed: &mut WriteOrderAssumptions,
         literal: u32,
         max_cycles: u32,
-    ) -> Option<CaseRefutation> {
+    ) -> Option<SubproofWithAssumptions> {
         let edges = self.edges_implied_by(literal);
         assumed.add(literal, &edges);
         let part = self.refute_assumptions(explainer, assumed, max_cycles);
-        assumed.remove(literal, &edges);
+        assumed.retract_literal_and_edges(literal, &edges);
         part
     }
 
     /// Returns a cycle if assuming `literal` immediately creates one.
-    fn cycle_if_assumed(
+    fn cycle_created_by_assuming(
         &mut self,
         explainer: EdgeExplainer<'_>,
         assumed: &mut WriteOrderAssumptions,
@@ -218,52 +218,52 @@ impl RefutationBuilder {
         let edges = self.edges_implied_by(literal);
         assumed.add(literal, &edges);
         let cycle = self.find_cycle(explainer, assumed, Some(&edges));
-        assumed.remove(literal, &edges);
+        assumed.retract_literal_and_edges(literal, &edges);
         cycle
     }
 
     fn combine_cases(
         &self,
         variable: u32,
-        if_first: CaseRefutation,
-        if_second: CaseRefutation,
-    ) -> CaseRefutation {
-        let WriteOrderChoice { first_writer, second_writer, shared_key } =
+        if_first: SubproofWithAssumptions,
+        if_second: SubproofWithAssumptions,
+    ) -> SubproofWithAssumptions {
+        let WriteOrderChoice { first_writer, second_writer, key_written_by_both } =
             self.write_order_choices[variable as usize];
         let mut assumed_literals: BTreeSet<u32> =
             if_first.assumed_literals.union(&if_second.assumed_literals).copied().collect();
         assumed_literals.remove(&(2 * variable));
         assumed_literals.remove(&(2 * variable + 1));
         let case_analysis = VersionOrderCaseAnalysis::Either {
-            key: shared_key,
+            key: key_written_by_both,
             first: first_writer,
             second: second_writer,
             if_first: Box::new(if_first.case_analysis),
             if_second: Box::new(if_second.case_analysis),
         };
-        CaseRefutation { case_analysis, assumed_literals }
+        SubproofWithAssumptions { case_analysis, assumed_literals }
     }
 
     /// The edges that a literal implies: the write order itself, and anti-dependencies from the first writer's
     /// readers to the second writer.
-    fn edges_implied_by(&self, literal: u32) -> Vec<(u32, AssumedEdge)> {
+    fn edges_implied_by(&self, sat_literal: u32) -> Vec<(u32, AssumedEdge)> {
         let WriteOrderChoice { first_writer, second_writer, .. } =
-            self.write_order_choices[literal as usize / 2];
+            self.write_order_choices[sat_literal as usize / 2];
         let (first_writer, second_writer) =
-            if literal & 1 == 0 { (first_writer, second_writer) } else { (second_writer, first_writer) };
+            if sat_literal & 1 == 0 { (first_writer, second_writer) } else { (second_writer, first_writer) };
         let mut edges = Vec::new();
         let mut push = |from: u32, kind: EdgeKind, to: u32, constraint: Option<PolygraphConstraint>| {
-            let (from, to) = self.event_numbering.events_for_dependency(from, kind, to);
+            let (from, to) = self.event_numbering.dependency_endpoint_events(from, kind, to);
             if let (Some(from), Some(to)) =
                 (self.subgraph_index_by_event.get(&from), self.subgraph_index_by_event.get(&to))
             {
-                edges.push((*from, AssumedEdge { to: *to, kind, literal, causing_read: constraint }));
+                edges.push((*from, AssumedEdge { to: *to, kind, sat_literal, causing_read: constraint }));
             }
         };
         push(first_writer, EdgeKind::InferredCommitOrder, second_writer, None);
         if self.event_numbering.target_level.has_anti_dependency_edges() {
             for constraint in self.read_constraints.iter().filter(|constraint| {
-                (constraint.observed_writer, constraint.other_writer) == (first_writer, second_writer)
+                (constraint.writer_of_version_read, constraint.other_writer) == (first_writer, second_writer)
             }) {
                 push(constraint.reader, EdgeKind::ReadWrite, second_writer, Some(*constraint));
             }
@@ -281,7 +281,7 @@ impl RefutationBuilder {
         let mut best: Option<(usize, RefutingCycle)> = None;
         for (from, edge) in new_edges.unwrap_or_default() {
             let Some(path) = self.shortest_path(assumed, edge.to, *from) else { continue };
-            let mut incoming_edges = vec![(*from, edge.kind, edge.literal, edge.causing_read)];
+            let mut incoming_edges = vec![(*from, edge.kind, edge.sat_literal, edge.causing_read)];
             incoming_edges.extend(path);
             let cycle = self.explain_cycle(explainer, &incoming_edges, edge.to);
             if best.as_ref().is_none_or(|(length, _)| cycle.dependencies.len() < *length) {
@@ -307,7 +307,7 @@ impl RefutationBuilder {
                 let mut incoming_edges = vec![(
                     reader,
                     EdgeKind::ReadWrite,
-                    literal.unwrap_or(FIXED_EDGE_LITERAL),
+                    literal.unwrap_or(UNCONDITIONAL_EDGE_PSEUDO_LITERAL),
                     Some(constraint),
                 )];
                 incoming_edges.extend(path);
@@ -319,18 +319,18 @@ impl RefutationBuilder {
 
     /// The literal for the observed writer preceding the other one, or `None` for the initial version.
     fn literal_for_constraint(&self, constraint: PolygraphConstraint) -> Option<u32> {
-        if constraint.observed_writer == NO_INDEX {
+        if constraint.writer_of_version_read == NO_INDEX {
             return None;
         }
         let pair = (
-            constraint.observed_writer.min(constraint.other_writer),
-            constraint.observed_writer.max(constraint.other_writer),
+            constraint.writer_of_version_read.min(constraint.other_writer),
+            constraint.writer_of_version_read.max(constraint.other_writer),
         );
         let variable = self
             .write_order_choices
             .iter()
             .position(|choice| (choice.first_writer, choice.second_writer) == pair)?;
-        Some(2 * variable as u32 + u32::from(constraint.observed_writer != pair.0))
+        Some(2 * variable as u32 + u32::from(constraint.writer_of_version_read != pair.0))
     }
 
     /// Finds a shortest path over known and assumed edges.
@@ -354,10 +354,12 @@ impl RefutationBuilder {
                 path.reverse();
                 return Some(path);
             }
-            let known =
-                self.graph.outgoing_edges(node).map(|(kind, to)| (to, kind, FIXED_EDGE_LITERAL, None));
+            let known = self
+                .graph
+                .outgoing_edges(node)
+                .map(|(kind, to)| (to, kind, UNCONDITIONAL_EDGE_PSEUDO_LITERAL, None));
             let chosen = assumed.edges_by_source_node.get(&node).into_iter().flatten();
-            let chosen = chosen.map(|edge| (edge.to, edge.kind, edge.literal, edge.causing_read));
+            let chosen = chosen.map(|edge| (edge.to, edge.kind, edge.sat_literal, edge.causing_read));
             for (to, kind, literal, constraint) in known.chain(chosen) {
                 self.steps_left = self.steps_left.checked_sub(1)?;
                 if to == start || incoming_edges.contains_key(&to) {
@@ -385,7 +387,7 @@ impl RefutationBuilder {
         let assumed_literals = incoming_edges
             .iter()
             .map(|step| step.2)
-            .filter(|literal| *literal != FIXED_EDGE_LITERAL)
+            .filter(|literal| *literal != UNCONDITIONAL_EDGE_PSEUDO_LITERAL)
             .collect();
         let ends = incoming_edges[1..].iter().map(|step| step.0).chain([incoming_edges[0].0]);
         debug_assert!(incoming_edges.len() < 2 || incoming_edges[1].0 == second_node);
@@ -397,7 +399,7 @@ impl RefutationBuilder {
                     let reads = facts.external_reads(constraint.reader).iter();
                     let is_it = |read: &&super::super::read_write_index::ExternalRead| {
                         read.key_id == constraint.key_id
-                            && super::writer_of_read(facts, read) == constraint.observed_writer
+                            && super::writer_of_read(facts, read) == constraint.writer_of_version_read
                     };
                     DependencyReason::Missed {
                         seen: reads.clone().find(is_it).map_or(NO_INDEX, |read| read.version_id),
@@ -416,9 +418,9 @@ impl RefutationBuilder {
     }
 }
 
-impl From<RefutingCycle> for CaseRefutation {
+impl From<RefutingCycle> for SubproofWithAssumptions {
     fn from(cycle: RefutingCycle) -> Self {
-        CaseRefutation {
+        SubproofWithAssumptions {
             case_analysis: VersionOrderCaseAnalysis::Circle(cycle.dependencies),
             assumed_literals: cycle.assumed_literals,
         }
@@ -433,7 +435,7 @@ impl WriteOrderAssumptions {
         }
     }
 
-    fn remove(&mut self, literal: u32, edges: &[(u32, AssumedEdge)]) {
+    fn retract_literal_and_edges(&mut self, literal: u32, edges: &[(u32, AssumedEdge)]) {
         self.literals.remove(&literal);
         for (from, _) in edges {
             if let Some(row) = self.edges_by_source_node.get_mut(from) {

@@ -7,11 +7,11 @@
 
 use std::collections::BinaryHeap;
 
-use super::order::{DynamicTopologicalOrder, FIXED_EDGE_LITERAL};
+use super::order::{DynamicTopologicalOrder, UNCONDITIONAL_EDGE_PSEUDO_LITERAL};
 
 const NO_REASON_CLAUSE: u32 = u32::MAX;
 /// The number of conflicts between restarts.
-const CONFLICTS_PER_RESTART: u64 = 256;
+const CONFLICTS_BETWEEN_SOLVER_RESTARTS: u64 = 256;
 
 /// The status of the solver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub(super) struct AcyclicitySolver {
     /// The edges that each literal enables.
     edges_by_literal: Vec<Vec<(u32, u32)>>,
     /// For each variable, the two nodes whose current order gives its preferred value.
-    phase_hint_nodes_by_variable: Vec<(u32, u32)>,
+    preferred_order_nodes_by_variable: Vec<(u32, u32)>,
     clauses: Vec<Vec<u32>>,
     /// For each literal, the clauses to visit when it becomes false.
     watch_lists: Vec<Vec<u32>>,
@@ -47,7 +47,7 @@ pub(super) struct AcyclicitySolver {
     trail_and_edge_counts_by_decision: Vec<(usize, usize)>,
     last_activity_bump_by_variable: Vec<u64>,
     activity_bump_count: u64,
-    decision_heap: BinaryHeap<(u64, u32)>,
+    variables_by_latest_activity: BinaryHeap<(u64, u32)>,
     conflict_count: u64,
     is_unsatisfiable: bool,
     seen_in_conflict_analysis: Vec<bool>,
@@ -60,7 +60,7 @@ impl AcyclicitySolver {
         Self {
             topological_order,
             edges_by_literal: Vec::new(),
-            phase_hint_nodes_by_variable: Vec::new(),
+            preferred_order_nodes_by_variable: Vec::new(),
             clauses: Vec::new(),
             watch_lists: Vec::new(),
             is_literal_true: Vec::new(),
@@ -72,7 +72,7 @@ impl AcyclicitySolver {
             trail_and_edge_counts_by_decision: Vec::new(),
             last_activity_bump_by_variable: Vec::new(),
             activity_bump_count: 0,
-            decision_heap: BinaryHeap::new(),
+            variables_by_latest_activity: BinaryHeap::new(),
             conflict_count: 0,
             is_unsatisfiable: false,
             seen_in_conflict_analysis: Vec::new(),
@@ -84,15 +84,15 @@ impl AcyclicitySolver {
     pub(super) fn memory_bytes(&self) -> u64 {
         const BYTES_PER_VARIABLE: u64 = 400;
         const BYTES_PER_CLAUSE: u64 = 150;
-        self.phase_hint_nodes_by_variable.len() as u64 * BYTES_PER_VARIABLE
+        self.preferred_order_nodes_by_variable.len() as u64 * BYTES_PER_VARIABLE
             + self.clauses.len() as u64 * BYTES_PER_CLAUSE
     }
 
     /// Adds a variable. Its positive literal is tried first if the first node of `phase_hint` currently precedes the
     /// second.
     pub(super) fn add_variable(&mut self, phase_hint: (u32, u32)) -> u32 {
-        let variable = self.phase_hint_nodes_by_variable.len() as u32;
-        self.phase_hint_nodes_by_variable.push(phase_hint);
+        let variable = self.preferred_order_nodes_by_variable.len() as u32;
+        self.preferred_order_nodes_by_variable.push(phase_hint);
         self.decision_level_by_variable.push(0);
         self.reason_clause_by_variable.push(NO_REASON_CLAUSE);
         self.last_activity_bump_by_variable.push(0);
@@ -104,13 +104,13 @@ impl AcyclicitySolver {
             self.is_literal_true.push(false);
             self.is_literal_in_graph.push(false);
         }
-        self.decision_heap.push((0, variable));
+        self.variables_by_latest_activity.push((0, variable));
         variable
     }
 
     /// An unsatisfiable core: the variables involved in the conflicts. It may not be minimal.
     pub(super) fn unsatisfiable_core(&self) -> Vec<u32> {
-        let count = self.phase_hint_nodes_by_variable.len() as u32;
+        let count = self.preferred_order_nodes_by_variable.len() as u32;
         let mut core: Vec<bool> = (0..count as usize)
             .map(|at| self.last_activity_bump_by_variable[at] > 0 || self.is_level_zero_conflict_variable[at])
             .collect();
@@ -211,18 +211,18 @@ impl AcyclicitySolver {
                 return SolverStatus::Unsatisfiable;
             }
             self.learn_from_conflict(conflict, steps_left);
-            if self.conflict_count.is_multiple_of(CONFLICTS_PER_RESTART) {
+            if self.conflict_count.is_multiple_of(CONFLICTS_BETWEEN_SOLVER_RESTARTS) {
                 self.restart();
             }
             return SolverStatus::Running;
         }
-        while let Some((touch, variable)) = self.decision_heap.pop() {
+        while let Some((touch, variable)) = self.variables_by_latest_activity.pop() {
             let literal = 2 * variable;
             if !self.is_unassigned(literal) || touch != self.last_activity_bump_by_variable[variable as usize]
             {
                 continue;
             }
-            let (first, second) = self.phase_hint_nodes_by_variable[variable as usize];
+            let (first, second) = self.preferred_order_nodes_by_variable[variable as usize];
             let is_before = self.topological_order.position(first) < self.topological_order.position(second);
             self.trail_and_edge_counts_by_decision
                 .push((self.trail.len(), self.topological_order.conditional_edge_count()));
@@ -238,7 +238,7 @@ impl AcyclicitySolver {
             self.propagated_trail_len += 1;
             for index in 0..self.edges_by_literal[literal as usize].len() {
                 let (from, to) = self.edges_by_literal[literal as usize][index];
-                debug_assert_ne!(literal, FIXED_EDGE_LITERAL);
+                debug_assert_ne!(literal, UNCONDITIONAL_EDGE_PSEUDO_LITERAL);
                 if let Err(cycle) =
                     self.topological_order.insert_conditional_edge(from, to, literal, steps_left)
                 {
@@ -356,7 +356,8 @@ impl AcyclicitySolver {
             self.is_literal_true[literal as usize] = false;
             self.is_literal_in_graph[literal as usize] = false;
             let variable = literal / 2;
-            self.decision_heap.push((self.last_activity_bump_by_variable[variable as usize], variable));
+            self.variables_by_latest_activity
+                .push((self.last_activity_bump_by_variable[variable as usize], variable));
         }
         self.propagated_trail_len = self.propagated_trail_len.min(trail);
     }

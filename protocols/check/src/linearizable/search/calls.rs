@@ -7,7 +7,7 @@ use std::mem::size_of;
 
 use super::NO_INDEX;
 use crate::intern::{InternMap, InternSet};
-use crate::models::{Model, ProvidedDependencyToken};
+use crate::models::{Model, WhatCallEnables};
 
 /// Approximate overhead of one hash table entry, in bytes.
 pub(super) const HASH_ENTRY_OVERHEAD_BYTES: usize = 3 * size_of::<usize>();
@@ -22,7 +22,7 @@ pub(super) struct CallClassProperties {
     /// Whether the call is legal in every state and commutes with itself.
     pub commutes_with_itself: bool,
     /// Whether the call only adds to the state: see [`Model::only_adds`].
-    pub is_add_only: bool,
+    pub only_adds_to_state: bool,
     /// The token that the call depends on: see [`Model::needs`].
     pub required_dependency_token: u32,
     /// The token that the call provides to other calls: see [`Model::offers`].
@@ -64,7 +64,7 @@ pub(super) struct DequeueTimeWindow {
 }
 
 /// Whether any of the sorted times in `sorted_times` is greater than `after` and at most `before`.
-fn has_time_between(sorted_times: &[u32], after: u32, before: u32) -> bool {
+fn contains_time_in_range(sorted_times: &[u32], after: u32, before: u32) -> bool {
     let next = sorted_times.partition_point(|sorted_times| *sorted_times <= after);
     sorted_times.get(next).is_some_and(|sorted_times| *sorted_times <= before)
 }
@@ -79,9 +79,9 @@ pub(super) struct CallClassTable<M: Model> {
     /// All call classes that have indeterminate operations.
     classes_with_indeterminate_ops: Vec<u32>,
     /// The operations that may provide any token.
-    wildcard_token_operations: TokenProvidersAndDequeues,
+    providers_of_any_token: TokenProvidersAndDequeues,
     /// Sorted invocation times of the completed operations that are not add-only.
-    non_additive_invocation_times: Vec<u32>,
+    non_add_only_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
     read_response_indexes: Vec<u32>,
     /// How many operations dequeued an element whose value is unknown.
@@ -92,7 +92,7 @@ pub(super) struct CallClassTable<M: Model> {
     /// Whether any update only adds to the state.
     pub has_add_only_updates: bool,
     /// Whether the order of the add-only updates affects the state.
-    pub is_add_order_significant: bool,
+    pub order_of_adds_affects_state: bool,
     /// Whether any update needs a token.
     pub updates_require_dependency_tokens: bool,
     /// Whether the object is a FIFO queue.
@@ -107,14 +107,14 @@ impl<M: Model> CallClassTable<M> {
             properties_by_call_class: Vec::new(),
             operations_by_dependency_token: InternMap::default(),
             classes_with_indeterminate_ops: Vec::new(),
-            wildcard_token_operations: TokenProvidersAndDequeues::default(),
-            non_additive_invocation_times: Vec::new(),
+            providers_of_any_token: TokenProvidersAndDequeues::default(),
+            non_add_only_invocation_times: Vec::new(),
             read_response_indexes: Vec::new(),
             unknown_element_dequeue_count: 0,
             interned_states: InternSet::default(),
             total_interned_state_bytes: 0,
             has_add_only_updates: false,
-            is_add_order_significant: false,
+            order_of_adds_affects_state: false,
             updates_require_dependency_tokens: false,
             is_fifo_queue: false,
         }
@@ -155,14 +155,14 @@ impl<M: Model> CallClassTable<M> {
         let required_dependency_token =
             self.model.needs(&call).map_or(NO_INDEX, |token| self.intern_dependency_token(token));
         let (provided_dependency_token, dequeued_element_token) = (
-            self.intern_provided_token(self.model.offers(&call)),
-            self.intern_provided_token(self.model.takes(&call)),
+            self.intern_provided_dependency_token(self.model.offers(&call)),
+            self.intern_provided_dependency_token(self.model.takes(&call)),
         );
         let (is_read_only, is_blind_write) = (self.model.is_pure(&call), self.model.is_blind(&call));
-        let (is_add_only, commutes_with_itself) =
+        let (only_adds_to_state, commutes_with_itself) =
             (self.model.only_adds(&call), self.model.commute(&call, &call));
-        self.has_add_only_updates |= is_add_only && !is_read_only;
-        self.is_add_order_significant |= is_add_only && !is_read_only && !commutes_with_itself;
+        self.has_add_only_updates |= only_adds_to_state && !is_read_only;
+        self.order_of_adds_affects_state |= only_adds_to_state && !is_read_only && !commutes_with_itself;
         self.is_fifo_queue |= dequeued_element_token != NO_INDEX;
         self.updates_require_dependency_tokens |= required_dependency_token != NO_INDEX && !is_read_only;
         let indeterminate_ops = Vec::new();
@@ -170,7 +170,7 @@ impl<M: Model> CallClassTable<M> {
             is_read_only,
             is_blind_write,
             commutes_with_itself,
-            is_add_only,
+            only_adds_to_state,
             required_dependency_token,
             provided_dependency_token,
             dequeued_element_token,
@@ -179,11 +179,11 @@ impl<M: Model> CallClassTable<M> {
         self.interned_calls.insert_full(call).0 as u32
     }
 
-    fn intern_provided_token(&mut self, offer: ProvidedDependencyToken) -> u32 {
+    fn intern_provided_dependency_token(&mut self, offer: WhatCallEnables) -> u32 {
         match offer {
-            ProvidedDependencyToken::EnablesNoCall => NO_INDEX,
-            ProvidedDependencyToken::Token(token) => self.intern_dependency_token(token),
-            ProvidedDependencyToken::MayEnableAnyCall => WILDCARD_DEPENDENCY_TOKEN,
+            WhatCallEnables::EnablesNoCall => NO_INDEX,
+            WhatCallEnables::Token(token) => self.intern_dependency_token(token),
+            WhatCallEnables::MayEnableAnyCall => WILDCARD_DEPENDENCY_TOKEN,
         }
     }
 
@@ -195,7 +195,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether `token` is a specific token, rather than [`NO_INDEX`] or the wildcard.
-    pub(super) fn is_specific_token(&self, token: u32) -> bool {
+    pub(super) fn is_concrete_dependency_token(&self, token: u32) -> bool {
         (token as usize) < self.operations_by_dependency_token.len()
     }
 
@@ -225,7 +225,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether add-only calls could lead from `state` to a state in which the call is legal.
-    pub(super) fn can_adds_make_legal(&self, state: u32, class: u32) -> bool {
+    pub(super) fn can_additive_calls_enable(&self, state: u32, class: u32) -> bool {
         self.model.leads_to(&self.interned_states[state as usize], self.call_of_class(class))
     }
 
@@ -245,7 +245,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether `first_class`, which led from `before` to `after`, and then `second_class` give the same state in the opposite order.
-    pub(super) fn can_swap_order(
+    pub(super) fn calls_commute_in_state(
         &self,
         (before, after): (u32, u32),
         first_class: u32,
@@ -261,26 +261,26 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// Whether `first_class` can help make `second_class` legal.
-    pub(super) fn call_can_enable(&self, first_class: u32, second_class: u32) -> bool {
+    pub(super) fn can_make_call_legal(&self, first_class: u32, second_class: u32) -> bool {
         self.model.feeds(self.call_of_class(first_class), self.call_of_class(second_class))
     }
 
     /// Whether the relative order of two calls can matter.
     pub(super) fn call_order_matters(&self, first_class: u32, second_class: u32) -> bool {
         if self.class_properties(second_class).is_read_only {
-            self.call_can_enable(first_class, second_class)
+            self.can_make_call_legal(first_class, second_class)
         } else {
             !self.classes_commute(first_class, second_class)
         }
     }
 
     /// The classes with indeterminate operations that offer `token`. [`NO_INDEX`] selects all such classes.
-    pub(super) fn indeterminate_provider_classes(&self, token: u32) -> impl Iterator<Item = u32> {
+    pub(super) fn indeterminate_classes_providing_token(&self, token: u32) -> impl Iterator<Item = u32> {
         let (own, others) =
             match self.operations_by_dependency_token.get_index(token as usize).map(|(_, token)| token) {
                 Some(token) => (
                     &token.indeterminate_provider_classes,
-                    &*self.wildcard_token_operations.indeterminate_provider_classes,
+                    &*self.providers_of_any_token.indeterminate_provider_classes,
                 ),
                 None => (&self.classes_with_indeterminate_ops, &[][..]),
             };
@@ -289,7 +289,7 @@ impl<M: Model> CallClassTable<M> {
 
     /// Whether a completed operation that is not add-only was invoked after time `after` and no later than `before`.
     pub(super) fn has_non_additive_op_between(&self, after: u32, before: u32) -> bool {
-        has_time_between(&self.non_additive_invocation_times, after, before)
+        contains_time_in_range(&self.non_add_only_invocation_times, after, before)
     }
 
     /// The first response of a read-only operation at or after the given response.
@@ -301,14 +301,14 @@ impl<M: Model> CallClassTable<M> {
 
     /// Whether a completed operation that offers `token` was invoked after time `after` and no later than `before`.
     pub(super) fn has_token_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
-        [&self.operations_by_dependency_token[token as usize], &self.wildcard_token_operations]
+        [&self.operations_by_dependency_token[token as usize], &self.providers_of_any_token]
             .into_iter()
-            .any(|token| has_time_between(&token.provider_invocation_times, after, before))
+            .any(|token| contains_time_in_range(&token.provider_invocation_times, after, before))
     }
 
     fn provided_token_operations_mut(&mut self, class: u32) -> Option<&mut TokenProvidersAndDequeues> {
         match self.properties_by_call_class[class as usize].provided_dependency_token {
-            WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.wildcard_token_operations),
+            WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.providers_of_any_token),
             token => {
                 self.operations_by_dependency_token.get_index_mut(token as usize).map(|(_, token)| token)
             }
@@ -328,7 +328,7 @@ impl<M: Model> CallClassTable<M> {
         let CallClassProperties { required_dependency_token, dequeued_element_token, .. } =
             *self.class_properties(class);
         let asked = |token: &TokenProvidersAndDequeues| {
-            token.invoked_provider_count + self.wildcard_token_operations.invoked_provider_count
+            token.invoked_provider_count + self.providers_of_any_token.invoked_provider_count
         };
         let taken = self
             .operations_by_dependency_token
@@ -345,7 +345,7 @@ impl<M: Model> CallClassTable<M> {
 
     /// Bounds the time at which an element is dequeued, if `earlier_enqueue_count` elements with the same token were enqueued before
     /// it.
-    pub(super) fn dequeue_window(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
+    pub(super) fn dequeue_time_bounds(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
         let token = &self.operations_by_dependency_token[token as usize];
         let lost = token
             .indeterminate_provider_classes
@@ -378,7 +378,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     /// How many operations that offer `token` completed before the given response.
-    pub(super) fn completed_provider_count_before(&self, token: u32, response_index: u32) -> usize {
+    pub(super) fn count_token_providers_completed_before(&self, token: u32, response_index: u32) -> usize {
         self.operations_by_dependency_token[token as usize]
             .provider_response_indexes
             .partition_point(|other| *other < response_index)
@@ -388,8 +388,8 @@ impl<M: Model> CallClassTable<M> {
     pub(super) fn record_response(&mut self, class: u32, invoked_at: u32, response_index: u32) {
         let insert =
             |list: &mut Vec<u32>| list.insert(list.partition_point(|other| *other <= invoked_at), invoked_at);
-        if !self.properties_by_call_class[class as usize].is_add_only {
-            insert(&mut self.non_additive_invocation_times);
+        if !self.properties_by_call_class[class as usize].only_adds_to_state {
+            insert(&mut self.non_add_only_invocation_times);
         }
         if let Some(token) = self.provided_token_operations_mut(class) {
             insert(&mut token.provider_invocation_times);

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use smallvec::SmallVec;
 
 use super::calls::DequeueTimeWindow;
-use super::tree::{ExpansionState, LastEnqueuedElement, SearchConfiguration};
+use super::tree::{LastEnqueuedElement, SearchConfiguration, SuccessorExpansionState};
 use super::{CompletedOperation, LinearizabilitySearch, NO_INDEX};
 use crate::models::Model;
 
@@ -14,20 +14,20 @@ const LOOKAHEAD_RESPONSE_COUNT: usize = 16;
 
 /// For this many candidates, the search always expands the furthest configuration. After that it alternates, every
 /// `CANDIDATES_PER_STRATEGY` candidates, with configurations that got far while using few indeterminate operations.
-const GREEDY_PHASE_CANDIDATES: u64 = 4_096;
+const CANDIDATES_BEFORE_ALTERNATING_STRATEGIES: u64 = 4_096;
 const CANDIDATES_PER_STRATEGY: u64 = 256;
 
 /// The penalty for using one indeterminate operation, measured in responses passed.
 const INDETERMINATE_OP_SCORE_PENALTY: i64 = 8;
 
-/// Stands for any blind write in [`SearchConfiguration::last_unobserved_op`].
+/// Stands for any blind write in [`SearchConfiguration::last_op_if_unobserved`].
 const ANY_BLIND_WRITE_SENTINEL: u32 = NO_INDEX - 1;
 
 /// The operations that are pending at a given response and complete then or later, as sorted response indexes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingOpsCursor {
     /// How many responses the cursor has passed. The last of them is the current one.
-    passed_response_count: u32,
+    responses_behind_cursor: u32,
     /// The response indexes of the pending read-only operations.
     pending_reads: VecDeque<u32>,
     /// The response indexes of the pending updates.
@@ -36,36 +36,37 @@ pub(super) struct PendingOpsCursor {
 
 impl<M: Model> LinearizabilitySearch<M> {
     /// Moves the cursor to the last of the first `response_count` responses. The cost is proportional to the distance moved.
-    pub(super) fn seek_pending_cursor(&mut self, response_count: u32) {
+    pub(super) fn move_cursor_to_response(&mut self, response_count: u32) {
         let Self {
-            pending_ops_cursor: PendingOpsCursor { passed_response_count, pending_reads, pending_updates },
+            pending_ops_cursor: PendingOpsCursor { responses_behind_cursor, pending_reads, pending_updates },
             responses,
-            invocation_list_head_by_response,
-            call_table,
+            first_invocation_before_each_response,
+            call_classes,
             ..
         } = self;
         let is_pure = |response_index: u32| {
-            call_table.class_properties(responses[response_index as usize].call_class).is_read_only
+            call_classes.class_properties(responses[response_index as usize].call_class).is_read_only
         };
-        while *passed_response_count < response_count {
+        while *responses_behind_cursor < response_count {
             for list in [&mut *pending_reads, &mut *pending_updates] {
-                if list.front().is_some_and(|next| *next < *passed_response_count) {
+                if list.front().is_some_and(|next| *next < *responses_behind_cursor) {
                     list.pop_front();
                 }
             }
-            let mut next = invocation_list_head_by_response[*passed_response_count as usize];
+            let mut next = first_invocation_before_each_response[*responses_behind_cursor as usize];
             while next != NO_INDEX {
                 let list = if is_pure(next) { &mut *pending_reads } else { &mut *pending_updates };
                 list.insert(list.partition_point(|other| *other < next), next);
-                next = responses[next as usize].next_same_invocation_time;
+                next = responses[next as usize].next_with_same_invocation_time;
             }
-            *passed_response_count += 1;
+            *responses_behind_cursor += 1;
         }
         let mut some_began = false;
-        while *passed_response_count > response_count {
-            *passed_response_count -= 1;
-            some_began |= invocation_list_head_by_response[*passed_response_count as usize] != NO_INDEX;
-            if let Some(passed) = passed_response_count.checked_sub(1) {
+        while *responses_behind_cursor > response_count {
+            *responses_behind_cursor -= 1;
+            some_began |=
+                first_invocation_before_each_response[*responses_behind_cursor as usize] != NO_INDEX;
+            if let Some(passed) = responses_behind_cursor.checked_sub(1) {
                 if is_pure(passed) { &mut *pending_reads } else { &mut *pending_updates }.push_front(passed);
             }
         }
@@ -78,11 +79,11 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Moves the cursor back to `response_count` responses if it is past them.
     pub(super) fn rewind_pending_cursor(&mut self, response_count: u32) {
-        self.seek_pending_cursor(response_count.min(self.pending_ops_cursor.passed_response_count));
+        self.move_cursor_to_response(response_count.min(self.pending_ops_cursor.responses_behind_cursor));
     }
 
     /// The extra steps that one try costs when very many operations are open, because it compares them in pairs.
-    pub(super) fn pending_ops_step_cost(&self) -> u64 {
+    pub(super) fn extra_steps_for_pending_ops(&self) -> u64 {
         ((self.pending_ops_cursor.pending_reads.len() + self.pending_ops_cursor.pending_updates.len()) as u64
             / 64)
             .pow(2)
@@ -109,26 +110,31 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Expands one configuration. Returns the number of candidates tried, or `Unexpanded` if the search is exhausted.
     pub(super) fn expand_next_configuration(&mut self) -> Option<u64> {
-        let frugal = self.candidates_tried >= GREEDY_PHASE_CANDIDATES
+        let frugal = self.candidates_tried >= CANDIDATES_BEFORE_ALTERNATING_STRATEGIES
             && (self.candidates_tried / CANDIDATES_PER_STRATEGY).is_multiple_of(2);
         if frugal && self.frontier_by_penalized_progress.is_none() {
             let most_frugal = self
                 .frontier_by_progress
                 .iter()
-                .map(|(_, node_id)| (self.penalized_progress_score(*node_id), *node_id));
+                .map(|(_, node_id)| (self.progress_minus_indeterminate_penalty(*node_id), *node_id));
             self.frontier_by_penalized_progress = Some(most_frugal.collect());
         }
-        let next = self.pick_next_configuration(frugal)?;
+        let next = self.next_configuration_or_backtrack(frugal)?;
         let tried = self.configuration_tree.node(next).expansion_state;
-        let first = tried == ExpansionState::Unexpanded;
-        if tried == ExpansionState::FullyExpanded || first && self.configuration_tree.is_dominated(next, next)
+        let first = tried == SuccessorExpansionState::Unexpanded;
+        if tried == SuccessorExpansionState::FullyExpanded
+            || first && self.configuration_tree.is_dominated(next, next)
         {
-            self.configuration_tree.nodes[next as usize].expansion_state = ExpansionState::FullyExpanded;
+            self.configuration_tree.nodes[next as usize].expansion_state =
+                SuccessorExpansionState::FullyExpanded;
             self.candidates_tried += 1;
             return Some(0);
         }
-        self.configuration_tree.nodes[next as usize].expansion_state =
-            if first { ExpansionState::BestSuccessorTried } else { ExpansionState::FullyExpanded };
+        self.configuration_tree.nodes[next as usize].expansion_state = if first {
+            SuccessorExpansionState::BestSuccessorTried
+        } else {
+            SuccessorExpansionState::FullyExpanded
+        };
         if first && self.try_linearize_earliest_completing(next) {
             self.candidates_tried += 1;
             return Some(1);
@@ -151,7 +157,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// success.
     fn try_linearize_earliest_completing(&mut self, node_id: u32) -> bool {
         let node = self.configuration_tree.node(node_id);
-        let (overwrites, goal) = (node.overwrite_cutoff_time, node.first_unlinearized_response);
+        let (overwrites, goal) = (node.maybe_overwritten_if_invoked_before, node.first_unlinearized_response);
         let CompletedOperation { op_number, call_class, invoked_at, .. } = self.responses[goal as usize];
         let next = LinearizationCandidate {
             op_number,
@@ -159,16 +165,16 @@ impl<M: Model> LinearizabilitySearch<M> {
             response_index: goal,
             is_overwritten_by_blind_write: false,
         };
-        let known = self.call_table.class_properties(call_class);
+        let known = self.call_classes.class_properties(call_class);
         if known.is_read_only
-            || self.call_table.is_fifo_queue
+            || self.call_classes.is_fifo_queue
             || self.is_candidate_order_redundant(&next, node)
         {
             return false;
         }
         let over = known.is_blind_write
             && invoked_at < overwrites
-            && !self.reads_ahead_observe_call(node_id, call_class);
+            && !self.upcoming_reads_observe_call_result(node_id, call_class);
         self.linearize_candidate(
             node_id,
             LinearizationCandidate { is_overwritten_by_blind_write: over, ..next },
@@ -178,18 +184,20 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Scores a configuration: the responses it has passed, minus a penalty for the indeterminate operations it has
     /// used.
-    fn penalized_progress_score(&self, node_id: u32) -> i64 {
+    fn progress_minus_indeterminate_penalty(&self, node_id: u32) -> i64 {
         let node = self.configuration_tree.node(node_id);
         i64::from(node.first_unlinearized_response)
             - INDETERMINATE_OP_SCORE_PENALTY
-                * i64::from(self.configuration_tree.multiset_size(node.used_indeterminate_multiset_id))
+                * i64::from(
+                    self.configuration_tree.indeterminate_multiset_size(node.used_indeterminate_multiset_id),
+                )
     }
 
     /// Adds a configuration to the frontier.
     pub(super) fn push_to_frontier(&mut self, node_id: u32) {
         self.frontier_by_progress
             .push((self.configuration_tree.node(node_id).first_unlinearized_response, node_id));
-        let thrift = self.penalized_progress_score(node_id);
+        let thrift = self.progress_minus_indeterminate_penalty(node_id);
         self.frontier_by_penalized_progress
             .iter_mut()
             .for_each(|most_frugal| most_frugal.push((thrift, node_id)));
@@ -198,10 +206,10 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Lists the operations that may be linearized next, best first: the one that completes next, those that enable
     /// it, then the rest.
     fn next_candidates(&mut self, node_id: u32) -> Vec<LinearizationCandidate> {
-        self.seek_pending_cursor(self.configuration_tree.node(node_id).first_unlinearized_response + 1);
+        self.move_cursor_to_response(self.configuration_tree.node(node_id).first_unlinearized_response + 1);
         let node = self.configuration_tree.node(node_id);
         let linearized_ahead = self.configuration_tree.early_linearized_responses(node);
-        let Self { pending_ops_cursor, responses, call_table, .. } = &*self;
+        let Self { pending_ops_cursor, responses, call_classes, .. } = &*self;
         let goal = &responses[node.first_unlinearized_response as usize];
         let is_left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let class_of = |response_index: &u32| responses[*response_index as usize].call_class;
@@ -211,20 +219,21 @@ impl<M: Model> LinearizabilitySearch<M> {
             pending_ops_cursor.pending_reads.iter().filter(is_left).map(class_of).collect();
         let update_classes: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
             updates.iter().map(class_of).collect();
-        let (wanted, helping) = self.required_dependency_tokens(goal.call_class, &update_classes, &reads);
+        let (wanted, helping) =
+            self.needed_tokens_and_helpful_classes(goal.call_class, &update_classes, &reads);
 
         // An operation that is always legal can be postponed until it matters.
         let matters = |one: u32| {
             let mut others = reads.iter().chain(&update_classes).chain(&helping);
-            others.any(|other| call_table.call_order_matters(one, *other))
+            others.any(|other| call_classes.call_order_matters(one, *other))
         };
-        let due = |call_class: u32| match call_table.class_properties(call_class) {
+        let due = |call_class: u32| match call_classes.class_properties(call_class) {
             known if known.commutes_with_itself => matters(call_class),
             known => {
                 !known.is_blind_write
-                    || wanted
-                        .iter()
-                        .any(|(token, now)| *now && call_table.provides_dependency_token(call_class, *token))
+                    || wanted.iter().any(|(token, now)| {
+                        *now && call_classes.provides_dependency_token(call_class, *token)
+                    })
             }
         };
         let answered = updates.iter().map(|response_index| {
@@ -237,13 +246,13 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         });
         let can_come = |call_class: &&u32| {
-            call_table.class_properties(**call_class).is_blind_write
-                || call_table.is_call_legal(node.state_id, **call_class)
+            call_classes.class_properties(**call_class).is_blind_write
+                || call_classes.is_call_legal(node.state_id, **call_class)
         };
         let lost = helping.iter().filter(can_come).filter_map(|call_class| {
-            let op_number = *call_table.class_properties(*call_class).indeterminate_ops.get(
+            let op_number = *call_classes.class_properties(*call_class).indeterminate_ops.get(
                 self.configuration_tree
-                    .multiset_class_count(*call_class, node.used_indeterminate_multiset_id),
+                    .count_class_in_multiset(*call_class, node.used_indeterminate_multiset_id),
             )?;
             let begun = self.invoked_ops[op_number as usize].invoked_at <= node.first_unlinearized_response;
             begun.then_some(LinearizationCandidate {
@@ -267,15 +276,16 @@ impl<M: Model> LinearizabilitySearch<M> {
             }
         };
         let is_goal = |one: &&LinearizationCandidate| one.response_index == node.first_unlinearized_response;
-        let needed = call_table.class_properties(goal.call_class).required_dependency_token;
+        let needed = call_classes.class_properties(goal.call_class).required_dependency_token;
         let helps =
-            |one: &&LinearizationCandidate| call_table.provides_dependency_token(one.call_class, needed);
+            |one: &&LinearizationCandidate| call_classes.provides_dependency_token(one.call_class, needed);
         // A write may have been visible to its readers only until the last blind write overwrote it.
-        let seen = call_table.class_properties(goal.call_class).is_read_only
-            && goal.invoked_at < node.overwrite_cutoff_time;
+        let seen = call_classes.class_properties(goal.call_class).is_read_only
+            && goal.invoked_at < node.maybe_overwritten_if_invoked_before;
         for one in all.iter().filter(|one| is_goal(one) || seen && helps(one)) {
-            if call_table.class_properties(one.call_class).is_blind_write
-                && self.invoked_ops[one.op_number as usize].invoked_at < node.overwrite_cutoff_time
+            if call_classes.class_properties(one.call_class).is_blind_write
+                && self.invoked_ops[one.op_number as usize].invoked_at
+                    < node.maybe_overwritten_if_invoked_before
             {
                 add(LinearizationCandidate { is_overwritten_by_blind_write: true, ..*one });
             }
@@ -287,19 +297,21 @@ impl<M: Model> LinearizabilitySearch<M> {
         next.into_iter().chain(others).for_each(|one| add(*one));
         found
             .retain(|one| one.is_overwritten_by_blind_write || !self.is_candidate_order_redundant(one, node));
-        if call_table.is_fifo_queue {
+        if call_classes.is_fifo_queue {
             // Enqueue first the element that is dequeued first.
-            found.sort_by_key(|one| match self.dequeue_window(one.call_class, node, linearized_ahead) {
-                Some(turn) => turn.latest_dequeue_response,
-                None if one.response_index == node.first_unlinearized_response => 0,
-                None => NO_INDEX,
+            found.sort_by_key(|one| {
+                match self.next_enqueued_element_dequeue_window(one.call_class, node, linearized_ahead) {
+                    Some(turn) => turn.latest_dequeue_response,
+                    None if one.response_index == node.first_unlinearized_response => 0,
+                    None => NO_INDEX,
+                }
             });
         }
 
         if let [over, live, ..] = found.as_slice()
             && over.is_overwritten_by_blind_write
             && over.op_number == live.op_number
-            && self.reads_ahead_observe_call(node_id, live.call_class)
+            && self.upcoming_reads_observe_call_result(node_id, live.call_class)
         {
             found.swap(0, 1);
         }
@@ -309,13 +321,13 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Returns the tokens that the pending operations need ([`NO_INDEX`] for no specific token), each with whether it
     /// must be written now. A token that only reads need can wait until they complete. Also returns the classes of
     /// indeterminate operations that could help; the others need not take effect.
-    fn required_dependency_tokens(
+    fn needed_tokens_and_helpful_classes(
         &self,
         goal_class: u32,
         update_classes: &[u32],
         read_classes: &[u32],
     ) -> (Vec<(u32, bool)>, Vec<u32>) {
-        let calls = &self.call_table;
+        let calls = &self.call_classes;
         let mut wanted: Vec<(u32, bool)> = Vec::new();
         let want = |wanted: &mut Vec<(u32, bool)>, class: u32, now: bool| {
             let class = calls.class_properties(class);
@@ -333,7 +345,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         while let Some((token, now)) = wanted.get(at).copied() {
             at += 1;
             for class in calls
-                .indeterminate_provider_classes(token)
+                .indeterminate_classes_providing_token(token)
                 .filter(|class| now || !calls.class_properties(*class).is_blind_write)
             {
                 want(&mut wanted, class, true);
@@ -343,7 +355,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         helping.sort_unstable();
         helping.dedup();
         let helps = |class: &u32| {
-            read_classes.iter().chain(update_classes).any(|other| calls.call_can_enable(*class, *other))
+            read_classes.iter().chain(update_classes).any(|other| calls.can_make_call_legal(*class, *other))
         };
         helping.retain(|class| !calls.class_properties(*class).commutes_with_itself || helps(class));
         (wanted, helping)
@@ -356,25 +368,26 @@ impl<M: Model> LinearizabilitySearch<M> {
         candidate: &LinearizationCandidate,
         node: &SearchConfiguration,
     ) -> bool {
-        let Some(last) = self.invoked_ops.get(node.last_unobserved_op as usize) else {
-            return node.last_unobserved_op == ANY_BLIND_WRITE_SENTINEL
-                && self.call_table.class_properties(candidate.call_class).is_blind_write;
+        let Some(last) = self.invoked_ops.get(node.last_op_if_unobserved as usize) else {
+            return node.last_op_if_unobserved == ANY_BLIND_WRITE_SENTINEL
+                && self.call_classes.class_properties(candidate.call_class).is_blind_write;
         };
         let before = self.configuration_tree.node(node.parent_node_id).state_id;
-        (candidate.response_index, candidate.call_class) < (last.response_index, last.outcome_call_class)
-            && self.call_table.can_swap_order(
+        (candidate.response_index, candidate.call_class)
+            < (last.response_index, last.call_class_after_outcome)
+            && self.call_classes.calls_commute_in_state(
                 (before, node.state_id),
-                last.outcome_call_class,
+                last.call_class_after_outcome,
                 candidate.call_class,
             )
     }
 
     /// Whether the upcoming reads observe the result of `class` before the current state, which means it was not
     /// overwritten.
-    fn reads_ahead_observe_call(&mut self, node_id: u32, class: u32) -> bool {
+    fn upcoming_reads_observe_call_result(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
-        let after = self.call_table.apply_call(state_id, class);
+        let after = self.call_classes.apply_call(state_id, class);
         let linearized_ahead =
             self.configuration_tree.early_linearized_responses(self.configuration_tree.node(node_id));
         let next = self
@@ -384,15 +397,15 @@ impl<M: Model> LinearizabilitySearch<M> {
             .skip(first_unlinearized_response as usize)
             .take(LOOKAHEAD_RESPONSE_COUNT);
         for (place, response_index) in next {
-            if !self.call_table.class_properties(response_index.call_class).is_read_only
+            if !self.call_classes.class_properties(response_index.call_class).is_read_only
                 || linearized_ahead.binary_search(&(place as u32)).is_ok()
             {
                 continue;
             }
-            if self.call_table.is_call_legal(state_id, response_index.call_class) {
+            if self.call_classes.is_call_legal(state_id, response_index.call_class) {
                 return false;
             }
-            if after.is_some_and(|after| self.call_table.is_call_legal(after, response_index.call_class)) {
+            if after.is_some_and(|after| self.call_classes.is_call_legal(after, response_index.call_class)) {
                 return true;
             }
         }
@@ -402,38 +415,42 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Linearizes one more operation. Returns the new configuration, or `Unexpanded` if the step is illegal or redundant.
     fn linearize_candidate(&mut self, node_id: u32, candidate: LinearizationCandidate) -> Option<u32> {
         let SearchConfiguration {
-            first_unlinearized_response: blocking_response_index, state_id: old, ..
+            first_unlinearized_response: response_blocking_at_enqueue,
+            state_id: old,
+            ..
         } = *self.configuration_tree.node(node_id);
         let LinearizationCandidate { op_number, call_class, response_index, is_overwritten_by_blind_write } =
             candidate;
         let mut node = SearchConfiguration {
             parent_node_id: node_id,
             last_linearized_op: op_number,
-            is_last_op_overwritten: is_overwritten_by_blind_write,
-            expansion_state: ExpansionState::Unexpanded,
+            is_hidden_by_blind_write: is_overwritten_by_blind_write,
+            expansion_state: SuccessorExpansionState::Unexpanded,
             ..self.configuration_tree.node(node_id).clone()
         };
-        let after = self.call_table.apply_call(old, call_class)?;
+        let after = self.call_classes.apply_call(old, call_class)?;
         let before = self.configuration_tree.node(node_id);
         if is_overwritten_by_blind_write {
-            if response_index != blocking_response_index
+            if response_index != response_blocking_at_enqueue
                 && !self
-                    .call_table
-                    .is_call_legal(after, self.responses[blocking_response_index as usize].call_class)
+                    .call_classes
+                    .is_call_legal(after, self.responses[response_blocking_at_enqueue as usize].call_class)
             {
                 return None;
             }
         } else {
-            let call_class = self.call_table.class_properties(call_class);
+            let call_class = self.call_classes.class_properties(call_class);
             if after == old && response_index == NO_INDEX && !call_class.is_blind_write {
                 return None;
             }
-            let (is_next, begun) =
-                (response_index == blocking_response_index, self.invoked_ops[op_number as usize].invoked_at);
+            let (is_next, begun) = (
+                response_index == response_blocking_at_enqueue,
+                self.invoked_ops[op_number as usize].invoked_at,
+            );
             node.state_id = after;
-            node.last_unobserved_op = match is_next {
+            node.last_op_if_unobserved = match is_next {
                 _ if call_class.is_blind_write
-                    && (!is_next || begun < node.overwrite_cutoff_time && after != old) =>
+                    && (!is_next || begun < node.maybe_overwritten_if_invoked_before && after != old) =>
                 {
                     ANY_BLIND_WRITE_SENTINEL
                 }
@@ -441,13 +458,13 @@ impl<M: Model> LinearizabilitySearch<M> {
                 _ => NO_INDEX,
             };
             if call_class.is_blind_write {
-                node.overwrite_cutoff_time = blocking_response_index + 1;
+                node.maybe_overwritten_if_invoked_before = response_blocking_at_enqueue + 1;
             }
-            if self.call_table.dequeues_unknown_element(candidate.call_class) {
+            if self.call_classes.dequeues_unknown_element(candidate.call_class) {
                 // It may have dequeued the last element.
                 node.last_enqueued = None;
             }
-            if let Some(turn) = self.dequeue_window(
+            if let Some(turn) = self.next_enqueued_element_dequeue_window(
                 candidate.call_class,
                 before,
                 self.configuration_tree.early_linearized_responses(before),
@@ -474,9 +491,9 @@ impl<M: Model> LinearizabilitySearch<M> {
                 } = turn;
                 node.last_enqueued = is_element_unique.then_some(LastEnqueuedElement {
                     dequeue_response_index,
-                    has_known_dequeuer,
+                    has_only_one_possible_dequeuer: has_known_dequeuer,
                     enqueue_op: op_number,
-                    blocking_response_index,
+                    response_blocking_at_enqueue,
                 });
             }
         }
@@ -499,7 +516,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         indeterminate_class: u32,
         overwritten_state: Option<u32>,
     ) -> Option<u32> {
-        let mut linearized_ahead = std::mem::take(&mut self.response_index_buffer);
+        let mut linearized_ahead = std::mem::take(&mut self.scratch_response_indices);
         linearized_ahead.clear();
         let mut began = 0;
         if let Some(before) = self.configuration_tree.nodes.get(node.parent_node_id as usize) {
@@ -511,8 +528,12 @@ impl<M: Model> LinearizabilitySearch<M> {
                 .insert(linearized_ahead.partition_point(|other| *other < response_index), response_index);
         }
         if let Some(overwritten_state) = overwritten_state {
-            self.seek_pending_cursor(node.first_unlinearized_response + 1);
-            self.linearize_reads(overwritten_state, node.overwrite_cutoff_time, &mut linearized_ahead);
+            self.move_cursor_to_response(node.first_unlinearized_response + 1);
+            self.linearize_legal_pending_reads(
+                overwritten_state,
+                node.maybe_overwritten_if_invoked_before,
+                &mut linearized_ahead,
+            );
         }
         let mut seen = false;
         loop {
@@ -523,23 +544,23 @@ impl<M: Model> LinearizabilitySearch<M> {
                 .count();
             linearized_ahead.drain(..passed);
             node.first_unlinearized_response += passed as u32;
-            if node.first_unlinearized_response == self.responses_to_linearize() {
+            if node.first_unlinearized_response == self.required_response_count() {
                 break;
             }
-            self.seek_pending_cursor(node.first_unlinearized_response + 1);
-            if !self.linearize_reads(node.state_id, NO_INDEX, &mut linearized_ahead) {
+            self.move_cursor_to_response(node.first_unlinearized_response + 1);
+            if !self.linearize_legal_pending_reads(node.state_id, NO_INDEX, &mut linearized_ahead) {
                 break;
             }
             seen = true;
         }
         // A write that only reads needed could have been postponed.
         if seen
-            && (node.last_unobserved_op != ANY_BLIND_WRITE_SENTINEL
+            && (node.last_op_if_unobserved != ANY_BLIND_WRITE_SENTINEL
                 || node.first_unlinearized_response > began)
         {
-            node.last_unobserved_op = NO_INDEX;
+            node.last_op_if_unobserved = NO_INDEX;
         }
-        let is_done = node.first_unlinearized_response == self.responses_to_linearize();
+        let is_done = node.first_unlinearized_response == self.required_response_count();
         self.furthest_blocking_response =
             self.furthest_blocking_response.max(node.first_unlinearized_response);
         let hopeless =
@@ -559,12 +580,12 @@ impl<M: Model> LinearizabilitySearch<M> {
                 self.configuration_tree.add_unless_dominated(
                     node,
                     &linearized_ahead,
-                    &self.call_table,
+                    &self.call_classes,
                     &self.responses,
                 )
             }
         };
-        self.response_index_buffer = linearized_ahead;
+        self.scratch_response_indices = linearized_ahead;
         node_id.into_iter().for_each(|node_id| self.push_to_frontier(node_id));
         if is_done && node_id.is_some() {
             self.accepting_configuration = node_id;
@@ -574,13 +595,18 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Linearizes the pending reads that are legal in `state` and were invoked before time `invoked_before`. Returns true if
     /// there were any.
-    fn linearize_reads(&self, state: u32, invoked_before: u32, linearized_ahead: &mut Vec<u32>) -> bool {
+    fn linearize_legal_pending_reads(
+        &self,
+        state: u32,
+        invoked_before: u32,
+        linearized_ahead: &mut Vec<u32>,
+    ) -> bool {
         let known = linearized_ahead.len();
         for response_index in &self.pending_ops_cursor.pending_reads {
             let CompletedOperation { call_class, invoked_at, .. } = self.responses[*response_index as usize];
             if invoked_at < invoked_before
                 && linearized_ahead[..known].binary_search(response_index).is_err()
-                && self.call_table.is_call_legal(state, call_class)
+                && self.call_classes.is_call_legal(state, call_class)
             {
                 linearized_ahead.push(*response_index);
             }
@@ -596,59 +622,59 @@ impl<M: Model> LinearizabilitySearch<M> {
         linearized_ahead: &[u32],
     ) -> Option<u32> {
         let too_much = || {
-            self.call_table
+            self.call_classes
                 .has_add_only_updates
-                .then(|| self.find_response_with_overfull_state(node, linearized_ahead))
+                .then(|| self.find_response_with_excess_elements(node, linearized_ahead))
                 .flatten()
         };
         self.find_too_early_dequeue(node, linearized_ahead)
-            .or_else(|| self.find_response_lacking_provider(node, linearized_ahead))
+            .or_else(|| self.find_op_with_unsatisfiable_dependency(node, linearized_ahead))
             .or_else(too_much)
     }
 
     /// Finds a pending operation that is illegal now and needs a token that no operation will offer in time.
-    fn find_response_lacking_provider(
+    fn find_op_with_unsatisfiable_dependency(
         &self,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<u32> {
-        let Self { call_table, responses, pending_ops_cursor, .. } = self;
+        let Self { call_classes, responses, pending_ops_cursor, .. } = self;
         let class = |response_index: &u32| responses[*response_index as usize].call_class;
         let left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let updates = pending_ops_cursor.pending_updates.iter().filter(left);
         let needy_doers =
-            if call_table.updates_require_dependency_tokens { Some(updates.clone()) } else { None };
+            if call_classes.updates_require_dependency_tokens { Some(updates.clone()) } else { None };
         let mut needy =
             pending_ops_cursor.pending_reads.iter().filter(left).chain(needy_doers.into_iter().flatten());
         let found = needy.find(|response_index| {
-            let needed = call_table.class_properties(class(response_index)).required_dependency_token;
+            let needed = call_classes.class_properties(class(response_index)).required_dependency_token;
             needed != NO_INDEX
-                && !call_table.has_token_provider_between(
+                && !call_classes.has_token_provider_between(
                     needed,
                     node.first_unlinearized_response,
                     **response_index,
                 )
                 && !updates.clone().any(|other| {
-                    other != *response_index && call_table.provides_dependency_token(class(other), needed)
+                    other != *response_index && call_classes.provides_dependency_token(class(other), needed)
                 })
-                && call_table.indeterminate_provider_classes(needed).next().is_none()
-                && !call_table.is_call_legal(node.state_id, class(response_index))
+                && call_classes.indeterminate_classes_providing_token(needed).next().is_none()
+                && !call_classes.is_call_legal(node.state_id, class(response_index))
         });
         found.copied()
     }
 
     /// Finds an upcoming response that only add-only operations can precede, and for which the state already contains
     /// too much.
-    fn find_response_with_overfull_state(
+    fn find_response_with_excess_elements(
         &self,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<u32> {
-        let Self { call_table, responses, pending_ops_cursor, .. } = self;
+        let Self { call_classes, responses, pending_ops_cursor, .. } = self;
         let class = |response_index: u32| responses[response_index as usize].call_class;
         let left = |response_index: &u32| linearized_ahead.binary_search(response_index).is_err();
         if pending_ops_cursor.pending_updates.iter().any(|response_index| {
-            !call_table.class_properties(class(*response_index)).is_add_only && left(response_index)
+            !call_classes.class_properties(class(*response_index)).only_adds_to_state && left(response_index)
         }) {
             return None;
         }
@@ -659,18 +685,18 @@ impl<M: Model> LinearizabilitySearch<M> {
             .back()
             .map_or(0, |last| last + 1)
             .max(node.first_unlinearized_response + LOOKAHEAD_RESPONSE_COUNT as u32)
-            .min(self.responses_to_linearize());
-        let looks = if call_table.is_add_order_significant {
-            call_table.next_read_response_index(last)
+            .min(self.required_response_count());
+        let looks = if call_classes.order_of_adds_affects_state {
+            call_classes.next_read_response_index(last)
         } else {
             None
         };
         (node.first_unlinearized_response..last)
-            .chain(looks.filter(|next| *next < self.responses_to_linearize()))
+            .chain(looks.filter(|next| *next < self.required_response_count()))
             .take_while(|next| {
                 self.first_non_additive_invocation_time > *next
-                    && !call_table.has_non_additive_op_between(node.first_unlinearized_response, *next)
+                    && !call_classes.has_non_additive_op_between(node.first_unlinearized_response, *next)
             })
-            .find(|next| left(next) && !call_table.can_adds_make_legal(node.state_id, class(*next)))
+            .find(|next| left(next) && !call_classes.can_additive_calls_enable(node.state_id, class(*next)))
     }
 }

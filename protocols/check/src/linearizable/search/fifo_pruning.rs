@@ -19,12 +19,12 @@ impl DequeueTimeWindow {
         node.last_enqueued.is_some_and(|last| {
             let is_there = last.dequeue_response_index >= node.first_unlinearized_response
                 && linearized_ahead.binary_search(&last.dequeue_response_index).is_err();
-            let is_plain = self.has_known_dequeuer && last.has_known_dequeuer
+            let is_plain = self.has_known_dequeuer && last.has_only_one_possible_dequeuer
                 || self.latest_dequeue_response == NO_INDEX && last.dequeue_response_index == NO_INDEX;
             is_there
                 && is_plain
                 && self.is_element_unique
-                && invoked_at <= last.blocking_response_index
+                && invoked_at <= last.response_blocking_at_enqueue
                 && (self.latest_dequeue_response, op) < (last.dequeue_response_index, last.enqueue_op)
         })
     }
@@ -32,16 +32,16 @@ impl DequeueTimeWindow {
 
 impl<M: Model> LinearizabilitySearch<M> {
     /// The dequeue window of the element that an operation of `class` would enqueue now.
-    pub(super) fn dequeue_window(
+    pub(super) fn next_enqueued_element_dequeue_window(
         &self,
         class: u32,
         node: &SearchConfiguration,
         linearized_ahead: &[u32],
     ) -> Option<DequeueTimeWindow> {
-        let calls = &self.call_table;
+        let calls = &self.call_classes;
         let offers = |class: u32| calls.class_properties(class).provided_dependency_token;
         let token = offers(class);
-        if !calls.is_fifo_queue || !calls.is_specific_token(token) {
+        if !calls.is_fifo_queue || !calls.is_concrete_dependency_token(token) {
             return None;
         }
         let linearized_ahead =
@@ -50,9 +50,9 @@ impl<M: Model> LinearizabilitySearch<M> {
             .chain(self.configuration_tree.multiset_call_classes(node.used_indeterminate_multiset_id))
             .filter(|class| offers(*class) == token)
             .count();
-        Some(calls.dequeue_window(
+        Some(calls.dequeue_time_bounds(
             token,
-            others + calls.completed_provider_count_before(token, node.first_unlinearized_response),
+            others + calls.count_token_providers_completed_before(token, node.first_unlinearized_response),
         ))
     }
 
@@ -69,8 +69,12 @@ impl<M: Model> LinearizabilitySearch<M> {
             .filter(|answer| linearized_ahead.binary_search(answer).is_err());
         let taken = |answer: &u32| {
             Some(
-                self.dequeue_window(self.responses[*answer as usize].call_class, node, linearized_ahead)?
-                    .latest_dequeue_response,
+                self.next_enqueued_element_dequeue_window(
+                    self.responses[*answer as usize].call_class,
+                    node,
+                    linearized_ahead,
+                )?
+                .latest_dequeue_response,
             )
         };
         if node.earliest_dequeue_time == 0 {

@@ -45,7 +45,7 @@ use crate::models::Model;
 
 use calls::CallClassTable;
 use explore::PendingOpsCursor;
-use tree::{ConfigurationTree, ExpansionState};
+use tree::{ConfigurationTree, SuccessorExpansionState};
 use violating_prefix::ViolatingPrefixSearch;
 
 const NO_INDEX: u32 = u32::MAX;
@@ -65,7 +65,7 @@ pub enum LinearizabilitySearchStatus {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum SearchInputEvent {
+enum InvocationOrCompletion {
     Invocation { call_class: u32 },
     Completion { op_number: u32, position: u64, outcome: Outcome, call_class: u32 },
 }
@@ -75,7 +75,7 @@ struct InvokedOperation {
     /// The class of the call as it was invoked: see [`CallClassTable`].
     invoked_call_class: u32,
     /// The class of the call once its outcome is known, or [`NO_INDEX`] if it had no effect.
-    outcome_call_class: u32,
+    call_class_after_outcome: u32,
     /// Invocation time, as the number of earlier responses.
     invoked_at: u32,
     /// The index of its response, or [`NO_INDEX`] if it has none.
@@ -91,7 +91,7 @@ struct CompletedOperation {
     /// The operation's invocation time, as the number of earlier responses.
     invoked_at: u32,
     /// The next response in the linked list of operations with the same invocation time.
-    next_same_invocation_time: u32,
+    next_with_same_invocation_time: u32,
     /// The index of its completion event.
     completion_event_index: u32,
 }
@@ -99,19 +99,19 @@ struct CompletedOperation {
 /// The linearizability search for one object. Operations are numbered from 0 in invocation order.
 #[derive(Clone, Debug)]
 pub struct LinearizabilitySearch<M: Model> {
-    call_table: CallClassTable<M>,
-    events: Vec<SearchInputEvent>,
+    call_classes: CallClassTable<M>,
+    events: Vec<InvocationOrCompletion>,
     /// How many events the search has processed.
     processed_event_count: u32,
     /// How many events are known to be linearizable.
     linearizable_event_count: u32,
     invocation_count: u32,
     /// Position of the first completion that is not yet known to be linearizable.
-    first_undecided_position: u64,
+    first_undecided_completion_position: u64,
     invoked_ops: Vec<InvokedOperation>,
     responses: Vec<CompletedOperation>,
     /// For each response, the head of the linked list of operations invoked just before it.
-    invocation_list_head_by_response: Vec<u32>,
+    first_invocation_before_each_response: Vec<u32>,
     /// Invocation time of the first indeterminate operation that is not add-only.
     first_non_additive_invocation_time: u32,
     /// The possible initial states.
@@ -121,9 +121,9 @@ pub struct LinearizabilitySearch<M: Model> {
     pending_ops_cursor: PendingOpsCursor,
     configuration_tree: ConfigurationTree,
     /// The configurations along the last linearization found.
-    last_linearization_path: Vec<u32>,
+    last_linearization_configuration_ids: Vec<u32>,
     /// How many configurations of that linearization have not been revisited by backtracking.
-    unbacktracked_path_len: usize,
+    path_len_left_to_backtrack: usize,
     /// The frontier, ordered by progress. In a long search it is also ordered by progress minus a penalty for
     /// indeterminate operations.
     frontier_by_progress: BinaryHeap<(u32, u32)>,
@@ -136,7 +136,7 @@ pub struct LinearizabilitySearch<M: Model> {
     furthest_blocking_response: u32,
     /// The furthest response that lookahead showed to be unsatisfiable.
     furthest_unsatisfiable_response: u32,
-    response_index_buffer: Vec<u32>,
+    scratch_response_indices: Vec<u32>,
     /// Whether to find the exact violating event.
     should_locate_violating_event: bool,
     /// The memory limit, in bytes.
@@ -148,31 +148,31 @@ pub struct LinearizabilitySearch<M: Model> {
 impl<M: Model> LinearizabilitySearch<M> {
     /// A search over an empty history.
     pub fn new(model: M) -> Self {
-        let mut call_table = CallClassTable::new(model);
+        let mut call_classes = CallClassTable::new(model);
         Self {
-            initial_states: vec![call_table.intern_initial_state()],
-            call_table,
+            initial_states: vec![call_classes.intern_initial_state()],
+            call_classes,
             events: Vec::new(),
             processed_event_count: 0,
             linearizable_event_count: 0,
             invocation_count: 0,
-            first_undecided_position: u64::MAX,
+            first_undecided_completion_position: u64::MAX,
             invoked_ops: Vec::new(),
             responses: Vec::new(),
-            invocation_list_head_by_response: vec![NO_INDEX],
+            first_invocation_before_each_response: vec![NO_INDEX],
             first_non_additive_invocation_time: NO_INDEX,
             first_unexplainable_response: NO_INDEX,
             pending_ops_cursor: PendingOpsCursor::default(),
             configuration_tree: ConfigurationTree::default(),
-            last_linearization_path: Vec::new(),
-            unbacktracked_path_len: 0,
+            last_linearization_configuration_ids: Vec::new(),
+            path_len_left_to_backtrack: 0,
             frontier_by_progress: BinaryHeap::new(),
             frontier_by_penalized_progress: None,
             candidates_tried: 0,
             accepting_configuration: None,
             furthest_blocking_response: 0,
             furthest_unsatisfiable_response: 0,
-            response_index_buffer: Vec::new(),
+            scratch_response_indices: Vec::new(),
             should_locate_violating_event: true,
             max_memory_bytes: u64::MAX,
             prefix_search: None,
@@ -206,15 +206,15 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Replaces the initial state by a set of possible initial states.
     #[must_use]
     pub fn with_initial_states(mut self, states: Vec<M::State>) -> Self {
-        self.initial_states = states.into_iter().map(|state| self.call_table.intern_state(state)).collect();
+        self.initial_states = states.into_iter().map(|state| self.call_classes.intern_state(state)).collect();
         self
     }
 
     /// Records an invocation and returns the operation's number. Pass `Unexpanded` for an operation that is irrelevant to
     /// this search.
     pub fn record_invocation(&mut self, call: Option<M::Call>) -> u32 {
-        let call_class = self.call_table.intern_call(call);
-        self.events.push(SearchInputEvent::Invocation { call_class });
+        let call_class = self.call_classes.intern_call(call);
+        self.events.push(InvocationOrCompletion::Invocation { call_class });
         self.invocation_count += 1;
         self.invocation_count - 1
     }
@@ -228,9 +228,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         outcome: Outcome,
         call: Option<M::Call>,
     ) {
-        let call_class = self.call_table.intern_call(call);
-        self.events.push(SearchInputEvent::Completion { op_number, position, outcome, call_class });
-        self.first_undecided_position = self.first_undecided_position.min(position);
+        let call_class = self.call_classes.intern_call(call);
+        self.events.push(InvocationOrCompletion::Completion { op_number, position, outcome, call_class });
+        self.first_undecided_completion_position = self.first_undecided_completion_position.min(position);
     }
 
     /// The current status.
@@ -251,15 +251,15 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
         match &self.prefix_search {
             Some(exact) => self.next_completion_position(exact.known_linearizable_len()),
-            None => self.first_undecided_position,
+            None => self.first_undecided_completion_position,
         }
     }
 
     /// Position of the first completion after the first `event_count` events.
     fn next_completion_position(&self, event_count: u32) -> u64 {
-        let completed = |event: &SearchInputEvent| match event {
-            SearchInputEvent::Completion { position, .. } => Some(*position),
-            SearchInputEvent::Invocation { .. } => None,
+        let completed = |event: &InvocationOrCompletion| match event {
+            InvocationOrCompletion::Completion { position, .. } => Some(*position),
+            InvocationOrCompletion::Invocation { .. } => None,
         };
         self.events[event_count as usize..].iter().find_map(completed).unwrap_or(u64::MAX)
     }
@@ -267,9 +267,9 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Approximate memory use, in bytes.
     pub fn used_bytes(&self) -> u64 {
         let each = size_of::<InvokedOperation>() + size_of::<CompletedOperation>() + size_of::<u32>();
-        let events = self.events.len() * size_of::<SearchInputEvent>() + self.invoked_ops.len() * each;
+        let events = self.events.len() * size_of::<InvocationOrCompletion>() + self.invoked_ops.len() * each;
         let exact = self.prefix_search.as_ref().map_or(0, |exact| exact.used_bytes());
-        events as u64 + self.call_table.used_bytes() + self.configuration_tree.used_bytes() + exact
+        events as u64 + self.call_classes.used_bytes() + self.configuration_tree.used_bytes() + exact
     }
 
     /// Tries about `steps` candidates and returns the status.
@@ -296,41 +296,45 @@ impl<M: Model> LinearizabilitySearch<M> {
                 if self.first_unexplainable_response == NO_INDEX {
                     self.record_linearization(last);
                 } else {
-                    self.on_search_exhausted();
+                    self.record_or_locate_violation();
                 }
             } else if let Some(tried) = self.expand_next_configuration() {
-                *budget = budget.saturating_sub(tried + self.pending_ops_step_cost());
+                *budget = budget.saturating_sub(tried + self.extra_steps_for_pending_ops());
             } else {
-                self.on_search_exhausted();
+                self.record_or_locate_violation();
             }
         }
     }
 
     /// The last linearization found, as operation numbers. It is a witness if the history is linearizable.
-    pub fn last_linearization(&self) -> Vec<u32> {
+    pub fn last_found_linearization(&self) -> Vec<u32> {
         // An overwritten write and its readers go just before the last blind write.
         let mut order: Vec<u32> = Vec::new();
         let mut overwriting = 0;
-        for number in &self.last_linearization_path {
+        for number in &self.last_linearization_configuration_ids {
             let node = self.configuration_tree.node(*number);
             let mut overwritten = Vec::new();
-            if node.is_last_op_overwritten {
+            if node.is_hidden_by_blind_write {
                 overwritten.push(node.last_linearized_op);
             } else if node.last_linearized_op != NO_INDEX {
                 if self
-                    .call_table
-                    .class_properties(self.invoked_ops[node.last_linearized_op as usize].outcome_call_class)
+                    .call_classes
+                    .class_properties(
+                        self.invoked_ops[node.last_linearized_op as usize].call_class_after_outcome,
+                    )
                     .is_blind_write
                 {
                     overwriting = order.len();
                 }
                 order.push(node.last_linearized_op);
             }
-            for answer in
-                self.configuration_tree.reads_linearized_at(*number, &self.call_table, &self.responses)
-            {
+            for answer in self.configuration_tree.reads_linearized_on_reaching(
+                *number,
+                &self.call_classes,
+                &self.responses,
+            ) {
                 let CompletedOperation { op_number, call_class, .. } = self.responses[answer as usize];
-                let list = if self.call_table.is_call_legal(node.state_id, call_class) {
+                let list = if self.call_classes.is_call_legal(node.state_id, call_class) {
                     &mut order
                 } else {
                     &mut overwritten
@@ -351,18 +355,18 @@ impl<M: Model> LinearizabilitySearch<M> {
         let mut changed_response = NO_INDEX;
         for number in self.processed_event_count..self.events.len() as u32 {
             match self.events[number as usize] {
-                SearchInputEvent::Invocation { call_class } => {
+                InvocationOrCompletion::Invocation { call_class } => {
                     if call_class != NO_INDEX {
-                        self.call_table.record_invocation(call_class);
+                        self.call_classes.record_invocation(call_class);
                     }
                     self.invoked_ops.push(InvokedOperation {
                         invoked_call_class: call_class,
-                        outcome_call_class: call_class,
+                        call_class_after_outcome: call_class,
                         invoked_at: self.responses.len() as u32,
                         response_index: NO_INDEX,
                     });
                 }
-                SearchInputEvent::Completion {
+                InvocationOrCompletion::Completion {
                     op_number,
                     outcome: Outcome::Ok | Outcome::Failed,
                     call_class,
@@ -371,82 +375,83 @@ impl<M: Model> LinearizabilitySearch<M> {
                     let InvokedOperation { invoked_call_class, invoked_at, .. } =
                         self.invoked_ops[op_number as usize];
                     if op_number < known && invoked_call_class != NO_INDEX {
-                        self.call_table.remove_indeterminate_op(invoked_call_class, op_number);
+                        self.call_classes.remove_indeterminate_op(invoked_call_class, op_number);
                     }
                     changed_response = changed_response.min(invoked_at);
-                    self.invoked_ops[op_number as usize].outcome_call_class = call_class;
+                    self.invoked_ops[op_number as usize].call_class_after_outcome = call_class;
                     if call_class != NO_INDEX {
                         self.add_response(op_number, number);
                     }
                 }
-                SearchInputEvent::Completion { .. } => {}
+                InvocationOrCompletion::Completion { .. } => {}
             }
         }
         self.processed_event_count = self.events.len() as u32;
-        for (op_number, InvokedOperation { outcome_call_class: call_class, response_index, .. }) in
+        for (op_number, InvokedOperation { call_class_after_outcome: call_class, response_index, .. }) in
             self.invoked_ops.iter().enumerate().skip(known as usize)
         {
             if *response_index == NO_INDEX && *call_class != NO_INDEX {
-                self.call_table.add_indeterminate_op(*call_class, op_number as u32);
+                self.call_classes.add_indeterminate_op(*call_class, op_number as u32);
             }
         }
         let non_additive = self
-            .call_table
-            .indeterminate_provider_classes(NO_INDEX)
-            .map(|call_class| self.call_table.class_properties(call_class))
-            .filter(|call_class| !call_class.is_add_only);
+            .call_classes
+            .indeterminate_classes_providing_token(NO_INDEX)
+            .map(|call_class| self.call_classes.class_properties(call_class))
+            .filter(|call_class| !call_class.only_adds_to_state);
         let invoked_at = non_additive
             .filter_map(|call_class| call_class.indeterminate_ops.first())
             .map(|op_number| self.invoked_ops[*op_number as usize].invoked_at);
         self.first_non_additive_invocation_time = invoked_at.min().unwrap_or(NO_INDEX);
-        self.resume_before_response(changed_response);
+        self.resume_search_before_changed_response(changed_response);
     }
 
     fn add_response(&mut self, op_number: u32, completion_event_index: u32) {
-        let InvokedOperation { outcome_call_class, invoked_at, .. } = self.invoked_ops[op_number as usize];
+        let InvokedOperation { call_class_after_outcome, invoked_at, .. } =
+            self.invoked_ops[op_number as usize];
         let number = self.responses.len() as u32;
         self.rewind_pending_cursor(invoked_at);
-        let next_same_invocation_time =
-            std::mem::replace(&mut self.invocation_list_head_by_response[invoked_at as usize], number);
+        let next_with_same_invocation_time =
+            std::mem::replace(&mut self.first_invocation_before_each_response[invoked_at as usize], number);
         self.invoked_ops[op_number as usize].response_index = number;
-        self.call_table.record_response(outcome_call_class, invoked_at, number);
+        self.call_classes.record_response(call_class_after_outcome, invoked_at, number);
         self.responses.push(CompletedOperation {
             op_number,
-            call_class: outcome_call_class,
+            call_class: call_class_after_outcome,
             invoked_at,
-            next_same_invocation_time,
+            next_with_same_invocation_time,
             completion_event_index,
         });
         if self.first_unexplainable_response == NO_INDEX
-            && self.call_table.is_thin_air_result(outcome_call_class, &self.initial_states)
+            && self.call_classes.is_thin_air_result(call_class_after_outcome, &self.initial_states)
         {
             self.first_unexplainable_response = number;
         }
-        self.invocation_list_head_by_response.push(NO_INDEX);
+        self.first_invocation_before_each_response.push(NO_INDEX);
     }
 
     /// How many responses a configuration must pass.
-    fn responses_to_linearize(&self) -> u32 {
+    fn required_response_count(&self) -> u32 {
         self.first_unexplainable_response.min(self.responses.len() as u32)
     }
 
     /// Resumes the search from the part of the last linearization that precedes response `changed_response`.
-    fn resume_before_response(&mut self, changed_response: u32) {
-        while self.last_linearization_path.last().is_some_and(|last| {
+    fn resume_search_before_changed_response(&mut self, changed_response: u32) {
+        while self.last_linearization_configuration_ids.last().is_some_and(|last| {
             self.configuration_tree.node(*last).first_unlinearized_response >= changed_response
         }) {
-            self.last_linearization_path.pop();
+            self.last_linearization_configuration_ids.pop();
         }
-        let last = self.last_linearization_path.last().copied();
-        self.configuration_tree.discard_nodes_after(last);
+        let last = self.last_linearization_configuration_ids.last().copied();
+        self.configuration_tree.discard_configurations_after(last);
         self.frontier_by_progress.clear();
         (self.frontier_by_penalized_progress, self.candidates_tried) = (None, 0);
-        self.unbacktracked_path_len = self.last_linearization_path.len();
+        self.path_len_left_to_backtrack = self.last_linearization_configuration_ids.len();
         (self.furthest_blocking_response, self.furthest_unsatisfiable_response) = (0, 0);
         match last {
             Some(last)
                 if self.configuration_tree.node(last).first_unlinearized_response
-                    == self.responses_to_linearize() =>
+                    == self.required_response_count() =>
             {
                 self.accepting_configuration = Some(last)
             }
@@ -456,15 +461,15 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// Picks the next configuration to expand. If the frontier is empty, backtracks along the last linearization.
-    fn pick_next_configuration(&mut self, penalize_indeterminate: bool) -> Option<u32> {
-        while self.frontier_by_progress.is_empty() && self.unbacktracked_path_len > 0 {
-            self.unbacktracked_path_len -= 1;
-            let number = self.last_linearization_path[self.unbacktracked_path_len];
+    fn next_configuration_or_backtrack(&mut self, penalize_indeterminate: bool) -> Option<u32> {
+        while self.frontier_by_progress.is_empty() && self.path_len_left_to_backtrack > 0 {
+            self.path_len_left_to_backtrack -= 1;
+            let number = self.last_linearization_configuration_ids[self.path_len_left_to_backtrack];
             let node = &mut self.configuration_tree.nodes[number as usize];
             // New dequeues may have been invoked in the meantime.
             (node.expansion_state, node.earliest_dequeue_time, node.last_enqueued) =
-                (ExpansionState::Unexpanded, 0, None);
-            if self.configuration_tree.memoize_unless_dominated(number, &self.call_table, &self.responses) {
+                (SuccessorExpansionState::Unexpanded, 0, None);
+            if self.configuration_tree.memoize_unless_dominated(number, &self.call_classes, &self.responses) {
                 self.push_to_frontier(number);
             }
         }
@@ -476,7 +481,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             _ => furthest,
         };
         // It stays in the frontier until all its successors have been tried.
-        if self.configuration_tree.node(next).expansion_state != ExpansionState::Unexpanded {
+        if self.configuration_tree.node(next).expansion_state != SuccessorExpansionState::Unexpanded {
             if furthest == next {
                 self.frontier_by_progress.pop();
             }
@@ -492,19 +497,19 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Records the linearization of all processed events that ends in configuration `final_node`.
     fn record_linearization(&mut self, final_node: u32) {
         self.linearizable_event_count = self.processed_event_count;
-        self.first_undecided_position = self.next_completion_position(self.processed_event_count);
+        self.first_undecided_completion_position = self.next_completion_position(self.processed_event_count);
         let mut order = Vec::new();
         let mut next = final_node;
         let shared = loop {
-            match self.last_linearization_path.binary_search(&next) {
+            match self.last_linearization_configuration_ids.binary_search(&next) {
                 Ok(shared) => break shared + 1,
                 Err(_) if next == NO_INDEX => break 0,
                 Err(_) => order.push(next),
             }
             next = self.configuration_tree.node(next).parent_node_id;
         };
-        self.last_linearization_path.truncate(shared);
-        self.last_linearization_path.extend(order.into_iter().rev());
+        self.last_linearization_configuration_ids.truncate(shared);
+        self.last_linearization_configuration_ids.extend(order.into_iter().rev());
     }
 }
 

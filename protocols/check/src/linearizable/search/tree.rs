@@ -9,7 +9,7 @@ use crate::models::Model;
 
 /// Which successors of a configuration have been tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ExpansionState {
+pub(super) enum SuccessorExpansionState {
     Unexpanded,
     /// Only the most promising successor has been tried.
     BestSuccessorTried,
@@ -24,24 +24,24 @@ pub(super) struct SearchConfiguration {
     /// The operation linearized last, or [`NO_INDEX`] for a root.
     pub last_linearized_op: u32,
     /// Whether `op` was placed just before the last blind write, and so has no effect on the current state.
-    pub is_last_op_overwritten: bool,
+    pub is_hidden_by_blind_write: bool,
     /// The first response whose operation has not been linearized.
     pub first_unlinearized_response: u32,
     pub state_id: u32,
     /// The later responses whose operations have been linearized, as a sorted range of [`ConfigurationTree::early_linearized_responses`].
-    pub early_linearized_response_range: (u32, u32),
+    pub responses_linearized_ahead_range: (u32, u32),
     /// The indeterminate operations used so far, as an index into [`ConfigurationTree::indeterminate_multisets`].
     pub used_indeterminate_multiset_id: u32,
     /// Operations invoked before this time may have been overwritten by the last blind write.
-    pub overwrite_cutoff_time: u32,
+    pub maybe_overwritten_if_invoked_before: u32,
     /// The operation linearized last, if no read has observed its effect yet. This makes some successors redundant.
-    pub last_unobserved_op: u32,
+    pub last_op_if_unobserved: u32,
     /// For a FIFO queue, the earliest time at which an element enqueued now can be dequeued.
     pub earliest_dequeue_time: u32,
     /// For a FIFO queue, the element enqueued last.
     pub last_enqueued: Option<LastEnqueuedElement>,
     /// Which successors have been tried.
-    pub expansion_state: ExpansionState,
+    pub expansion_state: SuccessorExpansionState,
     /// The next configuration in the circular list of those with the same memo key.
     pub next_with_same_memo_key: u32,
 }
@@ -52,17 +52,17 @@ pub(super) struct LastEnqueuedElement {
     /// The response of the operation that dequeues the element.
     pub dequeue_response_index: u32,
     /// Whether no other operation can have dequeued the element.
-    pub has_known_dequeuer: bool,
+    pub has_only_one_possible_dequeuer: bool,
     /// The operation that enqueued the element.
     pub enqueue_op: u32,
     /// The response that was blocking the search when the element was enqueued.
-    pub blocking_response_index: u32,
+    pub response_blocking_at_enqueue: u32,
 }
 
 /// A multiset of linearized indeterminate operations, as a linked list sorted by descending class. Operations of one
 /// class are used in invocation order, so the class identifies the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct IndeterminateCallMultiset {
+struct LinearizedIndeterminateCalls {
     head_call_class: u32,
     tail_multiset_id: u32,
     size: u32,
@@ -74,16 +74,16 @@ impl SearchConfiguration {
         Self {
             parent_node_id: NO_INDEX,
             last_linearized_op: NO_INDEX,
-            is_last_op_overwritten: false,
+            is_hidden_by_blind_write: false,
             first_unlinearized_response: 0,
             state_id,
-            early_linearized_response_range: (0, 0),
+            responses_linearized_ahead_range: (0, 0),
             used_indeterminate_multiset_id: NO_INDEX,
-            overwrite_cutoff_time: 0,
-            last_unobserved_op: NO_INDEX,
+            maybe_overwritten_if_invoked_before: 0,
+            last_op_if_unobserved: NO_INDEX,
             earliest_dequeue_time: 0,
             last_enqueued: None,
-            expansion_state: ExpansionState::Unexpanded,
+            expansion_state: SuccessorExpansionState::Unexpanded,
             next_with_same_memo_key: NO_INDEX,
         }
     }
@@ -96,7 +96,7 @@ type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
 pub(super) struct ConfigurationTree {
     pub nodes: Vec<SearchConfiguration>,
     early_linearized_responses: Vec<u32>,
-    indeterminate_multisets: InternSet<IndeterminateCallMultiset>,
+    indeterminate_multisets: InternSet<LinearizedIndeterminateCalls>,
     /// The first configuration with each memo key.
     memo_table: InternMap<ConfigurationMemoKey, u32>,
 }
@@ -107,7 +107,7 @@ impl ConfigurationTree {
         let nodes = self.nodes.len() * size_of::<SearchConfiguration>()
             + self.early_linearized_responses.len() * size_of::<u32>();
         let multiset = self.indeterminate_multisets.len()
-            * (size_of::<IndeterminateCallMultiset>() + HASH_ENTRY_OVERHEAD_BYTES);
+            * (size_of::<LinearizedIndeterminateCalls>() + HASH_ENTRY_OVERHEAD_BYTES);
         (nodes
             + multiset
             + self.memo_table.len() * (size_of::<ConfigurationMemoKey>() + HASH_ENTRY_OVERHEAD_BYTES))
@@ -123,8 +123,8 @@ impl ConfigurationTree {
     }
 
     pub(super) fn early_linearized_responses(&self, node: &SearchConfiguration) -> &[u32] {
-        &self.early_linearized_responses
-            [node.early_linearized_response_range.0 as usize..node.early_linearized_response_range.1 as usize]
+        &self.early_linearized_responses[node.responses_linearized_ahead_range.0 as usize
+            ..node.responses_linearized_ahead_range.1 as usize]
     }
 
     /// Adds an indeterminate operation of `class` to the multiset `multiset`. Returns the new multiset.
@@ -141,21 +141,21 @@ impl ConfigurationTree {
 
     /// Interns the multiset of `head_call_class` and `tail_multiset_id`, and returns its number.
     fn intern_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
-        let size = self.multiset_size(tail_multiset_id) + 1;
+        let size = self.indeterminate_multiset_size(tail_multiset_id) + 1;
         self.indeterminate_multisets
-            .insert_full(IndeterminateCallMultiset { head_call_class, tail_multiset_id, size })
+            .insert_full(LinearizedIndeterminateCalls { head_call_class, tail_multiset_id, size })
             .0 as u32
     }
 
     /// The size of the multiset `multiset`.
-    pub(super) fn multiset_size(&self, multiset: u32) -> u32 {
+    pub(super) fn indeterminate_multiset_size(&self, multiset: u32) -> u32 {
         self.indeterminate_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.size)
     }
 
     /// The classes in the multiset `multiset`.
     pub(super) fn multiset_call_classes(&self, mut multiset: u32) -> impl Iterator<Item = u32> {
         std::iter::from_fn(move || {
-            let IndeterminateCallMultiset { head_call_class, tail_multiset_id, .. } =
+            let LinearizedIndeterminateCalls { head_call_class, tail_multiset_id, .. } =
                 *self.indeterminate_multisets.get_index(multiset as usize)?;
             multiset = tail_multiset_id;
             Some(head_call_class)
@@ -163,7 +163,7 @@ impl ConfigurationTree {
     }
 
     /// How often `class` occurs in the multiset `multiset`.
-    pub(super) fn multiset_class_count(&self, class: u32, mut multiset: u32) -> usize {
+    pub(super) fn count_class_in_multiset(&self, class: u32, mut multiset: u32) -> usize {
         let mut count = 0;
         while let Some(one) = self
             .indeterminate_multisets
@@ -207,10 +207,10 @@ impl ConfigurationTree {
         let before = self
             .nodes
             .get(node.parent_node_id as usize)
-            .map_or((0, 0), |before| before.early_linearized_response_range);
+            .map_or((0, 0), |before| before.responses_linearized_ahead_range);
         // Usually this is the parent's list minus the responses just passed, so the storage can be shared.
         let same = before.1 - (linearized_ahead.len() as u32).min(before.1 - before.0);
-        node.early_linearized_response_range =
+        node.responses_linearized_ahead_range =
             if self.early_linearized_responses[same as usize..before.1 as usize] == *linearized_ahead {
                 (same, before.1)
             } else {
@@ -268,13 +268,14 @@ impl ConfigurationTree {
             let other = self.node(next);
             let mut theirs = self.early_linearized_responses(other).iter();
             if next != node_id
-                && (other.last_unobserved_op == NO_INDEX
-                    || other.last_unobserved_op == node.last_unobserved_op
+                && (other.last_op_if_unobserved == NO_INDEX
+                    || other.last_op_if_unobserved == node.last_op_if_unobserved
                         && self.parent_state(other) == self.parent_state(node))
-                && other.overwrite_cutoff_time >= node.overwrite_cutoff_time
+                && other.maybe_overwritten_if_invoked_before >= node.maybe_overwritten_if_invoked_before
                 && other.last_enqueued.is_none_or(|last| {
-                    node.last_enqueued
-                        .is_some_and(|its| last.blocking_response_index <= its.blocking_response_index)
+                    node.last_enqueued.is_some_and(|its| {
+                        last.response_blocking_at_enqueue <= its.response_blocking_at_enqueue
+                    })
                 })
                 && self.early_linearized_responses(node).iter().all(|mine| theirs.any(|its| its == mine))
                 && self
@@ -290,7 +291,7 @@ impl ConfigurationTree {
     }
 
     /// The responses of the reads that were linearized on reaching this configuration.
-    pub(super) fn reads_linearized_at<M: Model>(
+    pub(super) fn reads_linearized_on_reaching<M: Model>(
         &self,
         node_id: u32,
         calls: &CallClassTable<M>,
@@ -310,7 +311,7 @@ impl ConfigurationTree {
     }
 
     /// Clears the memo table and discards all configurations after `last`.
-    pub(super) fn discard_nodes_after(&mut self, last: Option<u32>) {
+    pub(super) fn discard_configurations_after(&mut self, last: Option<u32>) {
         self.memo_table = InternMap::default();
         self.nodes.truncate(last.map_or(0, |last| last as usize + 1));
         if self.nodes.is_empty() {

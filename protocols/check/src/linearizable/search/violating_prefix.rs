@@ -4,7 +4,7 @@
 //! was pending. So fresh searches check shorter prefixes, starting where the failed search got stuck, with
 //! exponentially growing steps and then by bisection.
 
-use super::{LinearizabilitySearch, LinearizabilitySearchStatus, NO_INDEX, SearchInputEvent};
+use super::{InvocationOrCompletion, LinearizabilitySearch, LinearizabilitySearchStatus, NO_INDEX};
 use crate::models::Model;
 
 /// State of the search for the shortest non-linearizable prefix.
@@ -35,16 +35,16 @@ impl<M: Model> ViolatingPrefixSearch<M> {
 impl<M: Model> LinearizabilitySearch<M> {
     /// Creates a new search over only the first `event_count` events.
     fn new_search_over_prefix(&self, event_count: u32) -> LinearizabilitySearch<M> {
-        let mut search = LinearizabilitySearch::new_offline(self.call_table.model().clone());
+        let mut search = LinearizabilitySearch::new_offline(self.call_classes.model().clone());
         let call = |call_class: u32| {
-            (call_class != NO_INDEX).then(|| self.call_table.call_of_class(call_class).clone())
+            (call_class != NO_INDEX).then(|| self.call_classes.call_of_class(call_class).clone())
         };
         for event in &self.events[..event_count as usize] {
             match *event {
-                SearchInputEvent::Invocation { call_class } => {
+                InvocationOrCompletion::Invocation { call_class } => {
                     search.record_invocation(call(call_class));
                 }
-                SearchInputEvent::Completion { op_number, position, outcome, call_class } => {
+                InvocationOrCompletion::Completion { op_number, position, outcome, call_class } => {
                     search.record_completion(op_number, position, outcome, call(call_class))
                 }
             }
@@ -53,7 +53,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     }
 
     /// Handles an exhausted search: records the violation, or starts looking for the exact event.
-    pub(super) fn on_search_exhausted(&mut self) {
+    pub(super) fn record_or_locate_violation(&mut self) {
         // Everything before the furthest blocking response is linearizable.
         let blocked = self
             .responses
@@ -68,7 +68,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 last.map_or(self.processed_event_count, |answer| answer.completion_event_index + 1),
             ));
         } else if self.furthest_unsatisfiable_response <= self.furthest_blocking_response
-            && self.all_ops_did_as_invoked(linearizable_prefix_len)
+            && self.is_failure_independent_of_hindsight(linearizable_prefix_len)
         {
             self.violation_position = Some(self.last_completion_position(linearizable_prefix_len + 1));
         } else {
@@ -83,17 +83,17 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Whether every operation invoked by `event` did what it requested, so that the failure does not depend on
     /// hindsight. Events added after the batch are ignored, because the failed search did not see them.
-    fn all_ops_did_as_invoked(&self, event: u32) -> bool {
+    fn is_failure_independent_of_hindsight(&self, event: u32) -> bool {
         self.events[event as usize..self.processed_event_count as usize].iter().all(|event| match *event {
-            SearchInputEvent::Completion { op_number, call_class, .. } => {
+            InvocationOrCompletion::Completion { op_number, call_class, .. } => {
                 let asked = self.invoked_ops[op_number as usize].invoked_call_class;
                 let early =
                     self.invoked_ops[op_number as usize].invoked_at <= self.furthest_blocking_response;
                 !early
                     || call_class == asked
-                    || asked != NO_INDEX && self.call_table.class_properties(asked).is_read_only
+                    || asked != NO_INDEX && self.call_classes.class_properties(asked).is_read_only
             }
-            SearchInputEvent::Invocation { .. } => true,
+            InvocationOrCompletion::Invocation { .. } => true,
         })
     }
 
@@ -135,9 +135,9 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Position of the last completion among the first `event_count` events.
     fn last_completion_position(&self, event_count: u32) -> u64 {
-        let completed = |event: &SearchInputEvent| match event {
-            SearchInputEvent::Completion { position, .. } => Some(*position),
-            SearchInputEvent::Invocation { .. } => None,
+        let completed = |event: &InvocationOrCompletion| match event {
+            InvocationOrCompletion::Completion { position, .. } => Some(*position),
+            InvocationOrCompletion::Invocation { .. } => None,
         };
         self.events[..event_count as usize].iter().rev().find_map(completed).unwrap_or(0)
     }
