@@ -144,7 +144,7 @@ impl DownloadableText {
 macro_rules! text_file {
     ($path:literal) => {
         $crate::downloads::DownloadableText {
-            path: $path,
+            path_in_app_folder: $path,
             built_in_text: if cfg!(target_arch = "wasm32") {
                 ""
             } else {

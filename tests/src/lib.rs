@@ -65,7 +65,10 @@ macro_rules! conformance {
 
         #[test]
         fn every_pothole_violates_only_what_it_declares() {
-            $crate::conformance::assert_potholes_break_listed_guarantees(&$lab, $crate::RECORDED_RUNS_FOLDER);
+            $crate::conformance::assert_potholes_violate_declared_guarantees(
+                &$lab,
+                $crate::RECORDED_RUNS_FOLDER,
+            );
         }
 
         #[test]
@@ -76,7 +79,10 @@ macro_rules! conformance {
         #[test]
         fn runs_are_deterministic_and_hashes_have_not_changed() {
             $crate::conformance::assert_deterministic(&$lab);
-            $crate::conformance::hashes::check_trace_hashes(&$lab, $crate::RECORDED_RUNS_FOLDER);
+            $crate::conformance::hashes::assert_golden_trace_hashes_match(
+                &$lab,
+                $crate::RECORDED_RUNS_FOLDER,
+            );
         }
 
         #[test]

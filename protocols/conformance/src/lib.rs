@@ -80,7 +80,7 @@ macro_rules! tests {
 
         #[test]
         fn each_pothole_violates_only_what_it_declares() {
-            $crate::assert_potholes_break_listed_guarantees(&$lab, $records);
+            $crate::assert_potholes_violate_declared_guarantees(&$lab, $records);
         }
 
         #[test]

@@ -97,8 +97,8 @@ macro_rules! any {
             any!(@ [$($model)*] size(AnyState) -> u64, 0);
             any!(@ [$($model)*] needs(AnyCall) -> Option<u64>, None);
             any!(@ [$($model)*] uses_up(AnyCall) -> bool, false);
-            any!(@ [$($model)*] offers(AnyCall) -> ProvidedDependencyToken, ProvidedDependencyToken::MayEnableAnyCall);
-            any!(@ [$($model)*] takes(AnyCall) -> ProvidedDependencyToken, ProvidedDependencyToken::EnablesNoCall);
+            any!(@ [$($model)*] offers(AnyCall) -> WhatCallEnables, WhatCallEnables::MayEnableAnyCall);
+            any!(@ [$($model)*] takes(AnyCall) -> WhatCallEnables, WhatCallEnables::EnablesNoCall);
             any!(@ [$($model)*] feeds(AnyCall, AnyCall) -> bool, true);
             any!(@ [$($model)*] only_adds(AnyCall) -> bool, false);
             any!(@ [$($model)*] leads_to(AnyState, AnyCall) -> bool, true);
