@@ -13,7 +13,6 @@ use std::time::Duration;
 use ::lessons::folder::COURSE_FILE_NAME;
 use server::{GeneratedResponse, PageRequest, ResponseGenerator, Server, StaticFiles, Website};
 
-use super::args::ServeArgs;
 use super::submissions::SubmissionCollector;
 use super::terminal::Console;
 use super::{CliError, EXIT_OK, link_previews, run_spec};
@@ -21,6 +20,7 @@ use crate::lesson_files;
 use crate::state::link_params::percent_encode;
 use crate::state::user_lessons::UserLessonContent;
 use crate::widgets::qr::{self, QUIET_ZONE_MODULES};
+use args::ServeArgs;
 
 /// The location of an installed web app, relative to the executable's folder.
 const INSTALLED_APP_PATH: &str = "../share/potholes/page";
@@ -44,7 +44,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> 
     let collector =
         args.collect.as_deref().map(|folder| SubmissionCollector::new(folder, outcome_sender)).transpose()?;
     let site = Website {
-        maker: generated_response_handler(files.clone(), extra_file_names_and_texts, collector.is_some()),
+        maker: handler_for_generated_pages(files.clone(), extra_file_names_and_texts, collector.is_some()),
         taker: collector.map(|collector| -> Box<server::SubmissionHandler> {
             Box::new(move |request| collector.accept_submission(request))
         }),
@@ -145,7 +145,7 @@ fn load_landing_content(
 }
 
 /// Returns the handler for generated responses: link previews, lesson files and the page that accepts submissions.
-fn generated_response_handler(
+fn handler_for_generated_pages(
     files: StaticFiles,
     extra_files: Vec<(String, String)>,
     accepts_submissions: bool,

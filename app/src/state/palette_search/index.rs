@@ -1,5 +1,6 @@
 //! Ranks the entries for a query.
 
+use std::panic::AssertUnwindSafe;
 use std::sync::OnceLock;
 
 use sim::Lab;
@@ -15,7 +16,7 @@ const MAX_SEARCH_RESULTS: usize = 40;
 /// Results that score less than this fraction of the best one are left out.
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
 /// The factor by which each further result of one kind counts less, so that a lesson, a lab and a failure all come near the top.
-const REPEATED_KIND_SCORE_FACTOR: f32 = 0.75;
+const SAME_KIND_SCORE_DECAY: f32 = 0.75;
 /// The score that is added when the query equals an entry's label.
 const EXACT_LABEL_BONUS: f32 = 0.2;
 /// The score of a command whose initials are the query: "cl" for "Copy link".
@@ -25,10 +26,11 @@ const INITIALS_MATCH_SCORE: f32 = 0.9;
 pub struct SearchIndex {
     entries: Vec<SearchEntry>,
     /// The lab that was open when the entries were made.
-    open_lab: &'static dyn Lab,
+    /// A lab is immutable, so a panic cannot leave it inconsistent. The wrapper keeps the command palette unwind-safe.
+    open_lab: AssertUnwindSafe<&'static dyn Lab>,
     matcher: OnceLock<QueryMatcher>,
     /// Whether the lessons, failures and definitions had been downloaded when the index was built.
-    was_built_after_download: bool,
+    includes_downloaded_text: bool,
 }
 
 impl SearchIndex {
@@ -36,15 +38,15 @@ impl SearchIndex {
     pub fn new(state: &State, entries: Vec<SearchEntry>) -> Self {
         Self {
             entries,
-            open_lab: state.lab(),
+            open_lab: AssertUnwindSafe(state.lab()),
             matcher: OnceLock::new(),
-            was_built_after_download: downloads::are_texts_available(),
+            includes_downloaded_text: downloads::are_downloaded_texts_ready(),
         }
     }
 
     /// Whether more entries have been downloaded since the index was made.
     pub fn is_stale(&self) -> bool {
-        !self.was_built_after_download && downloads::are_texts_available()
+        !self.includes_downloaded_text && downloads::are_downloaded_texts_ready()
     }
 
     /// The results for a query, best first. If the query is a link or a valid command, that is the first result.
@@ -67,7 +69,7 @@ impl SearchIndex {
     }
 
     fn ranked_entries(&self, query: &str) -> Vec<&SearchEntry> {
-        let matcher = self.matcher.get_or_init(|| build_matcher(&self.entries, self.open_lab));
+        let matcher = self.matcher.get_or_init(|| build_matcher(&self.entries, self.open_lab.0));
         let query_letters: String = words::split_lowercase_words(query).collect();
         let scored = matcher.score_documents(query).into_iter().zip(&self.entries);
         let mut results: Vec<(f32, &SearchEntry)> = scored
@@ -84,7 +86,7 @@ impl SearchIndex {
             ) {
                 let factor = factors.entry(entry.category_label()).or_insert(1.0_f32);
                 *score *= *factor;
-                *factor = (*factor * REPEATED_KIND_SCORE_FACTOR).max(0.4);
+                *factor = (*factor * SAME_KIND_SCORE_DECAY).max(0.4);
             }
         }
         sort_by_score(&mut results);
