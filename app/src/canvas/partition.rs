@@ -2,7 +2,7 @@
 //!
 //! An active partition is drawn along the curve that is equidistant from its two sides. [`partition_boundary_curves`] traces that curve on a
 //! grid, keeps the parts that lie between linked nodes, and smooths them. [`partition_commands`] does the reverse: it expresses the
-//! links that a drawn line crosses in as few `partition_command` commands as possible. It uses groups if the line separates the nodes, and
+//! links that a drawn line crosses in as few `cut` commands as possible. It uses groups if the line separates the nodes, and
 //! the individual links otherwise.
 
 use sim::ordered::{SortedMap, SortedSet};

@@ -1,4 +1,4 @@
-//! The `first_liveness_violation` (liveness) guarantee: once all faults have healed, each client gets a response within the lab's bound.
+//! The `progress` (liveness) guarantee: once all faults have healed, each client gets a response within the lab's bound.
 
 use crate::breach::GuaranteeViolation;
 use crate::outage::is_answered;

@@ -99,7 +99,7 @@ pub struct SeedResult {
     pub violations: Vec<SweepViolationRecord>,
     /// Guarantees that could not be decided.
     pub undecided: Vec<&'static str>,
-    /// For each of the lab's invariants, whether it is a coverage goal (`coverage_goal_counts`) that this run reached.
+    /// For each of the lab's invariants, whether it is a coverage goal (`sometimes`) that this run reached.
     pub reached: Vec<bool>,
     /// The values of the lab's measures.
     pub measures: Vec<f64>,
@@ -378,7 +378,7 @@ impl SweepSummary {
         }
     }
 
-    /// Returns each `coverage_goal_counts` invariant with the number of seeds that reached it.
+    /// Returns each `sometimes` invariant with the number of seeds that reached it.
     pub fn coverage_goal_counts(&self) -> Vec<(&'static str, u64)> {
         let invariants = self.run.lab().invariants().iter().zip(&self.violating_seed_counts_by_invariant);
         invariants
@@ -387,7 +387,7 @@ impl SweepSummary {
             .collect()
     }
 
-    /// Returns the `coverage_goal_counts` invariants that no seed reached, which are gaps in the sweep's coverage.
+    /// Returns the `sometimes` invariants that no seed reached, which are gaps in the sweep's coverage.
     pub fn unreached_coverage_goals(&self) -> Vec<&'static str> {
         self.coverage_goal_counts()
             .into_iter()

@@ -43,7 +43,7 @@ impl WorkloadOptions {
 pub struct LogEndOffsets(BTreeMap<String, i64>);
 
 impl LogEndOffsets {
-    /// Records the offset from a successful `send_to_log`. Other responses are ignored.
+    /// Records the offset from a successful `send`. Other responses are ignored.
     pub fn record_offset_from_send(&mut self, request: &WorkloadRequest, answer: &RequestOutcome) {
         let RequestOutcome::Ok(output) = answer else { return };
         if request.function != "send" {

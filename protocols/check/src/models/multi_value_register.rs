@@ -13,7 +13,7 @@ use crate::history::{Operation, Outcome};
 use crate::intern;
 use crate::value::Value;
 
-/// An initially empty multi-value register with `read` (or `get`), `parse_write_call` (or `put`) and `delete`. A write or delete
+/// An initially empty multi-value register with `read` (or `get`), `write` (or `put`) and `delete`. A write or delete
 /// may carry two lists: the values that the client had read, and those that it had written itself. Without them, it
 /// replaces all values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

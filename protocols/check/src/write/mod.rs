@@ -18,7 +18,7 @@
 //! | `type` | `invoke`, `ok` (took effect), `fail` (did not take effect) or `info` (indeterminate) |
 //! | `process` | a number, which changes after an indeterminate operation; or `nemesis` for a fault |
 //! | `client` | the name of the timeline lane |
-//! | `f` | the function: `read`, `write_history`, `cas`, ..., `txn` |
+//! | `f` | the function: `read`, `write`, `cas`, ..., `txn` |
 //! | `key` | the object; null if there is only one, and absent in transactions |
 //! | `value` | the argument, a completed read's result, or a transaction's steps: `[["append","x",1],["r","y",[2]]]` |
 //! | `input` | the exact list of arguments, if `value` is not enough |

@@ -1,6 +1,6 @@
 //! Paxos's inspector fields and the strip of slots.
 //!
-//! Conditions refer to the fields by ID. A node has `promised`, `last_applied_slot` (the last slot before the first gap), `last_slot` (the
+//! Conditions refer to the fields by ID. A node has `promised`, `applied` (the last slot before the first gap), `last` (the
 //! highest slot with a value), `hears` (the last ballot seen), `wants` (pending requests) and `values`. A proposer also has
 //! `ballot` and `promises`, and a leader has `ballot` and `open` (slots without a majority). A client has `asks`, `waits` and
 //! `queue`.

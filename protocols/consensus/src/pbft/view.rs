@@ -1,7 +1,7 @@
 //! PBFT's inspector fields and strips. The strips show the requests by sequence number, and the votes for one of them.
 //!
-//! Conditions refer to the fields by ID. A replica has `view`, `last_executed`, `stable`, `committed` (the last committed sequence
-//! number), `prepared` (prepared numbers above the stable checkpoint), `pending_requests` (requests not yet executed), `view_change_timeout` (the
+//! Conditions refer to the fields by ID. A replica has `view`, `executed`, `stable`, `committed` (the last committed sequence
+//! number), `prepared` (prepared numbers above the stable checkpoint), `pending` (requests not yet executed), `patience` (the
 //! view-change timeout), `asks` (during a view change, the view that each replica has requested) and `values`. A client has
 //! `asks`, `replies`, `queue` and `believes` (the last known view).
 

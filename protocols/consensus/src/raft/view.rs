@@ -1,8 +1,8 @@
 //! Raft's inspector fields and the strip of logs.
 //!
-//! Conditions refer to the fields by ID. A node has `term`, `voted`, `leader`, `commit_index`, `last_applied`, `last` (the index and
-//! term of its last entry), `durable` (the last written and last synced index), `configuration`, `snapshot` and `values`. A leader
-//! also has `heard` (when a majority last responded), `is_leader` (why it has not stepped down), `matched`, `reads` and, if it has
+//! Conditions refer to the fields by ID. A node has `term`, `voted`, `leader`, `committed`, `applied`, `last` (the index and
+//! term of its last entry), `durable` (the last written and last synced index), `members`, `snapshot` and `values`. A leader
+//! also has `heard` (when a majority last responded), `leads` (why it has not stepped down), `matched`, `reads` and, if it has
 //! one, `lease`. A client has `asks`, `waits`, `queue` and `believes` (the last known leader).
 
 use super::node::Role;

@@ -1,7 +1,7 @@
 //! SWIM's inspector fields, and the strip that shows every member's membership list.
 //!
-//! Conditions refer to the fields by ID. A member has `live_members`, `suspects`, `dead`, `number` (its incarnation), `awaited_probe_target` and
-//! `phi`. A client has `asks`, `waits`, `queue` and `live_members`.
+//! Conditions refer to the fields by ID. A member has `alive`, `suspects`, `dead`, `number` (its incarnation), `pinged` and
+//! `phi`. A client has `asks`, `waits`, `queue` and `alive`.
 
 use super::MemberStatus::{self, Alive, Dead, Suspect};
 use super::{Actor, Durable, Member, Swim, fact};

@@ -1,7 +1,7 @@
 //! The lab's views: each server's role and log position, the logs in chain order, and a table of replication lag.
 //!
-//! Conditions can refer to these fields: `role`, `config`, `has`, `commit_position` and `asking` on a server; `config`, `members` and
-//! `reported_log_positions` on the manager; `asks`, `waits`, `queue` and `wrote` on a client.
+//! Conditions can refer to these fields: `post`, `config`, `has`, `committed` and `asking` on a server; `config`, `members` and
+//! `told` on the manager; `asks`, `waits`, `queue` and `wrote` on a client.
 
 use super::{Actor, ChainConfig, ChainLab, ConfigManager, Durable, ReplicaRole, Server, WriteLog, fact};
 use sim::kit::inspector::*;

@@ -1,6 +1,6 @@
 //! The lab's views: each device's unshared changes, its list with tombstones shown pale, and the rest of its document.
 //!
-//! Conditions can refer to these fields: `list`, `changes`, `only`, `buffered_change_count` and `first_deleting_change` on a device; `asks`, `waits` and
+//! Conditions can refer to these fields: `list`, `changes`, `only`, `waiting` and `deleted` on a device; `asks`, `waits` and
 //! `queue` on a user.
 
 use super::document::{RegisterEntry, format_list};

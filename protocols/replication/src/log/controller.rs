@@ -66,7 +66,7 @@ impl Controller {
         }
     }
 
-    /// Executes the `elect_missing_leaders` command, or reports why it has no effect.
+    /// Executes the `elect` command, or reports why it has no effect.
     fn on_elect_command(&mut self, broker: ActorId, context: &mut Context<'_>) {
         if let Some(reason) = self.metadata.election_refusal_reason(broker) {
             return context.report_fact(Fact::Declined { reason: reason.into() });

@@ -1,7 +1,7 @@
 //! The lab-specific fields and strips that the inspector shows.
 //!
 //! Conditions refer to fields by ID. The console has `waiting` and `restarts`. An index server has `serving` (1 or 0) and `line`.
-//! A storage server has `is_in_service` (1 or 0) and `consecutive_timeouts`. A client has `waits`.
+//! A storage server has `in_service` (1 or 0) and `tries`. A client has `waits`.
 
 use super::{
     Actor, DurableRestartState as Durable, IndexServer, MetadataOutageLab, OperatorConsole, Settings,

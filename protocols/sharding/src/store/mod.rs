@@ -107,7 +107,7 @@ impl Protocol for ShardingLab {
         }
     }
 
-    /// Resolves the role `shard_map` to the metadata service, and `hottest` to the busiest server.
+    /// Resolves the role `map` to the metadata service, and `hottest` to the busiest server.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         if role == "map" {
             return Some(Settings::METADATA_SERVICE);

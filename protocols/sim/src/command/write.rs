@@ -198,7 +198,7 @@ impl Display for TimedCommand {
     }
 }
 
-/// Writes `write_reconnect_command`, followed by the sides of the partition if one is given.
+/// Writes `mend`, followed by the sides of the partition if one is given.
 fn write_reconnect_command(f: &mut Formatter<'_>, cut: Option<&Command>) -> fmt::Result {
     f.write_str("mend")?;
     match cut {

@@ -2,7 +2,7 @@
 //! transactions with their read-write conflicts.
 //!
 //! Conditions can refer to these fields. A shard has one field per account, plus `locked` (a count). A worker
-//! has `open_transactions` and `incarnation`. The oracle has `last_timestamp` and `bound`. A client has `asks`, `waits` and `queue`.
+//! has `open` and `life`. The oracle has `last` and `bound`. A client has `asks`, `waits` and `queue`.
 
 use super::fact::{ORACLE_ROLE, SHARD_ROLE, WORKER_ROLE};
 use super::store::Lock;

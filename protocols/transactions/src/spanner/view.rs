@@ -1,7 +1,7 @@
 //! The inspector fields of each replica, and three strips: TrueTime intervals and commit timestamps relative
 //! to true time, the latest transactions in timestamp order, and the accounts.
 //!
-//! Conditions can refer to these fields. A replica has `safe` (in milliseconds), `log`, `open_transactions` and one field
+//! Conditions can refer to these fields. A replica has `safe` (in milliseconds), `log`, `open` and one field
 //! per account. A client has `asks`, `waits` and `queue`.
 
 use super::fact::{LEADER_ROLE, REPLICA_ROLE};

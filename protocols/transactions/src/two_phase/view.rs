@@ -1,6 +1,6 @@
 //! The inspector fields and strips of this lab.
 //!
-//! Conditions can refer to these fields. A coordinator has `life`, `open_transactions`, `undecided` and `untold` (commits
+//! Conditions can refer to these fields. A coordinator has `life`, `open`, `undecided` and `untold` (commits
 //! that are not fully acknowledged). A participant has one field per account, plus `in_doubt`, `waiting` and
 //! `held` (the locked accounts). A client has `asks`, `waits` and `queue`.
 
