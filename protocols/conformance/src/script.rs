@@ -4,7 +4,7 @@
 //!
 //! - `cluster WORD [PARAM=VALUE]...` starts a run, with the settings of the lab's [`ScriptConfig`] and those given.
 //! - `run 300ms` advances time. `until FACT [ACTOR] [VALUE]...` advances until a matching fact is reported, for at most 20 s.
-//! - `print_nodes` prints each node's state, `strip TITLE` prints a strip, and `main_guarantee_verdict_text` prints whether the lab's main guarantee holds.
+//! - `nodes` prints each node's state, `strip TITLE` prints a strip, and `verdict` prints whether the lab's main guarantee holds.
 //!   A stage can add more commands.
 //!
 //! A command in parentheses prints nothing. After each command, the script runs all events that are due at that moment, and

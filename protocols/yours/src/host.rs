@@ -1,4 +1,4 @@
-//! Implements the functions that [`super::turn::API_REFERENCE`] lists.
+//! Implements the functions that [`super::host_api::API_REFERENCE`] lists.
 
 use super::host_api::{HandlerContext, SideEffect};
 use super::lang::{EvalResult, Host, Map, ResourceMeter, Value, format_bytes, limit_exceeded, throw_text};

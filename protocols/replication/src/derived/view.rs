@@ -1,7 +1,7 @@
 //! The lab's views: each node's role and log position, a table that compares every copy's documents with the store's, and a table
 //! of the assistant's cached answers.
 //!
-//! Conditions can refer to these fields: `applied_position` on the store and the copies; `model` and `next` on the assistant; `asks`,
+//! Conditions can refer to these fields: `place` on the store and the copies; `model` and `next` on the assistant; `asks`,
 //! `waits` and `queue` on a client.
 
 use super::ServiceKind::{self, PrimaryStore};

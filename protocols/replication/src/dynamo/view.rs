@@ -1,6 +1,6 @@
 //! The lab's views: inspector fields for each actor, a table of the keys on each node, and the hash ring.
 //!
-//! Conditions can refer to these fields: `members`, `suspected_peers`, `keys`, `hints` and `coordinated_request_count` on a node; `asks`, `waits`,
+//! Conditions can refer to these fields: `members`, `suspects`, `keys`, `hints` and `coordinates` on a node; `asks`, `waits`,
 //! `queue` and `knows` on a client.
 
 use super::message::format_versions;

@@ -1,6 +1,6 @@
 //! The lab's views: each node's role in each range, a table of replica placement, the replicas' logs, and RPO and RTO gauges.
 //!
-//! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `eu_keys_in_global_metadata` on a node; `asks`, `waits` and
+//! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `listed` on a node; `asks`, `waits` and
 //! `queue` on a client.
 
 use super::{Actor, Durable, MultiRegionLab, NODE_COUNT, Node, Region, Replica, ReplicaRole, RowRange};

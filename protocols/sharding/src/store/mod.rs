@@ -4,7 +4,7 @@
 //! and nodes learn of that at different times: a client routes by a stale map, a server gets a request before it has received the
 //! shard, or a handoff arrives twice. Even so, at most one server may serve each key.
 //!
-//! # The shard map and epochs                     [`map::ShardMap`], [`keeper::Keeper`]
+//! # The shard map and epochs                     [`shard_map::ShardMap`], [`metadata_service::MetadataService`]
 //! The metadata service (the *keeper* in the code) holds the authoritative map and gives each change a new epoch. Other nodes
 //! cache copies, which may be stale. That is safe because each request carries the shard's epoch and the server checks it (like
 //! MongoDB's shard versions and Slicer's assignment generations, section 4.4).
@@ -13,11 +13,11 @@
 //! The old owner stops serving, persists that and sends the shard; the new owner persists it and starts serving. Each step is
 //! durable before the next. A key therefore never has two owners, at the cost of a moment with none.
 //!
-//! # Membership                                   [`plan`], [`keeper::Keeper`]
+//! # Membership                                   [`plan`], [`metadata_service::MetadataService`]
 //! When a server joins or leaves, the placement scheme produces a new plan, and shards then move a few at a time. The schemes
 //! differ in how many shards they move.
 //!
-//! # Hot ranges                                   [`keeper::Keeper`]
+//! # Hot ranges                                   [`metadata_service::MetadataService`]
 //! Servers count their requests (Bigtable's tablets, section 5; Slicer, section 4.3). A range with too large a share of the load
 //! is split, and its upper half moves to the least loaded server. A single hot key would need replication, which this lab does
 //! not have.
