@@ -15,20 +15,23 @@ use std::sync::Arc;
 pub const EU_ONLY_KEY: &str = "eu/anna";
 /// The percentage of a European client's requests that go to the EU-only row.
 const EU_ONLY_ROW_REQUEST_PERCENT: u64 = 30;
-/// How many requests after a failover a client returns to its nearest gateway.
-const FAILBACK_AFTER_REQUESTS: u8 = 8;
-/// The modulus of the gateway index: a multiple of both 7 and 3, the possible numbers of gateways.
+/// How many new requests it takes for a client to return to its nearest gateway (the node it sends requests to) after a
+/// timeout moved it to another one. The request that reaches this count goes to the nearest gateway.
+const REQUESTS_BEFORE_GATEWAY_RESET: u8 = 8;
+/// The value at which a client's gateway index wraps to 0. A request may use 7 gateway nodes, or only the 3 in Europe,
+/// so a multiple of both lets retries visit either list in order.
 const GATEWAY_INDEX_MODULUS: u8 = 21;
 
-type Open = OpenRequest<ClientRequest>;
+type InFlight = OpenRequest<ClientRequest>;
 
-/// The client's routing state: which gateway it currently uses.
+/// A client's own state: which gateway (the node it sends requests to) it uses, and its source of unique values.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
-    /// The index of the current gateway in the client's preference order.
+    /// Which node the client sends requests to, as an index into its preference order, modulo that list's length. 0 is
+    /// the nearest node, and a retry moves to the next.
     current_gateway_index: u8,
     /// The number of requests left before the client returns to its nearest gateway.
-    requests_until_failback: u8,
+    requests_until_gateway_reset: u8,
     value_generator: UniqueValues,
 }
 
@@ -72,8 +75,8 @@ impl Requests for ClientState {
             ClientOperation::Get { .. } => ("read", None),
             ClientOperation::Put { value, .. } => ("write", Some(value.to_value())),
         };
-        self.requests_until_failback = self.requests_until_failback.saturating_sub(1);
-        if self.requests_until_failback == 0 {
+        self.requests_until_gateway_reset = self.requests_until_gateway_reset.saturating_sub(1);
+        if self.requests_until_gateway_reset == 0 {
             self.current_gateway_index = 0;
         }
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
@@ -81,12 +84,12 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. A retry goes to the next gateway, unless the request is pinned to one node.
-    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, pending: &mut InFlight, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
                 self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_INDEX_MODULUS;
-                self.requests_until_failback = FAILBACK_AFTER_REQUESTS;
+                self.requests_until_gateway_reset = REQUESTS_BEFORE_GATEWAY_RESET;
                 pending.node = self.gateway_for_operation(context.me(), &pending.request.ask);
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
@@ -102,7 +105,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &InFlight, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
     }
 

@@ -5,11 +5,12 @@ use crate::chain::write_log::{LogEntry, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A disk write.
+/// One change to a node's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     Log(RowRange, RangeUpdate),
-    /// Adds an EU-only key to the node's copy of the global metadata.
+    /// Adds an EU-only key to the node's copy of the metadata that says where rows are stored. Only the
+    /// `keys_in_global_map` pothole writes this.
     Lists(Arc<str>),
 }
 
@@ -18,8 +19,10 @@ pub enum DiskRecord {
 pub enum RangeUpdate {
     /// Records this epoch. The replica rejects leaders of earlier epochs from now on.
     Promise(u64),
+    /// Appends these entries to the log.
     Take(Arc<[LogEntry]>),
-    /// Records that the log now matches the current leader's log, up to its own last entry.
+    /// Records that the log is a prefix of the current epoch's leader's log. Elections prefer the log for which this
+    /// was true in the highest epoch.
     Fits,
     /// Replaces the log with a snapshot from another replica.
     Copy(Arc<WriteLog>),
@@ -27,7 +30,7 @@ pub enum RangeUpdate {
     Fold(u64),
 }
 
-/// One range's durable state on one node.
+/// What a node persists for one range of rows: its log, and the epochs (leadership terms) that elections compare.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct RangeDurableState {
     /// The highest epoch that the replica has accepted. It rejects leaders of earlier epochs.
@@ -52,7 +55,8 @@ impl RangeDurableState {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
     pub logs: SortedMap<RowRange, RangeDurableState>,
-    /// The EU-only keys in this node's copy of the global metadata.
+    /// The EU-only keys in this node's copy of the metadata that says where rows are stored. It is empty unless the
+    /// `keys_in_global_map` pothole is on.
     pub listed: SortedSet<Arc<str>>,
 }
 

@@ -17,7 +17,7 @@ pub enum ReplicaRole {
 }
 
 impl ReplicaRole {
-    /// The word that users see. [`ReplicaRole::id`] is the ID.
+    /// Returns the role's name in text for users: “leader”, “voter” or “non-voter”.
     pub(super) fn display_name(self) -> &'static str {
         if self == ReplicaRole::NonVoter { "non-voter" } else { self.id() }
     }
@@ -30,8 +30,8 @@ impl ReplicaRole {
         }
     }
 
-    /// Returns the role to display, or `None` for the EU-only range. Only the unrestricted range counts, so that one leader is
-    /// shown.
+    /// Returns the role that the UI shows for a node with this role in `range`. Returns `None` for the EU-only range,
+    /// so that the UI shows one leader and not one per range.
     pub fn display_role(self, range: RowRange, epoch: u64) -> Option<Role> {
         let rank = match self {
             ReplicaRole::Leader => RoleCategory::Leader,
@@ -44,8 +44,8 @@ impl ReplicaRole {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// A replica took on a role in an epoch. `last` is the last entry in its log.
-    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", describe_role(*post), rows.display_name(), format_write_count(last.place))]
+    /// A replica of the range `rows` took on the role `post` in `epoch`. `last` is the last entry in its log.
+    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", role_with_article(*post), rows.display_name(), format_write_count(last.place))]
     #[values(rows.to_string(), post.id(), epoch, last.place, last.config)]
     #[role(post.display_role(*rows, *epoch))]
     #[matters(*post == ReplicaRole::Leader)]
@@ -57,7 +57,8 @@ pub enum Fact {
     #[values(rows.to_string(), node)]
     #[matters]
     HandsOver { rows: RowRange, node: ActorId },
-    /// A replica appended a write to its log. `from` is the sender, or `None` at the leader that ordered the write.
+    /// A replica appended the write `key`=`text` to its log. `from` is the leader that sent it, or `None` at that
+    /// leader itself.
     #[says("{me} {} {key}={text}{}", if from.is_some() { "replicates" } else { "writes" }, from.map_or_else(String::new, |from| format!(" from {from}")))]
     #[values(key, text, from, id.place, id.config, (RowRange::of_key(key) == RowRange::Unrestricted).then_some(id.place))]
     Takes { id: WriteId, key: Arc<str>, text: Arc<str>, from: Option<ActorId> },
@@ -73,7 +74,8 @@ pub enum Fact {
     #[values(rows.to_string())]
     #[matters]
     NoLease { rows: RowRange },
-    /// A replica served a follower read from its own data.
+    /// A replica served `client`'s read from its own data without asking the leader (a follower read). That data was at
+    /// most `age_ms` milliseconds stale; `None` means that the replica did not know how stale.
     #[says("{}", describe_follower_read(me, *client, *age_ms))]
     #[values(client, age_ms)]
     Near { client: ActorId, age_ms: Option<u64> },
@@ -83,7 +85,8 @@ pub enum Fact {
     #[says("{me} recognises request {number} from {client} as a duplicate")]
     Recognised { client: ActorId, number: u64 },
 
-    /// A node stored an EU-only key in its metadata. This fact and `Repairs` occur only with potholes.
+    /// A node stored the key of an EU-only row in its copy of the metadata that says where rows are stored. This
+    /// happens only with the `keys_in_global_map` pothole.
     #[says("{me}, in {}, stores the key “{key}” in its copy of the global metadata", Region::of_actor(me).display_name())]
     Lists { key: Arc<str> },
     #[says("{me} cannot reach {missing}, so it creates a replacement replica of the {} rows on {node}", rows.display_name())]
@@ -114,12 +117,14 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// The range and ID of the write that a [`Fact::Answered`] acknowledges. Its position is 0 if there is none.
-pub(super) fn acked_write(wrote: WriteId, wrote_bound: WriteId) -> (RowRange, WriteId) {
+/// Returns the range and ID of the write that a [`Fact::Answered`] acknowledges, given that fact's IDs for a row that
+/// any region may store (`wrote`) and an EU-only row (`wrote_bound`). The ID's position is 0 if the response
+/// acknowledged no write.
+pub(super) fn acked_range_and_write_id(wrote: WriteId, wrote_bound: WriteId) -> (RowRange, WriteId) {
     if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) }
 }
 
-fn describe_role(role: ReplicaRole) -> String {
+fn role_with_article(role: ReplicaRole) -> String {
     format!("{} {}", if role == ReplicaRole::Leader { "the" } else { "a" }, role.display_name())
 }
 

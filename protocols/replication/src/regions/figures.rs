@@ -5,8 +5,8 @@ use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::Experiment;
 use sim::prelude::*;
 
-const ZONE_SURVIVAL_CURVE: &str = "survives a zone";
-const REGION_SURVIVAL_CURVE: &str = "survives a region";
+const ZONE_SURVIVAL_LABEL: &str = "survives a zone";
+const REGION_SURVIVAL_LABEL: &str = "survives a region";
 
 sim::figures! {
     /// The one-way latency is 33 ms between east and west, 30 ms between east and Europe, and 70 ms between
@@ -19,13 +19,15 @@ sim::figures! {
         provenance: OwnMeasurement,
         x: Axis::categories("client's region", &["east", "west", "Europe"]),
         y: Axis::linear("write latency", "ms"),
-        published: &[bars!(ZONE_SURVIVAL_CURVE => 0.0, 66.0, 60.0), bars!(REGION_SURVIVAL_CURVE => 60.0, 126.0, 120.0)],
-        ours: FigureMethod::Computed { names: &[ZONE_SURVIVAL_CURVE, REGION_SURVIVAL_CURVE], parts: 6, part: measure_write_latency },
+        published: &[bars!(ZONE_SURVIVAL_LABEL => 0.0, 66.0, 60.0), bars!(REGION_SURVIVAL_LABEL => 60.0, 126.0, 120.0)],
+        ours: FigureMethod::Computed { names: &[ZONE_SURVIVAL_LABEL, REGION_SURVIVAL_LABEL], parts: 6, part: measure_write_latency },
         tolerance: "within 0.01 ms",
     }
 }
 
-/// Measures one point: the latency of a single write, in ms, for the placement and client that `point_index` selects.
+/// Simulates one write and returns its latency in ms as a figure point, or nothing if it did not finish. Indices 0 to 2
+/// use three voters in one region and 3 to 5 use five across regions, each with the client in the east, the west, then
+/// Europe.
 fn measure_write_latency(point_index: u32) -> Vec<CurvePoint> {
     let (curve, region) = (point_index as usize / 3, point_index % 3);
     let trace = Experiment::new(&super::LAB)

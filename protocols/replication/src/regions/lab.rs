@@ -78,7 +78,8 @@ pub(super) fn region_sites(settings: &Settings) -> Sites {
     sites
 }
 
-/// The regions are sites, which the canvas already labels.
+/// Labels every node as a replica, with a database icon. Nodes are not grouped by region here, because the canvas
+/// already labels each region as a site.
 pub(super) fn actor_roles(_: &Settings) -> Roster {
     Roster::default().with_kind("replica", ActorIcon::Database, &node_ids(1, NODE_COUNT))
 }

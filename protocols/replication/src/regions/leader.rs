@@ -10,8 +10,9 @@ use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many samples of the commit position the leader takes per closed timestamp lag.
-const SAMPLES_PER_LAG_PERIOD: u64 = 16;
+/// The most samples of its commit position that the leader takes in each `close_after` period, which is how far
+/// follower reads trail the present. More samples make those reads fresher but use more memory.
+const SAMPLES_PER_CLOSED_TIMESTAMP_LAG: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -31,12 +32,13 @@ struct FollowerProgress {
 
 #[derive(Clone, Debug, Serialize)]
 enum PendingClientReply {
-    /// An acknowledgement of the write at this log position.
+    /// The client waits for an acknowledgement of its write, which is due once this log position is committed.
     WriteAckAtPosition(u64),
     ReadResponseForKey(Arc<str>),
 }
 
-/// The commit position at a time when the leader held its lease. Closed timestamps are derived from these samples.
+/// The commit position at a moment when the leader held its lease. Once the sample is `close_after` old, the leader
+/// sends it to followers as the position at which they may serve reads (the closed timestamp).
 #[derive(Clone, Debug, Serialize)]
 struct CommitPositionSample {
     taken_at: Time,
@@ -53,7 +55,8 @@ pub struct LeaderState {
     followers: SortedMap<ActorId, FollowerProgress>,
     pending_replies: Vec<(RequestOrigin, PendingClientReply)>,
     commit_position_samples: VecDeque<CommitPositionSample>,
-    /// With `repair_abroad`, the node that holds a replacement for an unresponsive voter's replica.
+    /// The node outside Europe that the leader also replicates to, in place of an unresponsive voter. It is `None`
+    /// unless the `repair_abroad` pothole has chosen one.
     replacement_replica: Option<ActorId>,
 }
 
@@ -62,12 +65,13 @@ impl Replica {
         let (elected_at, log_end_at_takeover) = (context.monotonic_time(), self.log_end());
         self.leader_last_heard_at = elected_at;
         self.leader_state = Some(LeaderState { elected_at, log_end_at_takeover, ..LeaderState::default() });
-        self.report_role_fact(context);
+        self.report_current_role(context);
         self.replicate_to_followers(true, context);
         self.commit_and_reply(context);
     }
 
-    /// Returns when the leader's lease expires, on its own clock. No other leader can be elected before then.
+    /// Returns when the leader's lease expires, on its own clock; no other leader can be elected before then. Returns
+    /// `None` if this replica is not the leader or no majority has acknowledged it yet.
     pub(super) fn lease_expires_at(&self, context: &Context<'_>) -> Option<Time> {
         let (leading, settings) = (self.leader_state.as_ref()?, context.settings());
         let last_acked = |voter| leading.followers.get(voter)?.last_acked_send_time;
@@ -77,14 +81,16 @@ impl Replica {
         answered.get(settings.majority_size(self.range) - 2).map(|at| *at + settings.lease_duration())
     }
 
-    /// Returns true if the leader may serve requests: it has committed every inherited entry and its lease is valid.
+    /// Returns true if this replica leads and may reply to clients: it has committed every entry from earlier leaders,
+    /// and its lease is valid. The `promote_unfenced` pothole skips the lease check.
     pub fn can_serve_requests(&self, context: &Context<'_>) -> bool {
         self.leader_state.as_ref().is_some_and(|leading| self.commit_position >= leading.log_end_at_takeover)
             && (context.settings().potholes.promote_unfenced
                 || self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() < until))
     }
 
-    /// Returns true if the leader had a lease and that lease has expired.
+    /// Returns true if this replica leads and its lease has run out. Returns false before its first lease, and always
+    /// with the `promote_unfenced` pothole, which ignores leases.
     pub fn has_lease_expired(&self, context: &Context<'_>) -> bool {
         self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() >= until)
             && !context.settings().potholes.promote_unfenced
@@ -104,9 +110,9 @@ impl Replica {
             return self.step_down_to_follower(context);
         }
         self.sample_commit_position(context);
-        self.replace_dead_replica(context);
+        self.replace_silent_eu_voter_abroad(context);
         self.replicate_to_followers(true, context);
-        self.maybe_fail_back(context);
+        self.try_transfer_leadership_home(context);
     }
 
     // --- requests ---
@@ -303,13 +309,14 @@ impl Replica {
         self.commit_and_reply(context);
     }
 
-    /// Samples the commit position, and discards samples older than the one that provides the current closed timestamp.
+    /// Records the leader's commit position, if it may serve requests and a sample is due, so that followers can later
+    /// serve reads at that position. Of the samples that are at least `close_after` old, it keeps only the newest.
     fn sample_commit_position(&mut self, context: &mut Context<'_>) {
         let (now, lag) = (context.monotonic_time(), context.settings().close_after);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
         let samples = &mut leading.commit_position_samples;
-        let interval = Span(lag.0 / SAMPLES_PER_LAG_PERIOD);
+        let interval = Span(lag.0 / SAMPLES_PER_CLOSED_TIMESTAMP_LAG);
         if has_lease && samples.back().is_none_or(|last| last.taken_at + interval <= now) {
             let follower_ack_times =
                 leading.followers.iter().map(|(node, known)| (*node, known.last_ack_follower_time)).collect();
@@ -322,7 +329,7 @@ impl Replica {
 
     /// Transfers leadership back to the home region, to a voter that has every committed write and can reach a majority.
     /// Uncommitted writes are not required, because under load some are always in flight.
-    fn maybe_fail_back(&mut self, context: &mut Context<'_>) {
+    fn try_transfer_leadership_home(&mut self, context: &mut Context<'_>) {
         let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         let Some(leading) = &self.leader_state else { return };
@@ -345,7 +352,7 @@ impl Replica {
 
     /// The `repair_abroad` pothole: replaces an unresponsive replica of the EU-only rows with one outside Europe. Every European
     /// node already has a replica, so no compliant replacement exists.
-    fn replace_dead_replica(&mut self, context: &mut Context<'_>) {
+    fn replace_silent_eu_voter_abroad(&mut self, context: &mut Context<'_>) {
         let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         if self.range != RowRange::EuOnly || !settings.potholes.repair_abroad {

@@ -30,13 +30,13 @@ pub struct RequestOrigin {
     pub through: Option<ActorId>,
 }
 
-/// A closed timestamp: the log up to position `place` contains every write acknowledged before `since`, on the replica's own
-/// clock.
+/// The leader's guarantee to a replica that the log up to position `place` contains every write acknowledged before
+/// `since`, on that replica's clock. It tells the replica how stale a read from its own data can be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ClosedTimestamp {
     /// The log position that covers every write acknowledged before `since`.
     pub place: u64,
-    /// The closed timestamp, on the receiving replica's clock.
+    /// The time, on the receiving replica's clock, before which every acknowledged write is in the log up to `place`.
     pub since: Time,
 }
 
@@ -90,7 +90,8 @@ pub enum Message {
         spoke: Time,
     },
 
-    /// A pre-vote request. `asked` is the send time on the sender's clock, which the response echoes.
+    /// A pre-vote request, which asks whether the receiver would vote for the sender, without starting an election.
+    /// `asked` is the send time on the sender's clock, which the response echoes.
     #[says("pre-vote")]
     #[detail("asks whether the receiver would vote for the sender as leader of the {} range", rows.display_name())]
     #[asks]
@@ -105,7 +106,8 @@ pub enum Message {
     #[detail("requests a vote to lead the {} range in epoch {epoch}", rows.display_name())]
     #[asks]
     Bid { rows: RowRange, epoch: u64, released: u64 },
-    /// A vote, with the voter's history and the latest epoch in which that history matched the leader's.
+    /// A vote for the receiver to lead `epoch`. It carries the voter's log, `history`, and the latest epoch in which
+    /// that log matched a leader's, `fits`, so that the winner can adopt the most recent log.
     #[says("vote")]
     #[detail("votes for the receiver to lead the {} range in epoch {epoch}; the voter's log position is {}", rows.display_name(), history.last_write_id().place)]
     #[bytes(2_000)]
@@ -120,7 +122,8 @@ pub enum Message {
     #[asks]
     TakeOver { rows: RowRange, epoch: u64 },
 
-    /// With `keys_in_global_map`, adds an EU-only key to every node's metadata.
+    /// Tells a node to add an EU-only key to its copy of the metadata that says where rows are stored. Only the
+    /// `keys_in_global_map` pothole sends this.
     #[says("{key} is in Europe")]
     #[detail("global metadata update saying that row {key} is stored in Europe")]
     Lists { key: Arc<str> },

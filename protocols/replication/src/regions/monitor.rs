@@ -79,7 +79,7 @@ impl Monitor {
                     .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
             }
             Fact::Answered { text, node, wrote, wrote_bound, .. } => {
-                let (range, id) = super::fact::acked_write(*wrote, *wrote_bound);
+                let (range, id) = super::fact::acked_range_and_write_id(*wrote, *wrote_bound);
                 (id.place > 0 && self.detector_mut(range).is_lost_when_acked(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })

@@ -126,7 +126,8 @@ pub(super) const NAMES: &[Name] = &[
     Name::reworded("survives a region", "survives a region failure"),
 ];
 
-/// The current wording of a hashed text. A single word may be a stored value, so it is left alone.
+/// Returns `text` as users should see it today. Texts that are part of a trace's hash cannot change, so `NAMES` rewords
+/// them for display. A text without a space may be a client's stored value, so it is returned unchanged.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     if text.contains(' ') { DisplayNames::new(NAMES).current_wording(text) } else { Cow::Borrowed(text) }
 }

@@ -14,13 +14,14 @@ const MAX_FORWARDING_HOPS: u8 = 3;
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
     pub(super) replicas: SortedMap<RowRange, Replica>,
-    /// The EU-only keys in this node's copy of the global metadata.
-    pub(super) replicated_eu_keys: SortedSet<Arc<str>>,
+    /// The EU-only keys in this node's copy of the metadata that says where rows are stored. It is empty unless the
+    /// `keys_in_global_map` pothole is on.
+    pub(super) eu_keys_in_metadata: SortedSet<Arc<str>>,
 }
 
 impl Node {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let mut node = Self { replicas: SortedMap::new(), replicated_eu_keys: durable.listed.clone() };
+        let mut node = Self { replicas: SortedMap::new(), eu_keys_in_metadata: durable.listed.clone() };
         for range in RowRange::ALL {
             let log = durable.logs.get(&range);
             if log.is_some() || context.settings().voter_nodes(range).contains(&context.me()) {
@@ -51,7 +52,7 @@ impl Node {
             // This node forwarded the request, so it relays the response to the client.
             Reply { asker, .. } => return context.send(asker.client, message),
             Lists { key } => {
-                if self.replicated_eu_keys.insert(Arc::clone(&key)) {
+                if self.eu_keys_in_metadata.insert(Arc::clone(&key)) {
                     context.report_fact(Fact::Lists { key: Arc::clone(&key) });
                     context.write(DiskRecord::Lists(key));
                     context.sync();

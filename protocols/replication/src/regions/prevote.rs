@@ -19,7 +19,7 @@ impl Replica {
     }
 
     pub fn on_pre_vote_request(&self, from: ActorId, requested_at: Time, context: &mut Context<'_>) {
-        let (rows, epoch, is_granted) = (self.range, self.epoch(), !self.is_bound_by_leader_lease(context));
+        let (rows, epoch, is_granted) = (self.range, self.epoch(), !self.must_honour_leader_lease(context));
         context.send(from, Message::Polled { rows, epoch, asked: requested_at, free: is_granted });
     }
 

@@ -7,10 +7,10 @@ const fn node_id(number: u16) -> ActorId {
     ActorId::node(number)
 }
 
-/// The number of nodes.
+/// The fixed number of database nodes: n1 to n3 in the east region, n4 in the west, and n5 to n7 in Europe.
 pub const NODE_COUNT: u16 = 7;
 
-/// A region. The west region is in another provider's cloud.
+/// One of the three geographic regions that hold nodes and clients. The west region is in another provider's cloud.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Region {
     East,
@@ -63,7 +63,7 @@ impl Region {
 /// A range of rows. Each range has its own voters, leader and log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 pub enum RowRange {
-    /// Unrestricted rows, which may be stored in any region.
+    /// The rows that any region may store: those whose keys do not begin with `eu/`.
     #[display("open")]
     Unrestricted,
     /// EU-only rows, which must not leave Europe. Their keys begin with `eu/`.
@@ -74,7 +74,7 @@ pub enum RowRange {
 impl RowRange {
     pub const ALL: [RowRange; 2] = [RowRange::Unrestricted, RowRange::EuOnly];
 
-    /// The adjective that users see. The `Display` form is the ID.
+    /// Returns the range's name in text for users: “unrestricted” or “EU-only”. `Display` gives its stable ID instead.
     pub(super) fn display_name(self) -> &'static str {
         match self {
             RowRange::Unrestricted => "unrestricted",

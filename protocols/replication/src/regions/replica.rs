@@ -30,7 +30,7 @@ struct Candidacy {
 #[derive(Clone, Debug, Serialize)]
 pub struct Replica {
     pub(super) range: RowRange,
-    /// True if this replica is a voter.
+    /// True if this replica votes in elections and counts towards write quorums. A non-voter only receives the log.
     is_voter: bool,
     /// The current log and epoch, including writes that are not yet durable.
     pub(super) working_state: RangeDurableState,
@@ -48,7 +48,8 @@ pub struct Replica {
     pub(super) election_deadline: Time,
     pub(super) pre_votes: SortedMap<ActorId, PreVoteResponse>,
     candidacy: Option<Candidacy>,
-    /// The highest epoch seen in a pre-vote response, a rejection or one of its own elections.
+    /// The highest epoch seen in a pre-vote response, a stale-epoch rejection or this replica's own elections. Its next
+    /// election uses a higher epoch, so that voters do not reject it as stale.
     pub(super) highest_epoch_seen: u64,
     pub(super) leader_state: Option<LeaderState>,
     pub(super) closed_timestamp: Option<ClosedTimestamp>,
@@ -90,7 +91,7 @@ impl Replica {
             }
         }
         if replica.epoch() > 0 {
-            replica.report_role_fact(context);
+            replica.report_current_role(context);
         }
         replica
     }
@@ -99,7 +100,7 @@ impl Replica {
         &self.working_state.history
     }
 
-    /// The position of the last entry in the log.
+    /// Returns the position of the last entry in the log, durable or not, or 0 if nothing was ever written.
     pub(super) fn log_end(&self) -> u64 {
         self.working_state.history.last_write_id().place
     }
@@ -157,12 +158,13 @@ impl Replica {
 
     // --- elections ---
 
-    pub(super) fn report_role_fact(&self, context: &mut Context<'_>) {
+    pub(super) fn report_current_role(&self, context: &mut Context<'_>) {
         let (post, last) = (self.current_role(), self.log().last_write_id());
         context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
     }
 
-    /// Resets the election deadline. Timeouts are staggered by rank, with the shortest in the home region, and jittered.
+    /// Restarts a voter's election timeout. Voters earlier in the range's voter list wait less, so that the home region
+    /// usually wins, and random jitter breaks ties. Does nothing on a non-voter.
     pub(super) fn reset_election_deadline(&mut self, context: &mut Context<'_>) {
         let election_timeout = context.settings().patience;
         let voters = context.settings().voter_nodes(self.range);
@@ -176,7 +178,7 @@ impl Replica {
     pub(super) fn step_down_to_follower(&mut self, context: &mut Context<'_>) {
         if self.leader_state.take().is_some() {
             self.known_leader = None;
-            self.report_role_fact(context);
+            self.report_current_role(context);
         }
         self.reset_election_deadline(context);
     }
@@ -201,10 +203,11 @@ impl Replica {
         context.rule("elect", || format!("requests votes, because it has heard from no leader for {} and a majority granted its pre-vote", silence.rounded()));
     }
 
-    /// Requests votes for the next epoch that this replica may lead, and returns that epoch.
-    /// `released` is the epoch whose leader has handed over, or 0.
-    fn request_votes(&mut self, released: u64, context: &mut Context<'_>) -> u64 {
-        let (me, settings) = (context.me(), context.settings());
+    /// Requests votes for the next epoch that this replica may lead, and returns that epoch. In a leadership transfer,
+    /// `released_epoch` is the epoch whose leader stepped down, so voters need not wait for its lease; otherwise it is
+    /// 0.
+    fn request_votes(&mut self, released_epoch: u64, context: &mut Context<'_>) -> u64 {
+        let (me, rows, settings) = (context.me(), self.range, context.settings());
         let (copies, voters) = (settings.copies, settings.voter_nodes(self.range));
         let mut epoch = self.epoch().max(self.highest_epoch_seen) + 1;
         while self.range.leader_of_epoch(copies, epoch) != me {
@@ -214,19 +217,20 @@ impl Replica {
         self.candidacy = Some(Candidacy { epoch, epoch_and_log_by_voter: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            self.send_after_sync(*voter, Message::Bid { rows: self.range, epoch, released }, context);
+            self.send_after_sync(*voter, Message::Bid { rows, epoch, released: released_epoch }, context);
         }
         epoch
     }
 
     /// Returns true if a leader's lease may still depend on this replica, in which case it must not vote.
-    pub(super) fn is_bound_by_leader_lease(&self, context: &Context<'_>) -> bool {
+    pub(super) fn must_honour_leader_lease(&self, context: &Context<'_>) -> bool {
         let now = context.monotonic_time();
         now < self.leader_last_heard_at + context.settings().patience
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
-    /// Handles a vote request. In a leadership transfer, `released` is the epoch whose leader has stepped down.
+    /// Votes for `from` to lead `epoch`, unless that epoch is stale or a leader's lease may still depend on this voter.
+    /// `released` is the epoch whose leader gave up its lease in a leadership transfer, or 0.
     pub fn on_vote_request(&mut self, from: ActorId, epoch: u64, released: u64, context: &mut Context<'_>) {
         let (mine, has_no_leader) = (self.epoch(), self.known_leader.is_none() && !self.is_leader());
         let again = epoch == mine && has_no_leader && self.working_state.fits < epoch;
@@ -237,7 +241,7 @@ impl Replica {
             return self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
         }
         let is_released = released > 0 && released >= mine;
-        if !again && !is_released && self.is_bound_by_leader_lease(context) {
+        if !again && !is_released && self.must_honour_leader_lease(context) {
             return context.rule("vote", || {
                 format!("refuses to vote for {from}, because it has heard from the leader recently")
             });
@@ -259,7 +263,8 @@ impl Replica {
         self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
-    /// Counts a vote. `fits` is the latest epoch in which the voter's `log` matched the leader's.
+    /// Counts the vote of `by` for `epoch`. With a majority, this replica adopts the most recent log and becomes the
+    /// leader. `fits` is the latest epoch in which the voter's `log` matched a leader's.
     pub fn on_vote(&mut self, by: ActorId, epoch: u64, fits: u64, log: Snapshot, context: &mut Context<'_>) {
         let needed = context.settings().majority_size(self.range);
         let Some(bid) = self.candidacy.as_mut().filter(|bid| bid.epoch == epoch) else { return };
@@ -316,7 +321,7 @@ impl Replica {
         self.leader_last_heard_at = context.monotonic_time();
         self.reset_election_deadline(context);
         if is_new {
-            self.report_role_fact(context);
+            self.report_current_role(context);
         }
         true
     }
@@ -396,8 +401,8 @@ impl Replica {
         self.apply_and_persist(RangeUpdate::Copy(history), context);
     }
 
-    fn advance_commit(&mut self, to: u64, closed: Option<ClosedTimestamp>, context: &mut Context<'_>) {
-        self.commit_position = self.commit_position.max(to.min(self.log_end()));
+    fn advance_commit(&mut self, position: u64, closed: Option<ClosedTimestamp>, context: &mut Context<'_>) {
+        self.commit_position = self.commit_position.max(position.min(self.log_end()));
         let known = self.closed_timestamp;
         self.closed_timestamp = closed.filter(|new| known.is_none_or(|old| old.since < new.since)).or(known);
         if self.log().is_worth_compacting(self.commit_position) {
@@ -405,7 +410,9 @@ impl Replica {
         }
     }
 
-    /// Acknowledges the message sent at `answers`. `wants` requests the missing entries, and `took` says that some were stored.
+    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `answers` is the send time
+    /// of the leader's message, `wants` requests the entries after that end, and `took` says that the message brought
+    /// new entries or a snapshot.
     fn send_ack(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
         let (rows, epoch, last) = (self.range, self.epoch(), self.log().last_write_id());
         let fits = self.matches_leader_log();
@@ -414,7 +421,9 @@ impl Replica {
         self.send_after_sync(leader, has, context);
     }
 
-    /// Serves a follower read of `key` at the closed timestamp. Returns `None` if that timestamp exceeds the staleness bound.
+    /// Reads `key` from this replica's own data, as of the latest time up to which it is known to have every write (its
+    /// closed timestamp). Returns `None` if that time is unknown or exceeds the staleness bound, unless the
+    /// `stale_without_bound` pothole is on.
     pub fn try_follower_read(
         &self,
         client: ActorId,
@@ -453,7 +462,7 @@ impl Replica {
     }
 }
 
-/// A voter's latest pre-vote response.
+/// A voter's latest reply to this replica's pre-vote request, which asks whether it would get that voter's vote.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub(super) struct PreVoteResponse {
     /// When the pre-vote request was sent, on the requester's clock.

@@ -8,7 +8,7 @@ use sim::protocol::Cluster;
 pub(super) fn find_violations(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<(Invariant, String)> {
     let abroad = cluster.nodes_with_disks(Actor::node).filter(|(id, ..)| !EuOnly.may_be_stored_on(*id));
     let wrong = abroad.filter_map(|(id, node, disk)| {
-        let has_keys = !node.map_or(&disk.listed, |node| &node.replicated_eu_keys).is_empty();
+        let has_keys = !node.map_or(&disk.listed, |node| &node.eu_keys_in_metadata).is_empty();
         let has_rows = match node {
             Some(node) => node.replicas.values().any(|it| !it.respects_residency(id)),
             None => disk.logs.get(&EuOnly).is_some_and(|log| log.history.last_write_id().place > 0),

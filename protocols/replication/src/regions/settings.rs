@@ -114,7 +114,7 @@ impl Settings {
         self.voter_nodes(range).len() / 2 + 1
     }
 
-    /// Returns every node that the leader replicates `rows` to: the voters and the non-voters.
+    /// Returns every node that the leader replicates `range` to: the voters and the non-voters.
     pub fn replica_nodes(&self, range: RowRange) -> Vec<ActorId> {
         let mut keepers = self.voter_nodes(range).to_vec();
         keepers.extend(range.non_voter_nodes(self.copies));
@@ -124,7 +124,7 @@ impl Settings {
         keepers
     }
 
-    /// Returns true if the leader acknowledges writes to `rows` without waiting for any other replica.
+    /// Returns true if the leader acknowledges writes to `range` without waiting for any other replica.
     pub fn acks_without_replication(&self, range: RowRange) -> bool {
         self.potholes.promote_unfenced
             || range == RowRange::Unrestricted && self.copies == VoterPlacement::AsyncStandby
@@ -140,7 +140,8 @@ impl Settings {
         drift_safe_lease_duration(self.patience, self.drift_limit)
     }
 
-    /// Returns the staleness bound as measured on a replica's clock, shortened because that clock may run slow.
+    /// Returns the greatest age, on a replica's own clock, of data that it may serve in a follower read. This is
+    /// `max_age`, shortened because that clock may run slow.
     pub fn local_staleness_bound(&self) -> Span {
         let (whole, slow) = (1_000_000u128, u128::from(self.drift_limit.unsigned_abs()));
         Span(u64::try_from(u128::from(self.max_age.0) * (whole - slow) / whole).unwrap_or_default())
@@ -152,8 +153,8 @@ impl Settings {
         (far + self.latency_max + self.sync_max) * 2 + self.work * 20
     }
 
-    /// Returns true if progress can be claimed: heartbeats renew leases in time, nodes keep up with the load, and clients wait
-    /// long enough for a response.
+    /// Returns true if these settings let the lab guarantee that requests complete once faults have healed: heartbeats
+    /// renew leases in time, nodes keep up with the load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
         let asked = u64::from(self.clients + NODE_COUNT) * 8;
         self.lease_duration() >= self.beat * 3 + self.max_round_trip() * 2

@@ -68,7 +68,7 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
         view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
         view.add_field("bound_has", "writes to EU-only rows", replica.log_end(), "takes");
     }
-    let keys = (!node.replicated_eu_keys.is_empty()).then(|| join_with(&node.replicated_eu_keys, " "));
+    let keys = (!node.eu_keys_in_metadata.is_empty()).then(|| join_with(&node.eu_keys_in_metadata, " "));
     view.add_field_if_some("listed", "keys in global metadata", keys, "lists");
 }
 
@@ -81,29 +81,30 @@ pub(super) fn running_replica<'a>(
     cluster.actor_state(id)?.node()?.replicas.get(&range)
 }
 
-/// Returns the leader of `range` in the highest epoch, and its replica.
+/// Returns the running leader of `range` with the highest epoch, and its replica, or `None` if no running node leads.
 pub(super) fn newest_leader<'a>(cluster: &'a Nodes<'_>, range: RowRange) -> Option<(ActorId, &'a Replica)> {
     let replicas = cluster.running(Actor::node).filter_map(|(id, it)| Some((id, it.replicas.get(&range)?)));
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
-/// How old a replica's closed timestamp is on the clock of its node, `id`.
+/// Returns how stale `replica` can be: the time, on node `id`'s clock, since the moment up to which it is known to have
+/// every write. Returns `None` if the node is down or no such moment is known yet.
 pub(super) fn closed_timestamp_age(cluster: &Nodes<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
     Some(cluster.monotonic_and_wall_time(id)?.0.since(replica.closed_timestamp()?.since))
 }
 
-// --- strips ---
+// --- state panels ---
 
 pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
-    let logs = |title, rows| StatePanel::cells(title, legend, log_rows(cluster, rows));
+    let logs = |title, rows| StatePanel::cells(title, legend, log_view_rows(cluster, rows));
     let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
-    vec![replica_placement_strip(cluster), open, bound, rpo_rto_gauges(cluster)]
+    vec![replica_placement_table(cluster), open, bound, data_loss_and_outage_gauges(cluster)]
 }
 
-/// Builds the RPO and RTO gauges: the writes that losing the leader's region now would lose, and the length of the current write
-/// outage.
-fn rpo_rto_gauges(cluster: &Nodes<'_>) -> StatePanel {
+/// Builds two gauges for the rows that any region may store: the acknowledged writes that would be lost if the leader's
+/// region failed now (omitted if there is no leader), and the seconds since a leader last confirmed its leadership.
+fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
     let open_replica = |id| running_replica(cluster, id, RowRange::Unrestricted);
     let all = || all_nodes().filter_map(|id| Some((id, open_replica(id)?)));
     let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
@@ -131,7 +132,8 @@ fn rpo_rto_gauges(cluster: &Nodes<'_>) -> StatePanel {
     StatePanel::gauges("What a cut costs", legend, gauges)
 }
 
-/// Returns a node's history of `range` and its known commit position, read from disk if the node is down.
+/// Returns node `id`'s log of `range` and the highest position known to be committed, or `None` if it has no replica.
+/// For a node that is down, these are the log on its disk and its last compacted position.
 pub(super) fn log_and_commit<'a>(
     cluster: &'a Nodes<'_>,
     id: ActorId,
@@ -143,7 +145,7 @@ pub(super) fn log_and_commit<'a>(
     cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
 }
 
-fn log_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
+fn log_view_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
         let (history, committed) = log_and_commit(cluster, *id, range)?;
         let nothing = WriteLog::default();
@@ -153,8 +155,9 @@ fn log_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
     cluster.actors.iter().filter(|(id, ..)| id.is_node()).filter_map(row).collect()
 }
 
-/// A node's role in `range` and its latest writes, if it has a replica to show.
-fn replica_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
+/// Returns a table entry with node `id`'s role in `range` and its last two writes. Returns `None` if the node has no
+/// replica of `range`, or is a running non-voter with an empty log.
+fn replica_role_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
     let replica = running_replica(cluster, id, range);
     let is_shown = !replica.is_some_and(is_empty_non_voter);
     let (history, _) = log_and_commit(cluster, id, range).filter(|_| is_shown)?;
@@ -175,8 +178,9 @@ fn replica_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<Ta
     Some(TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all)))
 }
 
-/// The age of a node's closed timestamp for the unrestricted rows, if it has one.
-fn staleness_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
+/// Returns a table entry that shows how stale node `id`'s replica of the rows that any region may store can be. Returns
+/// `None` if the node is down, has no such replica or does not know its staleness.
+fn staleness_table_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
     let age = closed_timestamp_age(cluster, id, running_replica(cluster, id, RowRange::Unrestricted)?)?;
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
@@ -184,14 +188,14 @@ fn staleness_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
     Some(TableEntry::new(text).emphasised(tone))
 }
 
-fn replica_placement_strip(cluster: &Nodes<'_>) -> StatePanel {
-    let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.replicated_eu_keys.is_empty());
+fn replica_placement_table(cluster: &Nodes<'_>) -> StatePanel {
+    let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.eu_keys_in_metadata.is_empty());
     let row = |id: ActorId| {
-        let [open, bound] = RowRange::ALL.map(|range| replica_entry(cluster, id, range).unwrap_or_default());
-        let mut entries = vec![open, staleness_entry(cluster, id).unwrap_or_default(), bound];
+        let [open, bound] = RowRange::ALL.map(|it| replica_role_entry(cluster, id, it).unwrap_or_default());
+        let mut entries = vec![open, staleness_table_entry(cluster, id).unwrap_or_default(), bound];
         if any_listed {
             let node = cluster.actor_state(id).and_then(Actor::node);
-            let keys = node.map(|node| join_with(&node.replicated_eu_keys, " ")).unwrap_or_default();
+            let keys = node.map(|node| join_with(&node.eu_keys_in_metadata, " ")).unwrap_or_default();
             let is_abroad = !keys.is_empty() && !RowRange::EuOnly.may_be_stored_on(id);
             let tone = if is_abroad { Emphasis::Divergent } else { Emphasis::Plain };
             entries.push(TableEntry::new(keys).emphasised(tone));

@@ -11,7 +11,7 @@ pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let mut requests = RequestTimeline::new(past, settings.load);
     // The node that lacks an acknowledged write or served a stale read, and the rows in question.
     let culprit = past.violation().and_then(|_| {
-        mark_lost_write(cluster, past, &mut requests).or_else(|| {
+        find_and_mark_lost_write(cluster, past, &mut requests).or_else(|| {
             let max_age = if settings.allows_follower_reads() { settings.max_age } else { Span::ZERO };
             let read = requests.mark_stale_read(max_age)?;
             Some((read.answered_by?, RowRange::of_key(&read.key)))
@@ -34,8 +34,9 @@ fn region_label(region: Region) -> &'static str {
     if region == Region::Europe { "Europe" } else { region.short_id() }
 }
 
-/// Marks an acknowledged write that the current leader lacks, and returns that leader.
-fn mark_lost_write(
+/// Finds a recently acknowledged write that its range's current leader lacks, and marks and captions it in `requests`.
+/// Returns that leader and the range, or `None` if there is no such write.
+fn find_and_mark_lost_write(
     cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
@@ -43,7 +44,7 @@ fn mark_lost_write(
     let leaders = RowRange::ALL.map(|range| newest_leader(cluster, range));
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, wrote_bound, .. } = fact else { return None };
-        let (range, id) = super::fact::acked_write(*wrote, *wrote_bound);
+        let (range, id) = super::fact::acked_range_and_write_id(*wrote, *wrote_bound);
         let (leader, current) = leaders[range as usize]?;
         if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(id) {
             return None;
@@ -58,7 +59,8 @@ fn mark_lost_write(
     })
 }
 
-/// Draws the regions with the leader's in the middle, and arrows to the regions that it replicates to.
+/// Draws one card per region, listing its replicas. The region that leads the rows that any region may store is in the
+/// middle, with arrows to the others. The replica `culprit`, if any, is highlighted as the cause of a violation.
 fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
     let settings = cluster.settings;
     let order = match newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| Region::of_actor(id)) {
@@ -72,7 +74,7 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
         let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, 0);
         for range in RowRange::ALL {
             for id in all_nodes().filter(|id| Region::of_actor(*id) == region) {
-                add_replica_lines(&mut card, cluster, id, range, culprit == Some((id, range)));
+                add_replica_to_region_card(&mut card, cluster, id, range, culprit == Some((id, range)));
             }
         }
         graph.cards.push(card);
@@ -91,8 +93,10 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
     Panel::new("Replicas in each region", Diagram::Graph(graph)).with_note(note, Faint)
 }
 
-/// Adds a replica's role and latest write to its region's box.
-fn add_replica_lines(
+/// Adds lines to `card` for node `id`'s replica of `range`, if any: its role, its latest write and, if it serves its
+/// region's follower reads, its staleness. Also flags an EU-only key in the metadata of a node outside Europe.
+/// `is_culprit` highlights the replica as the cause of a violation.
+fn add_replica_to_region_card(
     card: &mut GraphCard,
     cluster: &Nodes<'_>,
     id: ActorId,
@@ -100,7 +104,7 @@ fn add_replica_lines(
     is_culprit: bool,
 ) {
     if let Some(Actor::Node(node)) = cluster.actor_state(id)
-        && let Some(key) = node.replicated_eu_keys.iter().next().filter(|_| !range.may_be_stored_on(id))
+        && let Some(key) = node.eu_keys_in_metadata.iter().next().filter(|_| !range.may_be_stored_on(id))
     {
         card.lines.push(DiagramItem::new(&format!("{id} metadata: {key}"), Violation).selecting(id));
     }
