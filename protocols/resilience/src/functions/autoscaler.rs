@@ -6,28 +6,32 @@ use sim::kit::monitor::push_bounded;
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// The autoscaler scales down only to the highest desired count of this many samples. Kubernetes uses 5 minutes of samples, taken
-/// every 15 seconds.
+/// The autoscaler keeps the highest instance count that this many recent samples asked for, so that a brief dip in load
+/// does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.
 const STABILISATION_SAMPLES: usize = 20;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Autoscaler {
-    /// The desired number of instances, after stabilisation.
+    /// The number of instances to run: the highest count that any recent sample asked for.
     pub wanted: u32,
-    /// The time of the last sample, and the integral of concurrent requests since then, in request-nanoseconds.
+    /// When the autoscaler last measured the load.
     last_sample_at: Time,
-    busy_request_nanos: u64,
+    /// The time that requests have spent running or waiting since the last sample, summed over all of them, in
+    /// nanoseconds. Dividing it by the elapsed time gives the mean concurrency.
+    concurrency_integral: u64,
     /// The current number of concurrent requests, and when it was recorded.
     last_concurrency_reading: (u64, Time),
     /// The CPU time that functions have used since the last sample.
     cpu_time_since_sample: Span,
-    /// The desired counts of recent samples, and their loads in hundredths.
+    /// The number of instances that each recent sample asked for, oldest first.
     recent_desired_counts: VecDeque<u32>,
+    /// The mean number of concurrent requests at each recent sample, in hundredths, oldest first.
     recent_load_hundredths: VecDeque<u64>,
 }
 
-/// The desired number of instances: `counted_instances` times the ratio of the utilisation of the `ready_instances` instances to `target_percent`. `usage_hundredths`
-/// is the total usage in hundredths of an instance, and `target_percent` is a percentage.
+/// Kubernetes' scaling rule: returns `counted_instances` × utilisation / `target_percent`, rounded up, or
+/// `counted_instances` if utilisation is within 10 % of the target. Utilisation is `usage_hundredths` (100 per fully
+/// busy instance) divided by `ready_instances`.
 pub fn desired_instance_count(
     counted_instances: u64,
     ready_instances: u64,
@@ -53,27 +57,29 @@ impl Autoscaler {
     /// Records that the number of concurrent requests is `count` from `now` on.
     pub fn record_concurrency(&mut self, count: u64, now: Time) {
         let (before, since) = std::mem::replace(&mut self.last_concurrency_reading, (count, now));
-        self.busy_request_nanos =
-            self.busy_request_nanos.saturating_add(before.saturating_mul(now.since(since).0));
+        self.concurrency_integral =
+            self.concurrency_integral.saturating_add(before.saturating_mul(now.since(since).0));
     }
 
-    /// The number of instances that the latest sample asked for, before stabilisation.
-    pub(super) fn desired_instances(&self) -> u32 {
+    /// The number of instances that the latest sample alone asked for. The platform runs more if another recent sample
+    /// asked for more.
+    pub(super) fn latest_desired_count(&self) -> u32 {
         self.recent_desired_counts.back().copied().unwrap_or(self.wanted)
     }
 
-    /// Adds an invocation's CPU time to the current sample.
+    /// Adds a finished invocation's CPU time to the total that the `scale_on_cpu` pothole uses as the load.
     pub fn add_cpu_time(&mut self, span: Span) {
         self.cpu_time_since_sample = self.cpu_time_since_sample + span;
     }
 
-    /// Takes a sample, updates the desired number of instances and returns the fact that reports it.
+    /// Measures the load since the last call, updates `wanted` and returns a [`Fact::Scales`] with both. `ready` counts
+    /// the instances that have started, and `starting` those still warming up.
     pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
         self.record_concurrency(self.last_concurrency_reading.0, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);
-        let load = self.busy_request_nanos.saturating_mul(100) / elapsed;
+        let load = self.concurrency_integral.saturating_mul(100) / elapsed;
         let computed = self.cpu_time_since_sample.0.saturating_mul(100) / elapsed;
-        (self.last_sample_at, self.busy_request_nanos, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
+        (self.last_sample_at, self.concurrency_integral, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };

@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 /// The percentage of generated requests that are orders; the rest are lookups.
 const PLACE_ORDER_PERCENT: u64 = 40;
-/// A generated lookup picks one of this many most recent orders.
-const LOOKUP_WINDOW_ORDERS: u32 = 8;
+/// A generated lookup asks for one of the client's latest orders, chosen at random from this many.
+const RECENT_ORDERS_TO_LOOK_UP: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 enum ShopRequest {
@@ -81,7 +81,7 @@ impl Client {
         Self { open_loop_client: OpenLoopClient::start(context), placed_order_count: 0 }
     }
 
-    /// Returns the number of requests in progress, and the description and destination of the oldest.
+    /// Returns the number of unanswered requests, and the label and destination node of the oldest, if any.
     pub fn pending_summary(&self) -> (u32, Option<(String, ActorId)>) {
         let mut pending = self.open_loop_client.pending();
         let count = u32::try_from(pending.len()).unwrap_or(u32::MAX);
@@ -150,7 +150,7 @@ impl Client {
         }
         let mut draw = context.new_rng();
         if self.placed_order_count > 0 && draw.random_below(100) >= PLACE_ORDER_PERCENT {
-            let back = draw.random_range(0..self.placed_order_count.min(LOOKUP_WINDOW_ORDERS));
+            let back = draw.random_range(0..self.placed_order_count.min(RECENT_ORDERS_TO_LOOK_UP));
             return ShopRequest::FindOrder(OrderId { number: self.placed_order_count - back, client });
         }
         let order = self.next_order_id(client);
@@ -177,13 +177,13 @@ impl Client {
 /// A parsed user command for a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum UserCommand {
-    /// `order c1 milk`
+    /// Places an order for the named item, as in `order c1 milk`.
     Order(OrderPayload),
     /// `find c1 3` looks up the client's third order, or its latest if no number is given.
     Find(Option<u32>),
-    /// `count c4`
+    /// Asks the database directly how many orders it has stored, as in `count c4`.
     CountOrders,
-    /// `surge c1 3x 2s`
+    /// Multiplies the client's request rate by this factor for this long, as in `surge c1 3x 2s`.
     Surge(u32, Span),
 }
 

@@ -10,7 +10,7 @@ use super::{Context, DatabaseQuery, DatabaseResponse, Event, Fact, Message, Time
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// How long an unused connection stays open.
+/// How long after an instance's last query the database closes the connections in that instance's own pool.
 const CONNECTION_IDLE_TIMEOUT: Span = Span::secs(10);
 
 #[derive(Clone, Debug, Serialize)]
@@ -30,13 +30,14 @@ impl PendingQuery {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Database {
     order_store: BufferedOrderStore,
-    /// The size of each instance's own connection pool, if it has one.
+    /// The number of connections that each instance keeps open for itself under the `pool_per_instance` pothole.
     pool_size_by_instance: SortedMap<ActorId, u32>,
     running_queries_by_id: SortedMap<u64, PendingQuery>,
     /// Queries from instances that are waiting for a pooled connection.
     waiting_queries: VecDeque<PendingQuery>,
     last_query_id: u64,
-    reported_connections: (u32, u32),
+    /// The connections in use as last reported in a fact: (by function instances, by other clients).
+    last_reported_connections: (u32, u32),
 }
 
 impl Database {
@@ -55,15 +56,15 @@ impl Database {
         self.pool_size_by_instance.get(&instance).copied().unwrap_or(0)
     }
 
-    /// The sender of each running query.
-    fn running_senders(&self) -> impl Iterator<Item = ActorId> {
+    /// The instance or client that sent each query that the database is executing.
+    fn running_query_senders(&self) -> impl Iterator<Item = ActorId> {
         self.running_queries_by_id.values().map(|query| query.from)
     }
 
     /// The number of connections that `actor` holds, either in its own pool or for a running query.
     pub fn connections_held_by(&self, actor: ActorId) -> u32 {
         match self.instance_pool_size(actor) {
-            0 => u32::from(self.running_senders().any(|sender| sender == actor)),
+            0 => u32::from(self.running_query_senders().any(|sender| sender == actor)),
             own => own,
         }
     }
@@ -71,12 +72,13 @@ impl Database {
     /// The number of connections in use in the shared pool.
     fn pooled_connections_in_use(&self) -> u32 {
         let is_pooled = |from: &ActorId| from.is_node() && !self.pool_size_by_instance.contains_key(from);
-        saturating_u32(self.running_senders().filter(is_pooled).count())
+        saturating_u32(self.running_query_senders().filter(is_pooled).count())
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
     pub fn connection_counts(&self) -> (u32, u32) {
-        let others: SortedSet<ActorId> = self.running_senders().filter(|sender| sender.is_client()).collect();
+        let others: SortedSet<ActorId> =
+            self.running_query_senders().filter(|sender| sender.is_client()).collect();
         let functions = self.pool_size_by_instance.values().sum::<u32>() + self.pooled_connections_in_use();
         (functions, saturating_u32(others.len()))
     }
@@ -110,8 +112,8 @@ impl Database {
             _ => {}
         }
         let taken = self.connection_counts();
-        if self.reported_connections != taken {
-            self.reported_connections = taken;
+        if self.last_reported_connections != taken {
+            self.last_reported_connections = taken;
             context.report_fact(Fact::Slots { functions: taken.0, others: taken.1 });
         }
     }
@@ -148,7 +150,7 @@ impl Database {
             if self.instance_pool_size(from) == 0 {
                 return self.refuse_connection(&query, context);
             }
-        } else if free == 0 && !self.running_senders().any(|sender| sender == from) {
+        } else if free == 0 && !self.running_query_senders().any(|sender| sender == from) {
             return self.refuse_connection(&query, context);
         } else {
             context.rule("connect", || {
@@ -174,7 +176,8 @@ impl Database {
         context.set_timer(Timer::Query(self.last_query_id), context.settings().query);
     }
 
-    /// Completes a query, replies, and passes the freed connection to a waiting query.
+    /// Executes a query whose time has elapsed, replies once any write is durable, and passes the freed connection to a
+    /// waiting query.
     fn complete_query(&mut self, query_id: u64, context: &mut Context<'_>) {
         let Some(query) = self.running_queries_by_id.remove(&query_id) else { return };
         let done = &self.order_store().done;

@@ -8,7 +8,7 @@ use sim::kit::ordinal;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// Describes an order's payload in a sentence: the item, or "malformed".
+/// Returns the ordered item's name for display, or "malformed" if no function can process the order.
 pub(super) fn describe_payload(payload: &str) -> &str {
     if payload.starts_with(MALFORMED_PAYLOAD_PREFIX) { "malformed" } else { payload }
 }
@@ -16,9 +16,9 @@ pub(super) fn describe_payload(payload: &str) -> &str {
 /// The lifecycle state of a function instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum InstanceState {
-    /// Not running.
+    /// The instance was never started or has been stopped, so its next invocation needs a cold start.
     NotRunning,
-    /// In a cold start.
+    /// The instance is starting up and cannot run the function yet.
     ColdStarting,
     Busy,
     /// Idle, and kept warm for the next invocation.
@@ -51,21 +51,23 @@ pub(super) const DATABASE_ROLE: Role = Role { rank: RoleCategory::Follower, labe
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
+    /// A node started as the database if `database` is true, and otherwise as the platform.
     #[says("{me} starts as {}", if *database { "the database" } else { "the serverless platform" })]
     #[role(if *database { DATABASE_ROLE } else { PLATFORM_ROLE })]
     #[values(u32::from(*database))]
     #[minor]
     Serves { database: bool },
+    /// An instance entered the state `life`. Changes between busy and frozen are reported as [`Fact::Works`] instead.
     #[says("instance {me} {}", match life { InstanceState::NotRunning => "is not running", InstanceState::ColdStarting => "begins a cold start", InstanceState::Busy => "is busy", InstanceState::IdleAndWarm => "is frozen" })]
     #[values(life.label())]
     #[role(life.display_role())]
     #[matters(matches!(life, InstanceState::ColdStarting | InstanceState::NotRunning))]
     Is { life: InstanceState },
-    /// An instance changed between busy and frozen.
+    /// A warm instance began an invocation if `busy` is true, and otherwise finished one and was frozen.
     #[says("instance {me} is {}", if *busy { "busy" } else { "frozen" })]
     #[values(u32::from(*busy))]
     Works { busy: bool },
-    /// The platform added an order to its queue.
+    /// The platform added an order for the item `word` to its queue.
     #[says("{me} accepts order {order} ({}) into its queue", describe_payload(word))]
     #[values(word, order.to_string())]
     Accepts { order: OrderId, word: OrderPayload },
@@ -75,6 +77,8 @@ pub enum Fact {
         1 => " for 1 order".to_owned(),
         some => format!(" for a batch of {some} orders"),
     }, if *cold { " after a cold start" } else { "" })]
+    /// An instance started running the function on `orders`, which is empty for a lookup. `cold` is true if it needed a
+    /// cold start first.
     #[values(saturating_u32(orders.len()), u32::from(*cold))]
     Runs { orders: Arc<[Order]>, cold: bool },
     #[says("order {order} ({}) is stored in the database", describe_payload(word))]
@@ -86,12 +90,15 @@ pub enum Fact {
     #[values(order.to_string())]
     #[matters]
     Swallows { order: OrderId },
+    /// The platform deleted an order from its queue, because the function did not report it as failed.
     #[says("order {order} is deleted from the queue")]
     #[values(order.to_string())]
     Handled { order: OrderId },
+    /// An order returned to the queue for a retry, after `runs` failed attempts in total.
     #[says("{me} schedules a retry of order {order} after its {} failed attempt", ordinal(u64::from(*runs)))]
     #[values(order.to_string(), runs)]
     Returns { order: OrderId, runs: u32 },
+    /// The platform moved an order for the item `word` to the dead-letter queue.
     #[says("{me} moves order {order} ({}) to the dead-letter queue", describe_payload(word))]
     #[values(word, order.to_string())]
     #[matters]
@@ -99,6 +106,7 @@ pub enum Fact {
     /// The platform throttled a batch of `orders` orders, or a lookup if `orders` is 0.
     #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { pluralize(u64::from(*orders), "order") })]
     Throttled { orders: u32 },
+    /// The platform timed out waiting for a result from `instance`, and marked it as unresponsive.
     #[says("{me} times out waiting for instance {instance}")]
     #[matters]
     Silent { instance: ActorId },
@@ -119,10 +127,11 @@ pub enum Fact {
     /// An instance's query is waiting for a connection from the shared pool.
     #[says("{whom} waits for a pooled connection")]
     Waits { whom: ActorId },
-    /// The autoscaler took a sample. `load` is the mean number of concurrent requests since the last sample and `most` is its
-    /// recent peak, both in hundredths.
+    /// The autoscaler measured the load and now wants `wanted` instances. `load` is the mean number of concurrent
+    /// requests since the last sample and `most` is its recent peak, both in hundredths.
     #[says("{me} scales to {} under a load of {:.2} concurrent requests", pluralize(u64::from(*wanted), "instance"), *load as f64 / 100.0)]
     Scales { wanted: u32, load: u64, most: u64 },
+    /// A client received an error: 429 (no instance was free) if `full` is true, and otherwise 500.
     #[says("{me} receives the error {}", if *full { "429 (too many requests)" } else { "500 (function error)" })]
     #[values(if *full { 429u32 } else { 500 })]
     TurnedAway { full: bool },

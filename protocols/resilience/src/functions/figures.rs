@@ -6,13 +6,13 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, bars};
 
-const BATCH_FAILURE_CURVE_LABELS: &[&str] = &[
+const POISON_ORDER_BAR_LABELS: &[&str] = &[
     "deliveries (whole batch fails)",
     "deliveries (one order fails)",
     "dead letters (whole batch fails)",
     "dead letters (one order fails)",
 ];
-const MAX_STARTUP_SAMPLES: u32 = 6;
+const MAX_COLD_START_INTERVALS: u32 = 6;
 
 sim::figures! {
     /// A function receives a batch of ten orders, one of which is malformed. An order is dead-lettered after
@@ -23,7 +23,7 @@ sim::figures! {
         source: "Our own example of the behaviour described in AWS Prescriptive Guidance, “Benefits of using partial batch \
                  responses for Amazon SQS event sources”: by default, one failed message makes the whole batch run again",
         provenance: OwnMeasurement,
-        x: Axis::categories("case", BATCH_FAILURE_CURVE_LABELS),
+        x: Axis::categories("case", POISON_ORDER_BAR_LABELS),
         y: Axis::linear("orders", ""),
         published: &[bars!("orders" => 50.0, 14.0, 10.0, 1.0)],
         ours: FigureMethod::Computed { names: &["orders"], parts: 2, part: poison_order_points },
@@ -53,14 +53,15 @@ sim::figures! {
         ],
         ours: FigureMethod::Computed {
             names: &["starting ones counted", "ready ones counted"],
-            parts: MAX_STARTUP_SAMPLES,
+            parts: MAX_COLD_START_INTERVALS,
             part: autoscaler_overshoot_points,
         },
         tolerance: "equal",
     }
 }
 
-/// Runs a batch of ten orders, the last of them malformed, and returns the numbers of deliveries and dead letters.
+/// Runs a batch of ten orders, the last of them malformed, and returns two chart points: the numbers of deliveries and
+/// of dead letters. The whole batch fails if `part_index` is 0, and otherwise only that order.
 fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set("load=off runs=5")
@@ -71,7 +72,8 @@ fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(part_index), measures.given), (0, f64::from(part_index + 2), measures.set_aside)]
 }
 
-/// The desired number of instances by the time new ones become ready, after `part + 1` samples.
+/// Returns two chart points for instances that take `part_index + 1` autoscaler samples to start: the instance count
+/// reached if starting instances are counted, and if only ready ones are.
 fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurvePoint> {
     let ready = 2;
     let sample = |counted| desired_instance_count(counted, ready, 400, 100);

@@ -18,14 +18,14 @@ pub struct FunctionInstance {
 struct RunningInvocation {
     task: InvocationTask,
     is_cold_start: bool,
-    /// The index of the order being processed within the batch.
+    /// The index, within the batch, of the order that the function is processing.
     batch_position: u32,
     failed_orders: Vec<OrderId>,
     cpu_time: Span,
 }
 
 impl RunningInvocation {
-    /// The order being processed.
+    /// The order that the function is processing, or `None` if the task is not a batch or the batch is finished.
     fn current_order(&self) -> Option<&Order> {
         self.task.orders().get(usize::try_from(self.batch_position).ok()?)
     }
@@ -41,7 +41,7 @@ impl FunctionInstance {
         self.state
     }
 
-    /// The instance's state as a label, which distinguishes an instance that was never invoked from a stopped one.
+    /// The instance's state for display, or "not started" if the platform has not contacted it yet.
     pub(super) fn status_label(&self) -> &'static str {
         if self.last_invocation_id == 0 { "not started" } else { self.state.label() }
     }
@@ -120,7 +120,8 @@ impl FunctionInstance {
         self.process_next_item(context);
     }
 
-    /// Computes the lookup or the next order, then queries the database. Returns the result once the batch is finished.
+    /// Spends the CPU time for the lookup or the batch's next order, then sends its database query. If no order is
+    /// left, sends the batch's result to the platform instead.
     fn process_next_item(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {
@@ -145,7 +146,7 @@ impl FunctionInstance {
             Some(ask) => context.send(DATABASE_NODE, Message::Query { number, part, ask }),
             None => {
                 context.rule("fail", || "cannot process the order because it is malformed".to_owned());
-                self.on_order_or_lookup_failure(context);
+                self.fail_current_item(context);
             }
         }
     }
@@ -153,7 +154,7 @@ impl FunctionInstance {
     fn on_query_result(&mut self, answer: DatabaseResponse, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         match (&work.task, answer) {
-            (_, DatabaseResponse::ConnectionRefused) => self.on_order_or_lookup_failure(context),
+            (_, DatabaseResponse::ConnectionRefused) => self.fail_current_item(context),
             (InvocationTask::Find { known, .. }, DatabaseResponse::Found { word }) => {
                 let word = word.or_else(|| known.clone());
                 self.finish_invocation(InvocationResult::Found { word }, context);
@@ -165,8 +166,9 @@ impl FunctionInstance {
         }
     }
 
-    /// Handles a failure of the lookup or of the current order.
-    fn on_order_or_lookup_failure(&mut self, context: &mut Context<'_>) {
+    /// Fails the lookup or the current order. Depending on the queue policy and the potholes, a failed order fails the
+    /// whole batch, is reported alone, or is hidden.
+    fn fail_current_item(&mut self, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let Some(work) = &mut self.invocation else { return };
         let Some(order) = work.current_order().map(|order| order.id) else {
@@ -194,7 +196,8 @@ impl FunctionInstance {
         self.process_next_item(context);
     }
 
-    /// The platform stops the function, which can no longer report anything, so all its orders return to the queue.
+    /// Aborts the invocation at its time limit. The function cannot report which orders it finished, so the timeout
+    /// applies to its whole batch.
     fn on_function_timeout(&mut self, context: &mut Context<'_>) {
         if self.invocation.is_some() {
             let limit = context.settings().limit;

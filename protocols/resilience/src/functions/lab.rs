@@ -70,7 +70,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// The platform invokes the instances, which share the database with the back office.
+/// Returns each actor's kind and icon, and the links to draw: clients to the platform, instances to the platform and
+/// the database, and the back office to the database.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let instances: Vec<ActorId> = settings.instance_nodes().collect();
     Roster::default()

@@ -30,7 +30,8 @@ pub enum InvocationTask {
     #[says("start")]
     #[named("start")]
     WarmUp,
-    /// A lookup. `known` is the order's payload if the order is still in the platform's queue.
+    /// Looks up `order` to answer the request with ID `request` from `client`. `known` is the ordered item if the order
+    /// is still in the platform's queue, and is the answer if the database does not have it.
     #[says("find {order}")]
     Find { client: ActorId, request: u64, order: OrderId, known: Option<OrderPayload> },
     #[says("{}", batch_label(it))]
@@ -38,12 +39,12 @@ pub enum InvocationTask {
 }
 
 impl InvocationTask {
-    /// The orders to process, which are none unless the task is a batch.
+    /// The batch of orders to process. It is empty for a lookup or a warm-up.
     pub(super) fn orders(&self) -> &[Order] {
         if let InvocationTask::Orders(orders) = self { orders } else { &[] }
     }
 
-    /// The task as a noun phrase.
+    /// Describes the task for use in a sentence, such as "a batch of 3 orders".
     pub(super) fn describe(&self) -> String {
         match self {
             Self::WarmUp => "the autoscaler's warm-up".to_owned(),
@@ -73,7 +74,7 @@ pub enum InvocationResult {
     #[says("error")]
     #[named("error")]
     FunctionFailed,
-    /// The function exceeded its time limit, and the run does not count as a failure of its orders.
+    /// The function exceeded its time limit. Its orders are retried without using up an attempt.
     #[says("timed out")]
     TimedOut,
 }
@@ -131,6 +132,7 @@ pub enum Message {
     #[says("{}", if *full { "429" } else { "500" })]
     #[detail("{}", if *full { "429: too many requests" } else { "500: function error" })]
     Refused { request: u64, full: bool },
+    /// The platform invokes an instance to run `task`. `number` is the invocation's ID.
     #[says("{}", sim::Message::label(task))]
     #[detail("invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(task))]
     #[asks]
@@ -139,10 +141,12 @@ pub enum Message {
     #[says("stop")]
     #[detail("the platform stops the instance")]
     Stop { before: u64 },
-    /// An invocation's result, with the CPU time that it used.
+    /// An instance reports the result of invocation `number`. `computed` is the CPU time that it used.
     #[says("{}", sim::Message::label(outcome))]
     #[detail("result of invocation {}: {}", sim::kit::strip_incarnation(*number), sim::Message::label(outcome))]
     Return { number: u64, outcome: InvocationResult, computed: Span },
+    /// Asks the database to execute `ask`. `number` is the sender's invocation or request ID, and `part` is the order's
+    /// index in its batch. The reply repeats both, so that the sender can ignore stale replies.
     #[says("{}", sim::Message::label(ask))]
     #[detail("database query: {}", sim::Message::label(ask))]
     #[asks]

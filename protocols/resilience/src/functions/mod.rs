@@ -83,27 +83,28 @@ impl Actor {
     }
 }
 
-/// Timers of all actors. A payload is the ID of a request, invocation or query, or identifies an instance.
+/// The timers of the clients, the platform, the instances and the database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A client sends its next request.
     #[named("ask")]
     NextRequest,
-    /// A load surge ends.
+    /// A client's load surge ends, and its request rate returns to normal.
     #[named("calm")]
     SurgeEnd,
-    /// A request times out and is retried.
+    /// A client has had no response to the request with this ID in time, and sends it again.
     Again(u64),
+    /// A client reaches the deadline of the request with this ID, and stops retrying it.
     GiveUp(u64),
     /// Queued orders are due for delivery.
     #[named("poll")]
     PollQueue,
-    /// The autoscaler takes a sample.
+    /// The autoscaler measures the load and recomputes how many instances to run.
     #[named("sample")]
     TakeAutoscalerSample,
-    /// An instance's idle timeout expires.
+    /// The instance in the slot with this index has been idle or unresponsive for long enough to be stopped.
     Idle(u16),
-    /// The platform times out waiting for an invocation's result.
+    /// The platform stops waiting for the result of the invocation with this ID.
     Silence(u64),
     /// The cold start completes.
     #[shown]
@@ -112,9 +113,9 @@ pub enum Timer {
     /// The function exceeds its timeout.
     #[named("limit")]
     FunctionTimeout,
-    /// A database query completes.
+    /// The database finishes the query with this ID.
     Query(u64),
-    /// An instance's own database connections reach their idle timeout.
+    /// The instance with this node number has sent no query for a while, so the database closes its connections.
     Unheard(u16),
 }
 

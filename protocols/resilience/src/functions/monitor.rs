@@ -60,7 +60,8 @@ impl Monitor {
     }
 }
 
-/// Describes how far the autoscaler is from the load, if `sample` is a [`Fact::Scales`] that is too far.
+/// Returns a violation message if `sample` is a [`Fact::Scales`] with far too few instances for the load or far too
+/// many for its recent peak, and otherwise `None`.
 pub(super) fn describe_scaling_error(settings: &Settings, node: ActorId, sample: &Fact) -> Option<String> {
     let Fact::Scales { wanted, load, most: peak } = *sample else { return None };
     let wanted = u64::from(wanted);

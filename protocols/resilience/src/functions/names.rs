@@ -2,7 +2,8 @@
 
 use sim::names::{DisplayNames, Name};
 
-/// The display wording of a request whose text is hashed.
+/// Converts a request's label to the wording that users see. The label itself is hashed into the trace, so changing it
+/// would change recorded runs.
 pub(super) fn reword_trace_text(text: &str) -> String {
     DisplayNames::new(NAMES).current_wording(text).into_owned()
 }

@@ -13,21 +13,21 @@ use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// The initial backoff for an order that was throttled or whose instance stopped responding. It doubles up to `MAX_ORDER_RETRY_BACKOFF`. AWS
-/// uses one second to five minutes.
+/// The first delay before redelivering an order that was throttled or whose instance stopped responding. It doubles up
+/// to `MAX_ORDER_RETRY_BACKOFF`. AWS uses one second to five minutes.
 const INITIAL_ORDER_RETRY_BACKOFF: Span = Span::millis(50);
 const MAX_ORDER_RETRY_BACKOFF: Span = Span::secs(5);
 
-/// The platform's view of one instance slot.
+/// What the platform believes about one instance slot, which is a node that can run one function instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum InstanceSlotState {
     /// No instance is running in the slot.
     NotRunning,
-    /// Invoked with this invocation ID, and no result has arrived yet.
+    /// The instance was sent the invocation with this ID, and its result has not arrived yet.
     Called(u64),
     /// The instance is running and has no invocation.
     Idle,
-    /// Unresponsive. The platform leaves the slot unused for a while.
+    /// The instance returned no result in time. The platform leaves the slot unused for a while, then stops it.
     Unresponsive,
 }
 
@@ -44,11 +44,12 @@ pub struct FaasPlatform {
     order_store: BufferedOrderStore,
     instance_slots: Vec<InstanceSlotState>,
     running_invocations: SortedMap<u64, DispatchedInvocation>,
-    /// Orders by due time, each with the number of times that it has been postponed since it last ran.
-    postponements_by_due: SortedMap<(Time, OrderId), u32>,
-    /// When the current batching window closes.
+    /// The orders awaiting delivery, keyed by when they are due. Each value counts the order's consecutive
+    /// postponements, which set its backoff.
+    delivery_schedule: SortedMap<(Time, OrderId), u32>,
+    /// When newly accepted orders become due. Orders that arrive before then are delivered together.
     batch_window_closes_at: Time,
-    /// After being throttled, the platform delivers no orders until this time.
+    /// After a batch finds no free instance, the platform delivers no orders until this time.
     order_delivery_paused_until: Time,
     /// Tasks waiting for an instance, with their arrival times. Used only with an autoscaler.
     tasks_awaiting_instance: VecDeque<(Time, InvocationTask)>,
@@ -66,7 +67,7 @@ impl FaasPlatform {
         let mut platform = Self {
             order_store: BufferedOrderStore::new(store),
             instance_slots: vec![NotRunning; context.settings().instances.into()],
-            postponements_by_due: waits.map(|(order, _)| ((now, *order), 0)).collect(),
+            delivery_schedule: waits.map(|(order, _)| ((now, *order), 0)).collect(),
             next_invocation_id,
             autoscaler: Autoscaler::new(context.settings()),
             ..Self::default()
@@ -146,7 +147,7 @@ impl FaasPlatform {
                     if self.batch_window_closes_at <= now {
                         self.batch_window_closes_at = now + context.settings().gather;
                     }
-                    self.postponements_by_due.insert((self.batch_window_closes_at, order), 0);
+                    self.delivery_schedule.insert((self.batch_window_closes_at, order), 0);
                     context.rule("accept", || {
                         let wait = self.batch_window_closes_at.since(now).rounded();
                         format!("queues order {order}, whose batching window closes in {wait}")
@@ -172,10 +173,11 @@ impl FaasPlatform {
 
     // --- instances ---
 
-    /// Invokes an instance for `task`, or queues it if there is an autoscaler. Returns false if the task is throttled.
+    /// Sends `task` to an instance. If none is free, queues the task when there is an autoscaler, and otherwise returns
+    /// false, which means that the task is throttled.
     fn try_invoke_or_enqueue(&mut self, task: InvocationTask, context: &mut Context<'_>) -> bool {
         let scaled = context.settings().uses_autoscaler();
-        if self.tasks_awaiting_instance.is_empty() && self.try_dispatch(&task, context) {
+        if self.tasks_awaiting_instance.is_empty() && self.try_invoke_instance(&task, context) {
             return true;
         }
         context.rule("invoke", || {
@@ -190,7 +192,7 @@ impl FaasPlatform {
     }
 
     /// Invokes an idle instance or, without an autoscaler, starts a new one. Returns false if no instance is available.
-    fn try_dispatch(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
+    fn try_invoke_instance(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
         let may_start = !context.settings().uses_autoscaler();
         let unused = || self.find_slot_in_state(NotRunning).filter(|_| may_start);
         let Some(slot) = self.find_slot_in_state(Idle).or_else(unused) else { return false };
@@ -251,13 +253,13 @@ impl FaasPlatform {
         }
     }
 
-    fn warm_up_count(&self) -> usize {
+    fn starting_instance_count(&self) -> usize {
         self.running_invocations.values().filter(|running| running.task == WarmUp).count()
     }
 
     fn run_autoscaler(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        let (starting, now) = (saturating_u32(self.warm_up_count()), context.monotonic_time());
+        let (starting, now) = (saturating_u32(self.starting_instance_count()), context.monotonic_time());
         let ready = self.running_instance_count() - starting;
         let scales = self.autoscaler.take_sample(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
@@ -265,7 +267,7 @@ impl FaasPlatform {
             context.rule("autoscale", || {
                 let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
                 let counts = if potholes.count_starting { "counting" } else { "ignoring" };
-                let need = pluralize(self.autoscaler.desired_instances().into(), "instance");
+                let need = pluralize(self.autoscaler.latest_desired_count().into(), "instance");
                 format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", self.autoscaler.wanted)
             });
             context.report_fact(scales);
@@ -301,7 +303,7 @@ impl FaasPlatform {
                                 format!("will retry order {id} without counting the timeout as a failure")
                             });
                             let due = context.monotonic_time() + context.settings().again;
-                            self.postponements_by_due.insert((due, id), 0);
+                            self.delivery_schedule.insert((due, id), 0);
                         }
                         _ => self.on_failed_order_attempt(id, invoked_at, context),
                     }
@@ -365,24 +367,25 @@ impl FaasPlatform {
             let wait = due.since(now).rounded();
             format!("will retry order {order} in {wait}, because attempt {runs} of {limit} failed")
         });
-        self.postponements_by_due.insert((due, order), 0);
+        self.delivery_schedule.insert((due, order), 0);
     }
 
-    /// Retries an order after a backoff, without counting an attempt. `earlier` is the number of earlier postponements.
+    /// Schedules an order's redelivery without using up an attempt. The delay doubles with each of the `earlier`
+    /// postponements.
     fn postpone_order(&mut self, order: OrderId, earlier: u32, context: &mut Context<'_>) {
         let wait = (INITIAL_ORDER_RETRY_BACKOFF * (1 << earlier.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
-        self.postponements_by_due.insert((context.monotonic_time() + wait, order), earlier + 1);
+        self.delivery_schedule.insert((context.monotonic_time() + wait, order), earlier + 1);
     }
 
-    /// Delivers due orders in batches until no instance is available.
+    /// Sends the queued orders that are due to instances, in batches, until a batch is throttled. Then sets the timer
+    /// for the next delivery.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let is_due = |orders: &SortedMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
-        while self.order_delivery_paused_until <= now && is_due(&self.postponements_by_due) {
+        while self.order_delivery_paused_until <= now && is_due(&self.delivery_schedule) {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
-            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.postponements_by_due)
-            {
-                let next = self.postponements_by_due.pop_first();
+            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.delivery_schedule) {
+                let next = self.delivery_schedule.pop_first();
                 taken.extend(next.map(|((_, order), before)| (order, before)));
             }
             let queue = &self.order_store().queue;
@@ -407,12 +410,13 @@ impl FaasPlatform {
                 }
             }
         }
-        if let Some(((at, _), _)) = self.postponements_by_due.first_key_value() {
+        if let Some(((at, _), _)) = self.delivery_schedule.first_key_value() {
             context.set_timer(Timer::PollQueue, (*at).max(self.order_delivery_paused_until).since(now));
         }
     }
 
-    /// Dispatches waiting tasks first and then due orders. A lookup that has waited longer than the function timeout gets a 429.
+    /// Gives free instances the waiting tasks and then the due orders, and records the resulting load. A lookup that
+    /// has waited longer than the function timeout is refused with a 429 error.
     fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
         let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
@@ -420,13 +424,13 @@ impl FaasPlatform {
                 Find { client, request, .. } if now.since(since) > max_wait => {
                     context.send(client, Message::Refused { request, full: true });
                 }
-                task if !self.try_dispatch(&task, context) => break,
+                task if !self.try_invoke_instance(&task, context) => break,
                 _ => {}
             }
             self.tasks_awaiting_instance.pop_front();
         }
         self.deliver_due_orders(context);
-        let at_work = self.running_invocations.len() - self.warm_up_count();
+        let at_work = self.running_invocations.len() - self.starting_instance_count();
         self.autoscaler.record_concurrency((at_work + self.tasks_awaiting_instance.len()) as u64, now);
         let instances = self.running_instance_count();
         if self.reported_instance_count != instances {

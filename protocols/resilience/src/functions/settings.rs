@@ -150,7 +150,8 @@ pub const PLATFORM_NODE: ActorId = ActorId::node(1);
 pub const DATABASE_NODE: ActorId = ActorId::node(2);
 /// The node number of the first instance.
 const FIRST_INSTANCE_NODE_NUMBER: u16 = 3;
-/// The size of an instance's own connection pool, which is a common library default.
+/// The number of connections that each instance opens under the `pool_per_instance` pothole. Ten is a common default in
+/// connection pool libraries.
 pub const INSTANCE_POOL_SIZE: u32 = 10;
 /// The request rate multiplier of the surges that chaos mode injects.
 const CHAOS_SURGE_FACTOR: u64 = 10;
@@ -176,7 +177,8 @@ impl Settings {
         self.scaling == ScalingMode::Autoscaler || self.potholes.scale_on_cpu || self.potholes.count_starting
     }
 
-    /// Whether the queue retries as SQS does.
+    /// Whether the queue behaves like Amazon SQS: every delivery counts as an attempt, and a failed order returns after
+    /// the visibility timeout.
     pub fn uses_sqs(&self) -> bool {
         self.queue != QueueRetryPolicy::Backoff
     }
@@ -186,7 +188,7 @@ impl Settings {
         self.count_timeouts || self.uses_sqs()
     }
 
-    /// The database's CPU time at the start and at the end of a query, each a tenth of the query time.
+    /// The CPU time that the database spends on receiving a query, and again on completing it: a tenth of `query`.
     pub fn query_cpu_time(&self) -> Span {
         Span(self.query.0 / 10)
     }
@@ -211,7 +213,8 @@ impl Settings {
             && asked * 5 <= self.period.0 * 4 * u64::from(self.pool)
     }
 
-    /// Returns true if clients send often enough, and wait long enough, for progress to be guaranteed.
+    /// Returns true if the lab can guarantee progress with these client timings: the retry timeout covers a round trip,
+    /// the deadline allows three attempts, and requests are at most a second apart on average.
     pub fn timeouts_allow_progress(&self) -> bool {
         let answer = self.latency_max * 2 + self.sync_max + self.query * 2;
         self.timeout >= answer && self.give_up >= self.timeout * 3 && self.period <= Span::secs(1)

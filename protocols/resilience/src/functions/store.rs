@@ -7,7 +7,7 @@ use sim::prelude::*;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{client}.{number}")]
 pub struct OrderId {
-    /// The order's sequence number at its client.
+    /// The order's position among those that its client has placed, starting at 1.
     pub number: u32,
     pub client: ActorId,
 }
@@ -17,7 +17,7 @@ pub struct OrderId {
 pub struct QueuedOrder {
     /// The name of the item ordered.
     pub word: OrderPayload,
-    /// The number of failed attempts.
+    /// How many attempts to process the order have failed. At the configured limit, the order is dead-lettered.
     pub runs: u32,
     /// Whether the order has been dead-lettered and will not be retried.
     pub aside: bool,
@@ -39,7 +39,7 @@ pub enum OrderStoreDiskWrite {
     Failed(OrderId),
     /// The order moves to the dead-letter queue.
     SetsAside(OrderId),
-    /// The order is deleted from the queue.
+    /// The platform deletes the order from its queue, because the function did not report it as failed.
     Handled(OrderId),
     /// The order is stored in the database.
     Done(OrderId, OrderPayload),

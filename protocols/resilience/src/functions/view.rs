@@ -1,4 +1,4 @@
-//! The lab-specific inspector fields, and strips that show connection use, the platform's view of each instance beside its real
+//! The lab-specific inspector fields, and panels that show connection use, the platform's view of each instance beside its real
 //! state, and the order queue.
 //!
 //! Conditions refer to fields by ID. The platform has `queue`, `aside`, `instances` and `waiting`. An instance has `life`. The
@@ -11,20 +11,20 @@ use super::{Actor, Client, DATABASE_NODE, Database, FunctionInstance, PLATFORM_N
 use sim::kit::inspector::*;
 use sim::view::Bar;
 
-/// The maximum number of orders that the queue strip lists.
+/// The maximum number of orders that the “Queue” table lists.
 const MAX_LISTED_ORDERS: usize = 12;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableOrderStore, view: &mut ActorView) {
     match state {
         Some(Actor::Platform(platform)) => fill_platform_view(platform, view),
         Some(Actor::Database(database)) => fill_database_view(database, view),
-        Some(Actor::Instance(instance)) => describe_instance(instance, view),
-        Some(Actor::Client(client)) => describe_client(client, view),
+        Some(Actor::Instance(instance)) => fill_instance_view(instance, view),
+        Some(Actor::Client(client)) => fill_client_view(client, view),
         None => {}
     }
 }
 
-fn describe_instance(instance: &FunctionInstance, view: &mut ActorView) {
+fn fill_instance_view(instance: &FunctionInstance, view: &mut ActorView) {
     let life = instance.state();
     let (headline, changed_by_fact) = match life {
         InstanceState::NotRunning => ("Not running: the next invocation needs a cold start", "is"),
@@ -38,7 +38,7 @@ fn describe_instance(instance: &FunctionInstance, view: &mut ActorView) {
     view.add_field("life", "state", life.label(), changed_by_fact);
 }
 
-fn describe_client(client: &Client, view: &mut ActorView) {
+fn fill_client_view(client: &Client, view: &mut ActorView) {
     view.introduce(Role::CLIENT, "Client");
     let (count, oldest) = client.pending_summary();
     view.add_field("open", "requests in progress", count, "");
@@ -73,17 +73,17 @@ fn fill_database_view(database: &Database, view: &mut ActorView) {
     view.add_field("done", "completed orders", database.order_store().done.len(), "done");
 }
 
-// --- strips ---
+// --- state panels ---
 
 pub(super) fn state_strips(cluster: &Cluster<'_, ServerlessLab>) -> Vec<StatePanel> {
-    vec![connections_strip(cluster), instances_strip(cluster), order_queue_strip(cluster)]
+    vec![connection_gauges(cluster), instances_table(cluster), order_queue_table(cluster)]
 }
 
-pub(super) fn running_platform<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Option<&'a FaasPlatform> {
+pub(super) fn platform_if_up<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Option<&'a FaasPlatform> {
     cluster.actor_state(PLATFORM_NODE).and_then(Actor::platform)
 }
 
-pub(super) fn running_database<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Option<&'a Database> {
+pub(super) fn database_if_up<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Option<&'a Database> {
     cluster.actor_state(DATABASE_NODE).and_then(Actor::database)
 }
 
@@ -92,8 +92,8 @@ fn instance_state(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> Option
 }
 
 /// Bars of the database connections that each instance and the other clients hold, and of those still free.
-fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
-    let (database, slots) = (running_database(cluster), cluster.settings.slots);
+fn connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
+    let (database, slots) = (database_if_up(cluster), cluster.settings.slots);
     let instances = cluster.settings.instance_nodes().map(|node| {
         let state = instance_state(cluster, node);
         let held = database.map_or(0, |database| database.connections_held_by(node));
@@ -114,9 +114,9 @@ fn connections_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 }
 
 /// A table of the platform's view of each instance beside its real state.
-fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
+fn instances_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
-        let platform = running_platform(cluster)?;
+        let platform = platform_if_up(cluster)?;
         let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
         let task_label = |slot| platform.task_in_slot(slot).map_or("invoked".into(), |task| task.label());
         Some(match *platform.instance_slots().get(at)? {
@@ -133,7 +133,7 @@ fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             Some(InstanceState::Busy) => Emphasis::Plain,
             _ => Emphasis::Faint,
         };
-        let held = running_database(cluster).map_or(0, |database| database.connections_held_by(node));
+        let held = database_if_up(cluster).map_or(0, |database| database.connections_held_by(node));
         let actual = TableEntry::new(is.map_or("down", InstanceState::label)).emphasised(tone);
         let held = (held > 0).then(|| TableEntry::new(held.to_string()).emphasised(Emphasis::InTransition));
         TableRow::for_actor(node, [believed(at).unwrap_or_default(), actual, held.unwrap_or_default()])
@@ -144,21 +144,21 @@ fn instances_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 }
 
 /// A table of the latest queued and dead-lettered orders, and whether the database has stored each of them anyway.
-fn order_queue_strip(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
+fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
-        let holder = running_platform(cluster).and_then(|platform| platform.instance_handling(*order));
+        let holder = platform_if_up(cluster).and_then(|platform| platform.instance_handling(*order));
         let place = match holder {
             _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
             Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),
             None => TableEntry::new("queued"),
         };
-        let done = running_database(cluster).is_some_and(|it| it.order_store().done.contains_key(order));
+        let done = database_if_up(cluster).is_some_and(|it| it.order_store().done.contains_key(order));
         let attempts = TableEntry::new(format!("{} of {}", queued.runs, cluster.settings.runs));
         let stored = TableEntry::new(if done { "yes" } else { "no" });
         let item = TableEntry::new(queued.word.clone());
         TableRow::with_label(Some(order.client), order, [item, place, attempts, stored])
     };
-    let orders = running_platform(cluster).map(|platform| platform.order_store().queue.iter());
+    let orders = platform_if_up(cluster).map(|platform| platform.order_store().queue.iter());
     let hidden = orders.as_ref().map_or(0, |orders| orders.len().saturating_sub(MAX_LISTED_ORDERS));
     let rows = orders.into_iter().flatten().skip(hidden).map(row);
     let legend = "Queued and dead-lettered orders, with their failed attempts and whether the database has stored them.";

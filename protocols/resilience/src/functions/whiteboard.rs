@@ -5,7 +5,7 @@ use super::fact::{Fact, InstanceState, describe_payload};
 use super::message::{InvocationTask, is_payload_well_formed};
 use super::monitor::describe_scaling_error;
 use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
-use super::view::{running_database, running_platform};
+use super::view::{database_if_up, platform_if_up};
 use super::{Actor, Database, DurableOrderStore, FunctionInstance, OrderId, ServerlessLab};
 use crate::charts::{ChartTimeWindow, error_style_if};
 use sim::prelude::drawing::*;
@@ -13,9 +13,9 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// The maximum number of instances that get a row of their own.
+/// The maximum number of instances that get a bar of their own in the panel of connection holders.
 const MAX_INSTANCE_ROWS: usize = 8;
-/// The maximum number of orders shown in one row.
+/// The maximum number of orders drawn for each status (waiting, running and so on) in the “Orders” panel.
 const MAX_ORDERS_PER_ROW: usize = 3;
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -29,14 +29,14 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels }
 }
 
-/// The label of a chart's curve, in the colour with this number.
+/// Returns a legend entry for a chart's curve. `colour` is an index into the palette of series colours.
 fn curve_label(name: &str, colour: u8) -> DiagramItem {
     DiagramItem::new(name, ItemStyle::SeriesColour(colour))
 }
 
 fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let limit = cluster.settings.slots;
-    let (functions, others) = running_database(cluster).map_or((0, 0), Database::connection_counts);
+    let (functions, others) = database_if_up(cluster).map_or((0, 0), Database::connection_counts);
     let (mut used, mut instances, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
     let mut is_exhausted = functions >= limit;
     for &(at, _, fact) in facts {
@@ -53,7 +53,7 @@ fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
         }
     }
     let mut chart = recent.empty_chart("");
-    let running = running_platform(cluster).map_or(0, |platform| platform.running_instance_count());
+    let running = platform_if_up(cluster).map_or(0, |platform| platform.running_instance_count());
     let (used, instances) =
         (recent.gauge_curve(&used, functions + others), recent.gauge_curve(&instances, running));
     chart.add_curve(curve_label("connections", 0), SeriesStyle::Staircase, used);
@@ -108,7 +108,7 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
 
 /// The database's connections as one bar, and below it the share of each instance and of the back office.
 fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
-    let (settings, database) = (cluster.settings, running_database(cluster));
+    let (settings, database) = (cluster.settings, database_if_up(cluster));
     let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
     let (has_own_pool, is_full) = (settings.potholes.pool_per_instance, functions >= settings.slots);
     let limit = if has_own_pool { settings.slots } else { settings.pool };
@@ -164,11 +164,12 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
 }
 
 /// An order in the picture: its ID, its payload and its style.
-type ShownOrderCell<'a> = (OrderId, &'a str, ItemStyle);
+type OrderCell<'a> = (OrderId, &'a str, ItemStyle);
 
-/// A grid row that shows the total `count` and the last few of `orders`.
-fn order_row(heading: &str, count: usize, orders: &[ShownOrderCell<'_>]) -> GridRow {
-    let cell = |(id, word, style): &ShownOrderCell<'_>| {
+/// Returns one row of the “Orders” panel: `heading` with the total `count`, then a cell for each of the last few
+/// `orders`.
+fn order_status_row(heading: &str, count: usize, orders: &[OrderCell<'_>]) -> GridRow {
+    let cell = |(id, word, style): &OrderCell<'_>| {
         Some(DiagramItem::new(&format!("{}\n{id}", describe_payload(word)), *style))
     };
     let cells = orders[orders.len().saturating_sub(MAX_ORDERS_PER_ROW)..].iter().map(cell).collect();
@@ -181,7 +182,7 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let [accepted, stored] = [PLATFORM_NODE, DATABASE_NODE]
         .map(|node| cluster.memory_or_disk(node, Actor::store).unwrap_or(&empty));
     let [mut queued, mut running, mut done, mut dead, mut valid_dead, mut lost] = [const { Vec::new() }; 6];
-    if let Some(platform) = running_platform(cluster) {
+    if let Some(platform) = platform_if_up(cluster) {
         let tasks = platform.instance_slots().iter().filter_map(|slot| platform.task_in_slot(*slot));
         let orders = tasks.flat_map(InvocationTask::orders);
         running.extend(orders.map(|order| (order.id, &*order.word, ItemStyle::InTransition)));
@@ -204,12 +205,12 @@ fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     }
     dead.extend(&valid_dead);
     let mut rows = vec![
-        order_row("waiting", queued.len(), &queued),
-        order_row("running", running.len(), &running),
-        order_row("stored", stored.done.len(), &done),
-        order_row("dead letters", dead.len(), &dead),
+        order_status_row("waiting", queued.len(), &queued),
+        order_status_row("running", running.len(), &running),
+        order_status_row("stored", stored.done.len(), &done),
+        order_status_row("dead letters", dead.len(), &dead),
     ];
-    rows.extend((!lost.is_empty()).then(|| order_row("deleted", lost.len(), &lost)));
+    rows.extend((!lost.is_empty()).then(|| order_status_row("deleted", lost.len(), &lost)));
     let grid = Grid { column_headings: vec![String::new(); MAX_ORDERS_PER_ROW], rows, ..Grid::default() };
     let swallowed = lost.last().map(|(id, ..)| {
         format!("Order {id} failed, but the function reported success, so it was deleted and never stored.")
