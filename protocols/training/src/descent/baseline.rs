@@ -3,14 +3,16 @@
 use super::{Model, Settings};
 use std::ops::RangeInclusive;
 
-/// How many steps before the stretch the computation starts if there is no checkpoint to start from.
+/// How many steps before the first plotted step the single-machine loss curve starts training if it has no checkpoint
+/// to start from. The limit keeps drawing cheap in long runs.
 const BASELINE_WARM_UP_STEPS: u64 = 400;
 
-/// The loss after each of these steps on a single machine.
+/// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train.
 ///
-/// `checkpoint` is a model from before the stretch that is known to equal the single machine's. Without one, the computation starts
-/// from the initial weights, at most [`BASELINE_WARM_UP_STEPS`] steps early. That is exact for the first steps of a run. Later it relies on gradient
-/// descent forgetting its initial weights, which takes longer than that only at the lowest learning rates.
+/// `checkpoint` is a model from no later than the first of `steps` that is known to equal the single machine's. Without
+/// one, training starts from the initial weights, at most [`BASELINE_WARM_UP_STEPS`] steps early. That is exact for the
+/// first steps of a run. Later it relies on gradient descent forgetting its initial weights, which takes longer than
+/// that only at the lowest learning rates.
 pub(super) fn single_machine_losses(
     steps: RangeInclusive<u64>,
     checkpoint: Option<&Model>,

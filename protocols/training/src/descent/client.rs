@@ -7,7 +7,7 @@ use sim::client::excerpt;
 use sim::prelude::*;
 use std::sync::Arc;
 
-type Open = OpenRequest<ClientRequest>;
+type PendingRequest = OpenRequest<ClientRequest>;
 
 /// The client's behaviour. It has no state besides its current request.
 #[derive(Clone, Debug, Serialize)]
@@ -52,7 +52,7 @@ impl Requests for TrainingClient {
         (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 
-    fn send(&mut self, open: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, open: &mut PendingRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (text, node) = (open.request.stable_trace_text().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
@@ -63,7 +63,7 @@ impl Requests for TrainingClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &Open, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &PendingRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: open.request.stable_trace_text().into() });
     }
 

@@ -14,14 +14,14 @@ pub(super) const JOINING_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, 
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// The parameter server has started, with a checkpoint of `step` steps.
+    /// The parameter server has started or restarted, and the checkpoint on its disk includes `step` training steps.
     #[says("{me} starts as the parameter server, with {} saved", format_step_count(*step))]
     #[role(SERVER_ROLE)]
     Opens { step: u64 },
     #[says("{me} starts generation {generation} with {}, from step {}", pluralize(*workers, "worker"), step + 1)]
     #[matters]
     Begins { workers: u64, step: u64, generation: u32 },
-    /// The server has removed a worker that timed out or restarted.
+    /// The server has removed worker `node` from training, because it sent no heartbeat in time or restarted.
     #[says("{me} removes worker {node}, because it has timed out or restarted")]
     #[matters]
     Misses { node: ActorId },
@@ -58,7 +58,7 @@ pub enum Fact {
     #[values(node, step + 1)]
     #[matters]
     Waits { node: ActorId, step: u64 },
-    /// A gradient from `node` failed its checksum.
+    /// The reporting node discarded the gradient that worker `node` sent for `step`, because it failed its checksum.
     #[says("{me} detects a checksum mismatch in the gradient from {node} in step {}", step + 1)]
     #[values(node, step + 1)]
     #[matters]
@@ -84,7 +84,7 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// The current wording of a hashed request or response.
+/// Translates the fixed text that facts record for a request or response into the wording that users see.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
     DisplayNames::new(NAMES).current_wording(text)
 }

@@ -5,7 +5,8 @@ use sim::Span;
 use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
-const MAX_STABLE_RATE_CURVE: &str = "the largest that learns";
+/// The name of the figure's curve: the largest learning rate at which training converges.
+const RATE_CURVE_NAME: &str = "the largest that learns";
 
 sim::figures! {
     /// A stale gradient points downhill from where the model used to be. If the loss has the same curvature
@@ -18,14 +19,14 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("staleness", "steps"),
         y: Axis::linear("learning rate", ""),
-        published: &[ReferenceCurve { name: MAX_STABLE_RATE_CURVE, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
-        ours: FigureMethod::Computed { names: &[MAX_STABLE_RATE_CURVE], parts: 4, part: max_stable_rate_point },
+        published: &[ReferenceCurve { name: RATE_CURVE_NAME, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
+        ours: FigureMethod::Computed { names: &[RATE_CURVE_NAME], parts: 4, part: find_max_stable_rate },
         tolerance: "within 0.03",
     }
 }
 
-/// Finds the largest learning rate that converges at this staleness, by binary search.
-fn max_stable_rate_point(staleness: u32) -> Vec<CurvePoint> {
+/// Finds the largest learning rate that converges at this staleness, by binary search, and returns it as one point.
+fn find_max_stable_rate(staleness: u32) -> Vec<CurvePoint> {
     let (mut learns, mut explodes) = (10, 300);
     while explodes - learns > 1 {
         let rate = u32::midpoint(learns, explodes);
@@ -34,7 +35,8 @@ fn max_stable_rate_point(staleness: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(staleness), f64::from(learns) / 100.0)]
 }
 
-/// Returns true if two workers have halved the loss after a few hundred steps.
+/// Runs two workers for a few hundred steps with learning rate `rate`, in hundredths, and returns true if they have
+/// halved the loss.
 fn does_training_converge(staleness: u32, rate: u32) -> bool {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("staleness={staleness} rate={rate} workers=2 exchange=server"))
@@ -53,7 +55,7 @@ mod tests {
         for (part, (late, published)) in
             testkit::every_nth_unless_deep((0..4).zip(FIGURES[0].published[0].points), 4)
         {
-            let [(_, at, ours)] = max_stable_rate_point(part)[..] else { panic!("no point") };
+            let [(_, at, ours)] = find_max_stable_rate(part)[..] else { panic!("no point") };
             assert_eq!(at, *late);
             assert!(
                 (ours - published).abs() <= 0.03,

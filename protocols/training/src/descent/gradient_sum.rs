@@ -20,7 +20,7 @@ pub struct GradientSum {
 }
 
 impl GradientSum {
-    /// A sum of just one worker's gradient.
+    /// Wraps one worker's gradient values as a sum with one contributor, and computes its checksum.
     pub fn new(values: &[i64]) -> Self {
         Self { values: values.to_vec(), check: values.iter().sum(), of: 1 }
     }

@@ -52,7 +52,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// A ring all-reduce is drawn as a circle, and a parameter server between its clients and its workers.
+/// Places the actors on the canvas: in a circle for a ring all-reduce, and otherwise in columns of clients, server and
+/// workers.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     if settings.exchange == RingAllReduce {
         return ClusterLayout::Circle;
@@ -61,7 +62,8 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![clients, vec![Settings::SERVER_NODE], workers])
 }
 
-/// Every actor talks to the server. In a ring, each worker also talks to its neighbours.
+/// Returns the nodes' kinds and icons, and the connections to draw: every actor to the server and, in a ring, each
+/// worker to its neighbours.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (server, workers) = ([Settings::SERVER_NODE], node_ids(2, settings.workers));
     let mut cast = Roster::default()

@@ -27,7 +27,7 @@ impl Model {
         self.step += 1;
     }
 
-    /// Takes a step over the whole batch, with a gradient that is as stale as the settings allow.
+    /// Trains the model for one step on the whole batch, without workers, using weights that are `staleness` steps old.
     pub fn train_single_machine_step(&mut self, settings: &Settings) {
         let weights = *self.weights_for_step(self.step, settings).unwrap_or(self.weights());
         let sum = gradient(&weights, settings.sample_range_for_step(self.step));

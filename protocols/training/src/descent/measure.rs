@@ -26,7 +26,7 @@ sim::measures! {
     messages = trace.story.arrows.len() as f64 / saved;
 }
 
-/// The step and the loss of the last model that was saved.
+/// Returns the (step, loss) of the run's last checkpoint, or `None` if none was saved.
 fn last_saved_step_and_loss(trace: &Trace) -> Option<(f64, f64)> {
     let saved = trace.facts_of_type().filter_map(|(.., fact)| match fact {
         Fact::Saves { model } => Some(model),

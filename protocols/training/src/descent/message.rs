@@ -28,7 +28,8 @@ pub enum ServerResponse {
 }
 
 impl ClientRequest {
-    /// The wording that traces hash and that goals match. It must never change.
+    /// Returns the text that stands for this value in facts. It must never change, because trace hashes include it and
+    /// goals match on it.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
             Self::Train { steps } => format!("train {steps}"),
@@ -38,7 +39,8 @@ impl ClientRequest {
 }
 
 impl ServerResponse {
-    /// The wording that traces hash and that goals match. It must never change.
+    /// Returns the text that stands for this value in facts. It must never change, because trace hashes include it and
+    /// goals match on it.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
             Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
@@ -60,12 +62,14 @@ pub enum Message {
     #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: ServerResponse },
 
-    /// A worker's heartbeat. `life` is its incarnation number.
+    /// A worker's heartbeat. `life` counts its starts, `step` is how many steps it has finished, and `goal` is the
+    /// target step that it knows of. The server resends the generation or target if the worker's is out of date.
     #[says("heartbeat")]
     #[detail("heartbeat from a worker in generation {generation} that has finished {}", format_step_count(*step))]
     #[routine]
     Here { life: u32, generation: u32, step: u64, goal: u64 },
-    /// Starts a generation: these workers train together, beginning with this model.
+    /// Tells a worker to start a generation: `workers` train together in this ring order, from `model` up to step
+    /// `goal`.
     #[says("start at step {}", model.step + 1)]
     #[detail(
         "generation {generation} starts at step {} with {}; the target is step {goal}",
@@ -78,7 +82,8 @@ pub enum Message {
     #[asks]
     Goal { generation: u32, goal: u64 },
 
-    /// A gradient chunk, sent to the next worker in the ring.
+    /// A chunk of a gradient sum, sent to the next worker in the ring. `hop` numbers the sender's chunks in `step` from
+    /// 0.
     #[says("step {}", step + 1)]
     #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]

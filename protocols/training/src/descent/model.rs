@@ -13,7 +13,8 @@ pub const NAMES: [&str; WEIGHT_COUNT] =
     ["base", "lift", "balcony", "noise", "garden", "view", "attic", "new"];
 /// The true weights from which the samples are generated, in thousands.
 pub const GROUND_TRUTH_WEIGHTS: [i64; WEIGHT_COUNT] = [300, 45, 30, -25, 20, 12, -15, 6];
-/// The fixed-point representation of 1, which stands for a price of one thousand.
+/// The factor by which weights and prices are multiplied to store them as integers. A stored value of this size stands
+/// for a price of one thousand.
 pub const FIXED_POINT_SCALE: i64 = 1 << 16;
 /// The magnitude to which weights are clamped, so that sums do not overflow when training diverges.
 pub(super) const MAX_WEIGHT_MAGNITUDE: i64 = 1 << 40;
@@ -49,7 +50,7 @@ pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weight
     sum
 }
 
-/// The loss: the root mean square error over the first 64 samples, in thousands.
+/// The root mean square error of the prices that these weights predict for the first 64 samples, in thousands.
 pub(super) fn loss(weights: &Weights) -> u64 {
     const SAMPLES_PER_LOSS_EVALUATION: u64 = 64;
     let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_label);
@@ -61,7 +62,7 @@ pub(super) fn loss(weights: &Weights) -> u64 {
 /// A model's weights and training progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Model {
-    /// The number of steps applied.
+    /// How many training steps have updated the weights, which is also the number of the next step, counting from 0.
     pub step: u64,
     /// The weights after each of the last `staleness + 1` steps, newest last.
     pub(super) weights_of_recent_steps: VecDeque<Weights>,

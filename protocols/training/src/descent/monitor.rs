@@ -7,26 +7,28 @@ use super::{Actor, DistributedTraining, Fact, Invariant, Model, ServerResponse, 
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 
-/// The number of recent steps whose sample assignments are remembered.
+/// For how many recent training steps the monitor remembers which worker used which samples, to bound its memory.
 const MAX_TRACKED_TRAINING_STEPS: usize = 16;
 
-/// A generation, and a step in it.
+/// Identifies one attempt at a training step, as (generation of workers, step). A later generation may redo a step.
 type StepKey = (u32, u64);
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Settings,
-    /// The single-machine reference, advanced as far as the latest checkpoint.
+    /// Plain gradient descent on one machine, which gives the weights that each checkpoint is compared with.
     single_machine_reference: ReferenceTrainer,
-    /// A second reference that applies delayed gradients, if the run has stale gradients.
+    /// Gradient descent on one machine with gradients as stale as the workers', which checkpoints are also compared
+    /// with. `None` if `staleness` is 0.
     stale_reference_trainer: Option<ReferenceTrainer>,
-    /// The steps in the server's newest checkpoint.
+    /// How many training steps the checkpoint that the server last saved or restarted from includes.
     newest_checkpoint_step: u64,
     /// The samples that each worker used, as a bit mask, by generation and step.
     sample_masks_by_step: SortedMap<StepKey, SortedMap<ActorId, u64>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
-    /// The highest step that any worker has finished in this generation.
+    /// The highest training step that any worker has finished since the set of workers last changed. If the next set
+    /// starts below it, steps are redone.
     max_finished_step: u64,
 }
 
@@ -59,7 +61,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             Fact::Computes { step, generation, share, .. } => {
                 self.check_samples_disjoint(id, (*generation, *step), *share, report);
             }
-            Fact::Saves { model } => self.check_checkpoint(model, report),
+            Fact::Saves { model } => self.check_checkpoint_weights(model, report),
             Fact::Answered { step, answer, .. } => {
                 self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
                 // The reply may have been in flight while the server restarted.
@@ -73,7 +75,8 @@ impl sim::Monitor<DistributedTraining> for Monitor {
 }
 
 impl Monitor {
-    /// `mask` has a bit set for each sample that worker `id` used in the step.
+    /// Records the samples that worker `id` used in step `key`, one bit of `mask` each, and reports a violation if
+    /// another worker used any of them.
     fn check_samples_disjoint(&mut self, id: ActorId, key: StepKey, mask: u64, report: &mut MonitorReport) {
         report.goal_reached_if(mask == 0, Invariant::EmptyBatchShareObserved);
         let shares = self.sample_masks_by_step.entry(key).or_default();
@@ -97,11 +100,11 @@ impl Monitor {
         });
     }
 
-    fn check_checkpoint(&mut self, model: &Model, report: &mut MonitorReport) {
+    fn check_checkpoint_weights(&mut self, model: &Model, report: &mut MonitorReport) {
         self.newest_checkpoint_step = model.step;
         let mut compare = |reference: &mut ReferenceTrainer, name, invariant: Invariant| {
             let expected = reference.weights_after(model.step, &self.settings);
-            let describe = || describe_divergence(model, &expected, name);
+            let describe = || describe_weight_mismatch(model, &expected, name);
             report.violation_if(*model.weights() != expected, invariant, describe);
         };
         compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
@@ -112,7 +115,7 @@ impl Monitor {
 }
 
 /// Describes how a model differs from the weights that the reference called `name` has after the same number of steps.
-fn describe_divergence(model: &Model, expected: &Weights, name: &str) -> String {
+fn describe_weight_mismatch(model: &Model, expected: &Weights, name: &str) -> String {
     let (steps, actual, expected) = (format_step_count(model.step), model.loss(), loss(expected));
     if actual == expected {
         return format!("after {steps}, the weights differ from those on {name}");

@@ -7,7 +7,7 @@ use super::{Context, Event, Message, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// A gradient, or a part of one, in a queue.
+/// A message with a gradient or a chunk of one, queued to be sent to or received from `peer`.
 #[derive(Clone, Debug, Serialize)]
 struct GradientTransfer {
     peer: ActorId,
@@ -15,17 +15,20 @@ struct GradientTransfer {
     transmission_time: Span,
 }
 
-/// In each queue, the first transfer is in progress.
+/// Models a node's limited bandwidth: it sends one gradient at a time and receives one at a time, and queues the rest.
+/// The first transfer in each queue is in progress.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct NetworkInterface {
     outgoing_transfers: VecDeque<GradientTransfer>,
     incoming_transfers: VecDeque<GradientTransfer>,
-    /// The generation that the node trains in, and the number of its workers.
+    /// The number of the worker set (generation) that the node trains with. Gradients of any other bypass the queues.
     membership_generation: u32,
+    /// The number of workers in the current generation, which is also the number of chunks per gradient in a ring.
     worker_count: u64,
 }
 
-/// The generation, step and hop of a message that carries a gradient.
+/// Identifies a gradient message by (generation, training step, ring hop), with hop 0 for one to or from the server.
+/// Returns `None` if the message carries no gradient.
 fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
     use Message::{Part, Push, Total};
     match *message {
@@ -35,8 +38,9 @@ fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
     }
 }
 
-/// Appends a transfer unless the queue already holds it. Returns true if the queue was idle.
-fn enqueue_deduplicated(queue: &mut VecDeque<GradientTransfer>, transfer: GradientTransfer) -> bool {
+/// Appends a transfer unless the queue already holds it. Returns true if the queue was empty, in which case the caller
+/// must start the transfer.
+fn enqueue_unless_duplicate(queue: &mut VecDeque<GradientTransfer>, transfer: GradientTransfer) -> bool {
     let was_idle = queue.is_empty();
     let key = |transfer: &GradientTransfer| (transfer.peer, generation_step_and_hop(&transfer.message));
     if queue.iter().all(|queued| key(queued) != key(&transfer)) {
@@ -46,14 +50,15 @@ fn enqueue_deduplicated(queue: &mut VecDeque<GradientTransfer>, transfer: Gradie
 }
 
 impl NetworkInterface {
-    /// Begins a generation, and abandons the transfers of the previous one.
+    /// Switches to a new generation of `workers` workers, dropping all queued transfers and cancelling their timers.
     pub(super) fn reset_for_generation(&mut self, generation: u32, workers: u64, context: &mut Context<'_>) {
         *self = Self { membership_generation: generation, worker_count: workers, ..Self::default() };
         context.cancel_timer(Timer::GradientSendFinished);
         context.cancel_timer(Timer::GradientReceiveFinished);
     }
 
-    /// How long a message occupies the interface, or `None` if it bypasses the queues.
+    /// How long it takes to send or receive a message. Returns `None` if it need not queue, because it carries no
+    /// gradient of the current generation or takes no time.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
         generation_step_and_hop(message).filter(|key| key.0 == self.membership_generation)?;
         let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
@@ -66,7 +71,7 @@ impl NetworkInterface {
             return context.send(to, message);
         };
         let transfer = GradientTransfer { peer: to, message, transmission_time };
-        if enqueue_deduplicated(&mut self.outgoing_transfers, transfer) {
+        if enqueue_unless_duplicate(&mut self.outgoing_transfers, transfer) {
             self.start_next_send(context);
         }
     }
@@ -77,7 +82,8 @@ impl NetworkInterface {
         context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
     }
 
-    /// Sees each event before the node does, and returns the event that the node should handle, if any.
+    /// Delays incoming gradients by their transmission time. Returns the event that the node should handle now: a fully
+    /// received gradient, or any unrelated event. Returns `None` if the interface consumed the event.
     pub(super) fn intercept_event(&mut self, event: Event, context: &mut Context<'_>) -> Option<Event> {
         match event {
             Event::Message { from, message } => {
@@ -85,7 +91,7 @@ impl NetworkInterface {
                     return Some(Event::Message { from, message });
                 };
                 let transfer = GradientTransfer { peer: from, message, transmission_time };
-                if enqueue_deduplicated(&mut self.incoming_transfers, transfer) {
+                if enqueue_unless_duplicate(&mut self.incoming_transfers, transfer) {
                     context.set_timer(Timer::GradientReceiveFinished, transmission_time);
                 }
             }

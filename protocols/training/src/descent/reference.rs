@@ -9,10 +9,11 @@ use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReferenceTrainer {
-    /// How many updates the weights behind each gradient lack. Plain gradient descent has 0.
+    /// How many of the latest updates are missing from the weights that each gradient is computed from. Plain gradient
+    /// descent has 0.
     staleness_steps: u64,
     steps_taken: u64,
-    /// The first sample of the next batch.
+    /// The index in the training set at which the next batch starts. It returns to 0 after each epoch.
     next_sample_number: u64,
     weights: Weights,
     /// The weights for the next `staleness_steps` gradients, oldest first.
@@ -25,7 +26,7 @@ impl ReferenceTrainer {
         Self { staleness_steps: staleness, stale_weights, ..Self::default() }
     }
 
-    /// The weights after this many steps.
+    /// Trains until `steps` steps are done in total, and returns the weights. Starts over if it is already past that.
     pub(super) fn weights_after(&mut self, steps: u64, settings: &Settings) -> Weights {
         if steps < self.steps_taken {
             *self = Self::new(self.staleness_steps);

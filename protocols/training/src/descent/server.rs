@@ -7,7 +7,7 @@ use super::message::{ClientRequest, ServerResponse};
 use super::network_interface::NetworkInterface;
 use super::settings::{MAX_STEPS_PER_REQUEST, QUARANTINE_DURATION};
 use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
-use super::worker::should_discard;
+use super::worker::reject_corrupt;
 use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -28,20 +28,21 @@ struct PartialGradientSum {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ParameterServer {
-    /// The stored state, including writes that are not durable yet.
+    /// The in-memory copy of the server's disk state, including writes that are not durable yet.
     stored_state: ServerDurableState,
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
     last_heartbeat_by_worker: SortedMap<ActorId, LastHeartbeat>,
     /// The workers in the current generation, with their incarnation numbers.
     active_incarnations: SortedMap<ActorId, u32>,
-    /// The model that this generation starts from. All workers must get this one, even if a newer checkpoint is saved first.
+    /// The checkpoint from which the current set of workers (generation) started. All of them must get this one, even
+    /// if a newer checkpoint is saved first.
     generation_start_model: Arc<Model>,
     /// The workers that are quarantined for corrupt gradients, and when each quarantine ends.
     quarantine_end_by_worker: SortedMap<ActorId, Time>,
     /// The checkpoint being written, and the number of its pieces written so far.
     checkpoint_in_progress: Option<(Arc<Model>, u8)>,
-    /// The checkpoint to write next.
+    /// A newer model to save once the checkpoint in progress is written. A later request replaces it.
     queued_checkpoint: Option<Arc<Model>>,
     /// The clients that are waiting for their steps to be saved.
     clients_awaiting_response: SortedSet<ActorId>,
@@ -119,7 +120,7 @@ impl ParameterServer {
             }
             Push { generation, .. } | Wrong { generation, .. } | Save { generation, .. }
                 if generation != current => {}
-            Push { step, sum, .. } => self.on_push(from, step, &sum, context),
+            Push { step, sum, .. } => self.on_gradient(from, step, &sum, context),
             Wrong { node, .. } => self.quarantine_worker(node, context),
             Save { model, .. } => self.on_checkpoint_request(from, model, context),
             _ => {}
@@ -167,8 +168,8 @@ impl ParameterServer {
 
     // --- membership ---
 
-    /// Starts a new generation if a worker has timed out or restarted. New workers are admitted only while training is idle or
-    /// just after a checkpoint (`just_checkpointed`), so that little work is lost.
+    /// Starts a new generation of workers if one has timed out, restarted or been quarantined. Otherwise, new workers
+    /// are admitted only while training is idle or if `just_checkpointed`, so that little work is lost.
     fn update_active_workers(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
         let (now, patience) = (context.monotonic_time(), context.settings().patience);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
@@ -221,7 +222,8 @@ impl ParameterServer {
         self.send_after_sync(worker, Message::Begin { generation, workers, model, goal }, context);
     }
 
-    /// Quarantines a worker whose gradient was corrupt. A sole worker is kept, because it exchanges no gradients.
+    /// Excludes a worker from training for [`QUARANTINE_DURATION`], because its gradient was corrupt. A sole worker is
+    /// kept, because it exchanges no gradients.
     fn quarantine_worker(&mut self, node: ActorId, context: &mut Context<'_>) {
         if self.active_incarnations.len() > 1 && self.active_incarnations.contains_key(&node) {
             context.report_fact(Fact::ShutsOut { node });
@@ -287,9 +289,10 @@ impl ParameterServer {
 
     // --- summing gradients ---
 
-    /// Adds a worker's gradient to its step's sum, and sends the sum once it is complete.
-    fn on_push(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
-        if should_discard(sum, from, step, context) {
+    /// Adds a worker's gradient to its step's sum, and sends the sum to all workers once each has contributed. If the
+    /// gradient is found to be corrupt, its sender is quarantined instead.
+    fn on_gradient(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
+        if reject_corrupt(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
         if !self.active_incarnations.contains_key(&from) {

@@ -115,7 +115,8 @@ pub struct Potholes {
     pub no_checksum: bool,
 }
 
-/// The maximum number of steps per request. The server also rejects requests while this many steps are unsaved.
+/// The most training steps that a client may request at once. The server also rejects requests while at least this many
+/// requested steps are unsaved.
 pub const MAX_STEPS_PER_REQUEST: u64 = 5;
 /// How long a worker is quarantined after it has sent a corrupt gradient.
 pub const QUARANTINE_DURATION: Span = Span::secs(1);
@@ -135,7 +136,7 @@ impl Settings {
         first..(first + batch).min(self.samples)
     }
 
-    /// How long one whole gradient occupies a network interface.
+    /// How long it takes to send or receive one whole gradient: its size divided by the bandwidth, without latency.
     pub(super) fn gradient_transmission_time(&self) -> Span {
         Span(self.gradient_size * 1_000_000_000 / self.bandwidth.max(1))
     }
@@ -146,13 +147,14 @@ impl Settings {
         self.gradient_transmission_time() * if is_ring { 2 } else { 2 * u64::from(self.workers) }
     }
 
-    /// How long a worker waits before it asks again. Gradients that are still being transmitted must not count as lost.
+    /// How long a worker waits for a missing message before it asks again: the `resend` setting plus the longest
+    /// transmission time, so that gradients still being sent do not count as lost.
     pub(super) fn resend_interval(&self) -> Span {
         self.resend + self.max_gradient_exchange_time() * (self.staleness + 1)
     }
 
-    /// An upper bound on a fault-free step with any number of workers, excluding transmission time. The ring's hops are
-    /// sequential.
+    /// An upper bound on the duration of one training step without faults: computing a whole batch, plus the latency of
+    /// every hop around the ring. It excludes transmission time.
     fn max_step_time(&self) -> Span {
         let hops = u64::from(self.workers) * 2;
         self.sample * u64::from(self.batch) + (self.latency_max + self.work * 4) * hops

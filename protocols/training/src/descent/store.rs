@@ -9,30 +9,33 @@ pub const PARTS_PER_CHECKPOINT: u8 = 4;
 
 #[derive(Clone, Debug, Serialize)]
 pub enum ServerDiskRecord {
-    /// Records a new generation number, so that none is ever reused.
+    /// Records the number of a new set of workers (generation), so that no number is reused after a crash.
     Generation(u32),
-    /// Records a client's request and its target step, which is `None` if the request was rejected.
+    /// Records a client's training request `number`. `until` is the step that must be saved before the server responds,
+    /// or `None` if the request was rejected.
     Asked { client: ActorId, number: u64, until: Option<u64> },
-    /// One piece of a checkpoint, numbered from 0. It goes to a new file, or overwrites the last checkpoint if `over`.
+    /// Part number `piece`, from 0, of a checkpoint of `model`. It goes to a new file, unless `over` is true: then it
+    /// overwrites the last checkpoint and so destroys it.
     Piece { model: Arc<Model>, piece: u8, over: bool },
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ServerDurableState {
-    /// The number of the latest generation of workers.
+    /// The number of the latest set of workers (generation). It rises whenever the server starts a new set.
     pub generation: u32,
     /// The latest complete checkpoint.
     pub saved: Option<Arc<Model>>,
     /// The step of the incomplete checkpoint, and the number of its pieces stored.
     partial_checkpoint: Option<(u64, u8)>,
-    /// The ID and target step of each client's latest request.
+    /// Each client's latest training request, as (request number, step that must be saved before the response). The
+    /// step is `None` if the request was rejected.
     pub asked: SortedMap<ActorId, (u64, Option<u64>)>,
     /// The highest target step that any client has requested.
     pub goal: u64,
 }
 
 impl ServerDurableState {
-    /// The number of steps in the latest checkpoint.
+    /// How many training steps the latest complete checkpoint includes, or 0 if there is none.
     pub fn checkpoint_step(&self) -> u64 {
         self.saved.as_ref().map_or(0, |model| model.step)
     }

@@ -1,4 +1,4 @@
-//! The lab-specific inspector fields, and strips that show the model's weights and the progress of the current gradient sum.
+//! The lab-specific inspector fields, and tables that show the model's weights and the progress of the current gradient sum.
 
 use super::message::format_step_count;
 use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, NAMES};
@@ -50,14 +50,14 @@ fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
     }
 }
 
-// --- strips ---
+// --- state panels ---
 
 pub(super) fn state_strips(cluster: &Cluster<'_, DistributedTraining>) -> Vec<StatePanel> {
-    vec![model_weights_strip(cluster), chunk_contributors_strip(cluster)]
+    vec![model_weights_table(cluster), chunk_contributors_table(cluster)]
 }
 
 /// A table of how many workers have contributed to each chunk of each worker's current step.
-fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
+fn chunk_contributors_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let chunk_counts = cluster.running(Actor::worker).map(|(_, it)| it.contributors_per_chunk().count());
     let all = chunk_counts.max().unwrap_or_default();
     let columns = ["steps done".to_owned()].into_iter().chain((1..=all).map(|part| format!("chunk {part}")));
@@ -77,7 +77,7 @@ fn chunk_contributors_strip(cluster: &Cluster<'_, DistributedTraining>) -> State
 }
 
 /// A table of the checkpoint's weights, the most advanced worker's weights and the true weights.
-fn model_weights_strip(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
+fn model_weights_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
     let row = |name: &str, model: &Model, actor: Option<ActorId>| {
         let weights = model.weights().iter().map(|it| TableEntry::new((it / FIXED_POINT_SCALE).to_string()));
         let entries = weights.chain([TableEntry::new(model.loss().to_string())]).collect();

@@ -13,25 +13,26 @@ type LossCurve = Vec<(u64, u64)>;
 /// How many steps the loss curve shows.
 const LOSS_CURVE_STEP_COUNT: u64 = 120;
 
-/// A worker in the picture.
-struct ShownWorker<'a> {
+/// What the whiteboard needs to draw one worker.
+struct WorkerDrawing<'a> {
     id: ActorId,
     /// The worker's state, or `None` while it is down.
     state_if_running: Option<&'a Worker>,
-    /// The worker's exchange state for the step shown, once it has computed its gradient.
-    step_exchange: Option<&'a StepExchangeState>,
+    /// The worker's progress in summing gradients in the training step being drawn. `None` if it is down, is in an
+    /// older generation or has no gradient for that step.
+    sum_progress: Option<&'a StepExchangeState>,
 }
 
-/// The exchange of gradients in one step.
-struct ShownGradientExchange<'a> {
-    /// The number of the step, counting from 0.
+/// What the whiteboard needs to draw how the workers sum their gradients in one training step.
+struct GradientExchangeDrawing<'a> {
+    /// The training step being drawn, counting from 0.
     step_number: u64,
     /// The workers that take part, in ring order.
-    ring_workers: Vec<ShownWorker<'a>>,
+    ring_workers: Vec<WorkerDrawing<'a>>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let round = ShownGradientExchange::from_cluster(cluster);
+    let round = GradientExchangeDrawing::from_cluster(cluster);
     let is_ring = cluster.settings.exchange == GradientExchange::RingAllReduce;
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
@@ -53,7 +54,9 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     Whiteboard { panels }
 }
 
-/// The workers' recent steps with their losses, newest first, and an earlier checkpoint if it must equal a single machine's model.
+/// Returns the workers' recent (step, loss) points, newest first, and a checkpoint from which to compute a single
+/// machine's curve. The checkpoint is `None` if none is old enough, or if stale gradients or a violation mean that it
+/// may differ from a single machine's model.
 fn losses_and_checkpoint<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve, Option<&'a Model>) {
     let mut curve = LossCurve::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
@@ -75,7 +78,7 @@ fn losses_and_checkpoint<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (Los
     (curve, None)
 }
 
-/// The workers' loss after each recent step, and a single machine's.
+/// Draws a chart of the workers' loss after each recent step, beside the loss that a single machine would have.
 fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let (violation, initial) = (past.violation(), Model::default().loss());
     let (mut curve, checkpoint) = losses_and_checkpoint(settings, past);
@@ -116,7 +119,8 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     panel
 }
 
-/// Describes a recent violation in which the server lost its checkpoint.
+/// Returns a note that names the saved step and the older step that the server fell back to, or `None` unless the
+/// violation being shown is a lost checkpoint.
 fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     let is_meant = |id| id == Invariant::CheckpointSurvivesCrash.name() || id == "interval-counter";
     let violation = past.shown_violation().filter(|it| is_meant(it.id))?;
@@ -137,8 +141,9 @@ fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     None
 }
 
-impl<'a> ShownGradientExchange<'a> {
-    /// The oldest unfinished step of the newest generation, or its last step while the workers are idle.
+impl<'a> GradientExchangeDrawing<'a> {
+    /// Collects the newest generation's workers and the step to draw: their oldest unfinished step, or their last step
+    /// while they are idle.
     fn from_cluster(cluster: &'a Cluster<'_, DistributedTraining>) -> Self {
         let worker = |id| cluster.actor_state(id).and_then(Actor::worker);
         let all: Vec<ActorId> = cluster.settings.worker_ids().collect();
@@ -153,14 +158,14 @@ impl<'a> ShownGradientExchange<'a> {
         let step_number = if has_started { next } else { next.saturating_sub(1) };
         let member = |id: &ActorId| {
             let exchange = current(*id).and_then(|it| it.steps.get(&step_number));
-            let step_exchange = exchange.filter(|it| !it.parts.is_empty());
-            ShownWorker { id: *id, state_if_running: worker(*id), step_exchange }
+            let sum_progress = exchange.filter(|it| !it.parts.is_empty());
+            WorkerDrawing { id: *id, state_if_running: worker(*id), sum_progress }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
     }
 
-    fn worker_card(member: &ShownWorker<'_>, past: &TraceSoFar<'_>) -> GraphCard {
-        let (state, style) = match (member.state_if_running, member.step_exchange) {
+    fn worker_card(member: &WorkerDrawing<'_>, past: &TraceSoFar<'_>) -> GraphCard {
+        let (state, style) = match (member.state_if_running, member.sum_progress) {
             (None, _) => ("down", Down),
             _ if past.is_paused(member.id) => ("paused", Down),
             (_, Some(step)) if step.complete_sum.is_some() => ("has the sum", Plain),
@@ -172,18 +177,18 @@ impl<'a> ShownGradientExchange<'a> {
     }
 
     /// Each worker, paired with the next worker in the ring.
-    fn ring_links(&self) -> impl Iterator<Item = (&ShownWorker<'a>, &ShownWorker<'a>)> {
+    fn ring_links(&self) -> impl Iterator<Item = (&WorkerDrawing<'a>, &WorkerDrawing<'a>)> {
         self.ring_workers.iter().zip(self.ring_workers.iter().cycle().skip(1))
     }
 
-    /// The workers in their ring, with the chunk that each has sent and the next has not handled yet.
+    /// Draws the workers in a ring. Each link shows the chunk that has been sent over it and not yet processed.
     fn ring_panel(&self, past: &TraceSoFar<'_>) -> Panel {
         let count = self.ring_workers.len();
         let mut graph = Graph { layout: GraphLayout::Ring, ..Graph::default() };
         for (index, (member, next)) in self.ring_links().enumerate() {
             graph.cards.push(Self::worker_card(member, past));
-            let hop = next.step_exchange.map_or(0, |step| usize::from(step.next_hop_to_receive));
-            let item = match member.step_exchange.and_then(|step| step.sent_chunks.get(hop)) {
+            let hop = next.sum_progress.map_or(0, |step| usize::from(step.next_hop_to_receive));
+            let item = match member.sum_progress.and_then(|step| step.sent_chunks.get(hop)) {
                 _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
@@ -197,7 +202,8 @@ impl<'a> ShownGradientExchange<'a> {
         Panel::new(&format!("Ring all-reduce of step {}", self.step_number + 1), Diagram::Graph(graph))
     }
 
-    /// The workers around the parameter server, each pushing its gradient or holding the sum.
+    /// Draws the workers around the parameter server, each pushing its gradient or holding the sum. `server` is the
+    /// server's label, and `saved_step` is the step of its checkpoint.
     fn server_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
         const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
@@ -205,8 +211,7 @@ impl<'a> ShownGradientExchange<'a> {
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
         for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member.step_exchange.map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum()))
-            {
+            match member.sum_progress.map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum())) {
                 Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
                 Some(Some(true)) => graph.add_edge(0, index, DiagramItem::new("sum", Plain)),
                 Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", InTransition)),
@@ -216,13 +221,14 @@ impl<'a> ShownGradientExchange<'a> {
         Panel::new(&format!("Gradient exchange of step {}", self.step_number + 1), Diagram::Graph(graph))
     }
 
-    /// How many workers' gradients each worker has summed in each chunk.
+    /// Draws a grid with a row per worker and a column per gradient chunk. Each cell counts the gradients summed so
+    /// far.
     fn chunk_contributors_panel(&self) -> Panel {
         let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for &ShownWorker { id, step_exchange, .. } in &self.ring_workers {
+        for &WorkerDrawing { id, sum_progress, .. } in &self.ring_workers {
             let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
-            for (chunk, sum) in (0..).zip(step_exchange.iter().flat_map(|step| &step.parts).take(count)) {
+            for (chunk, sum) in (0..).zip(sum_progress.iter().flat_map(|step| &step.parts).take(count)) {
                 let text = format!("{}/{count}", sum.of);
                 row.cells.push(Some(match usize::from(sum.of) {
                     _ if !sum.has_valid_checksum() => {
@@ -239,7 +245,8 @@ impl<'a> ShownGradientExchange<'a> {
         Panel::new("Gradient chunks", Diagram::Grid(grid)).with_note(key, Faint)
     }
 
-    /// What is wrong with the exchange: corruption, duplicate samples, or a worker that the others wait for.
+    /// Returns a note on what is wrong with the gradient exchange: corruption, duplicate samples, or a worker that the
+    /// others wait for. Returns `None` if it finds none of these.
     fn describe_exchange_problem(&self, past: &TraceSoFar<'_>) -> Option<String> {
         if let Some((member, next)) = self.ring_links().find(|(from, to)| is_corrupting_link(from, to)) {
             let (from, to) = (member.id, next.id);
@@ -248,10 +255,10 @@ impl<'a> ShownGradientExchange<'a> {
         let violation = past.violation()?;
         if violation.id == "progress" {
             let workers = || self.ring_workers.iter();
-            let id = workers().find(|it| it.step_exchange.is_none() && it.state_if_running.is_some())?.id;
+            let id = workers().find(|it| it.sum_progress.is_none() && it.state_if_running.is_some())?.id;
             let is_current = violation.at == past.focus_time();
             let sentence = || format!("The others wait forever for worker {id}, which sends no gradient.");
-            return (is_current && workers().any(|it| it.step_exchange.is_some())).then(sentence);
+            return (is_current && workers().any(|it| it.sum_progress.is_some())).then(sentence);
         }
         let computed = past.facts::<Fact>((Time::ZERO, past.now())).rev().take(200);
         let shares = computed.filter_map(|(_, worker, fact)| {
@@ -265,8 +272,8 @@ impl<'a> ShownGradientExchange<'a> {
 }
 
 /// Whether a chunk that was intact at `sender` was corrupt when `receiver` forwarded it.
-fn is_corrupting_link(sender: &ShownWorker<'_>, receiver: &ShownWorker<'_>) -> bool {
-    let (Some(sender), Some(receiver)) = (sender.step_exchange, receiver.step_exchange) else { return false };
+fn is_corrupting_link(sender: &WorkerDrawing<'_>, receiver: &WorkerDrawing<'_>) -> bool {
+    let (Some(sender), Some(receiver)) = (sender.sum_progress, receiver.sum_progress) else { return false };
     let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())
 }

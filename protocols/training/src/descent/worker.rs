@@ -15,45 +15,52 @@ use std::sync::Arc;
 
 type SharedSum = Arc<GradientSum>;
 
-/// A worker's state for the gradient exchange of one step.
+/// A worker's progress in summing one training step's gradient with those of the other workers.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct StepExchangeState {
-    /// The partial sum of each chunk. Empty until the worker has computed its own gradient.
+    /// The sum so far of each chunk of the gradient. If the server does the summing, the only entry is this worker's
+    /// whole gradient. Empty until the worker has computed its gradient.
     pub parts: Vec<Arc<GradientSum>>,
-    /// The next hop to receive.
+    /// How many of this step's chunks the worker has processed, and so the number of the ring transfer (hop) that it
+    /// needs next. A step with n workers has 2(n − 1) hops, numbered from 0.
     pub(super) next_hop_to_receive: u16,
-    /// Received chunks that cannot be processed yet, by hop.
+    /// Chunks that arrived out of order or before the worker had computed its own gradient, by hop number.
     buffered_chunks_by_hop: SortedMap<u16, Arc<GradientSum>>,
-    /// The chunks sent so far, by hop, kept for retransmission.
+    /// The chunks sent to the next worker in the ring, indexed by hop and kept in case it asks for one again.
     pub(super) sent_chunks: Vec<Arc<GradientSum>>,
-    /// The complete sum, once it is known.
+    /// The sum of all workers' gradients for this step, or `None` until the exchange has finished.
     pub(super) complete_sum: Option<Arc<GradientSum>>,
 }
 
-/// What a worker is waiting for: a (step, hop) of the exchange, and the acknowledgement of a checkpoint.
+/// What a worker is waiting for. If a field is the same at two resend timeouts in a row, the worker asks again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-struct WaitTargets {
+struct AwaitedMessages {
+    /// The training step whose gradient sum is awaited, and the next ring hop to receive in it.
     step_and_hop: Option<(u64, u16)>,
+    /// The step of the checkpoint that the server has yet to acknowledge.
     checkpoint_step: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Worker {
+    /// How many times this worker has started, counting this time. It lets the server detect a restart.
     incarnation: u32,
-    /// The generation that the worker last joined, or 0 if it has joined none.
+    /// The number of the worker set (generation) that this worker last joined, or 0 if it has joined none. The server
+    /// starts a new generation whenever the set changes.
     pub(super) membership_generation: u32,
-    /// The workers of that generation, in ring order.
+    /// The workers of the generation that this worker last joined, itself included, in ring order.
     pub(super) ring_members: Arc<[ActorId]>,
     pub model: Model,
+    /// The total number of steps that the server has told the workers to finish.
     target_step: u64,
     /// The next step whose gradient the worker will compute.
     next_step_to_compute: u64,
-    /// The state of the gradient exchange for each current and recent step.
+    /// The state of the gradient exchange, by training step. Recently finished steps are kept for retransmission.
     pub steps: SortedMap<u64, StepExchangeState>,
     /// A checkpoint that the server has not acknowledged yet.
     unacked_checkpoint: Option<Arc<Model>>,
-    /// What the worker was waiting for at its last resend timeout.
-    awaited_at_last_resend: WaitTargets,
+    /// What the worker was waiting for at its last resend timeout, so that the next one can detect a lack of progress.
+    awaited_at_last_resend: AwaitedMessages,
     network_interface: NetworkInterface,
 }
 
@@ -106,7 +113,7 @@ impl Worker {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::ResendTimeout) => self.on_resend_timeout(context),
-            Event::Timer(Timer::StartNextStep) => self.compute_allowed_steps(context),
+            Event::Timer(Timer::StartNextStep) => self.compute_ready_gradients(context),
             _ => {}
         }
     }
@@ -121,12 +128,12 @@ impl Worker {
                 self.target_step = goal;
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, WaitTargets::default());
-                self.compute_allowed_steps(context);
+                (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, AwaitedMessages::default());
+                self.compute_ready_gradients(context);
             }
             Message::Goal { generation, goal } if generation == current => {
                 self.target_step = self.target_step.max(goal);
-                self.compute_allowed_steps(context);
+                self.compute_ready_gradients(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
                 self.on_chunk(from, step, hop, sum, context);
@@ -147,8 +154,9 @@ impl Worker {
 
     // --- a step ---
 
-    /// Computes gradients for the next step, and for as many further steps as the staleness bound allows.
-    fn compute_allowed_steps(&mut self, context: &mut Context<'_>) {
+    /// Computes and sends the gradient of each requested step that is at most `staleness` steps ahead of the model, and
+    /// arms the resend timer if work remains. A sole worker takes only one step per call.
+    fn compute_ready_gradients(&mut self, context: &mut Context<'_>) {
         while self.next_step_to_compute < self.target_step
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
         {
@@ -202,7 +210,7 @@ impl Worker {
         let chunks = (0..parts).map(|it| Arc::new(GradientSum::new(&own[weight_range_of_chunk(it, parts)])));
         self.steps.entry(step).or_default().parts = chunks.collect();
         self.send_gradient_chunk(step, self.ring_index(context.me()), context);
-        self.drain_buffered_chunks(step, context);
+        self.merge_buffered_chunks(step, context);
     }
 
     fn push_gradient(&mut self, step: u64, sum: Arc<GradientSum>, context: &mut Context<'_>) {
@@ -216,19 +224,20 @@ impl Worker {
         if step < self.model.step || usize::from(hop) >= 2 * self.ring_members.len() {
             return;
         }
-        if should_discard(&sum, from, step, context) {
+        if reject_corrupt(&sum, from, step, context) {
             let wrong = Message::Wrong { generation: self.membership_generation, node: from };
             return context.send(Settings::SERVER_NODE, wrong);
         }
         let known = self.steps.entry(step).or_default();
         if hop >= known.next_hop_to_receive {
             known.buffered_chunks_by_hop.insert(hop, sum);
-            self.drain_buffered_chunks(step, context);
+            self.merge_buffered_chunks(step, context);
         }
     }
 
-    /// Processes the received chunks in hop order, and completes the step after the last hop.
-    fn drain_buffered_chunks(&mut self, number: u64, context: &mut Context<'_>) {
+    /// Merges the buffered chunks of training step `number` in hop order and forwards them, until one is missing. After
+    /// the last hop, it applies the complete sum to the model.
+    fn merge_buffered_chunks(&mut self, number: u64, context: &mut Context<'_>) {
         let (me, workers) = (self.ring_index(context.me()), self.ring_members.len());
         while let Some(step) = self.steps.get_mut(&number).filter(|step| !step.parts.is_empty()) {
             let hop = usize::from(step.next_hop_to_receive);
@@ -263,7 +272,8 @@ impl Worker {
         }
     }
 
-    /// Sends a chunk to the next worker in the ring.
+    /// Sends chunk `index` of this step's sum to the next worker in the ring, and keeps it for retransmission. A sole
+    /// worker sends nothing.
     fn send_gradient_chunk(&mut self, step_number: u64, index: usize, context: &mut Context<'_>) {
         let to = self.ring_member_after(context.me(), 1);
         let Some(step) = self.steps.get_mut(&step_number).filter(|_| to != context.me()) else { return };
@@ -276,7 +286,8 @@ impl Worker {
 
     // --- updating the model ---
 
-    /// Applies the updates of all steps whose sums are complete, in order.
+    /// Updates the model with each complete gradient sum, in step order. The first worker in the ring also requests a
+    /// checkpoint when one is due.
     fn apply_completed_sums(&mut self, context: &mut Context<'_>) {
         while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();
@@ -296,7 +307,7 @@ impl Worker {
             self.steps.retain(|number, _| number + staleness + 2 >= step);
         }
         if self.ring_members.len() > 1 {
-            self.compute_allowed_steps(context);
+            self.compute_ready_gradients(context);
         }
     }
 
@@ -305,11 +316,12 @@ impl Worker {
         context.send(Settings::SERVER_NODE, Message::Save { generation: self.membership_generation, model });
     }
 
-    /// Requests a resend, or resends, for anything that has made no progress since the last timeout.
+    /// Retries whatever has made no progress since the last timeout: asks for the missing ring chunk, pushes the
+    /// gradient to the server again, or repeats the checkpoint request.
     fn on_resend_timeout(&mut self, context: &mut Context<'_>) {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
-        let awaits = WaitTargets {
+        let awaits = AwaitedMessages {
             step_and_hop: step.map(|step| (number, step.next_hop_to_receive)),
             checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
@@ -337,14 +349,16 @@ impl Worker {
         }
     }
 
-    /// For display: the number of workers that have contributed to each chunk of the next step.
+    /// How many workers' gradients are summed in each chunk of the step that this worker will apply next. Empty until
+    /// it has computed its gradient for that step.
     pub fn contributors_per_chunk(&self) -> impl Iterator<Item = u16> {
         self.steps.get(&self.model.step).into_iter().flat_map(|step| step.parts.iter().map(|part| part.of))
     }
 }
 
-/// Verifies the checksum of a gradient from another node. Returns true if the gradient must be discarded.
-pub(super) fn should_discard(sum: &GradientSum, from: ActorId, step: u64, context: &mut Context<'_>) -> bool {
+/// Returns true, and reports a fact, if a received gradient fails its checksum and so must be discarded. With the
+/// `no_checksum` pothole it always returns false.
+pub(super) fn reject_corrupt(sum: &GradientSum, from: ActorId, step: u64, context: &mut Context<'_>) -> bool {
     if sum.has_valid_checksum() {
         return false;
     }
