@@ -10,7 +10,8 @@ use sim::prelude::*;
 pub struct EmbeddingIndex {
     /// The version of the embedding model, counted from 1.
     pub model: u64,
-    /// Each document's embedding.
+    /// The embedding of each document under `model`. A toy embedding is one number, which stands for a vector's
+    /// direction.
     pub of: SortedMap<DocumentId, u8>,
 }
 
@@ -20,22 +21,23 @@ pub struct CachedAnswer {
     /// The index of the tenant that asked.
     pub customer: u8,
     pub model: u64,
-    /// The embedding of the question.
+    /// The toy embedding of the question that was answered. Questions with equal embeddings count as the same question.
     query_embedding: u8,
     /// The document that the answer quotes.
     pub source: DocumentId,
-    /// The version of that document that was quoted.
+    /// The text and version of the quoted document when the answer was cached. A different version makes the answer
+    /// outdated.
     pub said: VersionedRow,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct RetrievalAugmentedAssistant {
     pub index: SearchIndex,
-    /// The vector index that serves questions.
+    /// The vector index that the assistant currently searches to find the document that matches a question.
     pub vectors: EmbeddingIndex,
     /// The vector index being built with a newer model, during an upgrade.
     pub next: Option<EmbeddingIndex>,
-    /// Cached answers, at most one per tenant and query embedding.
+    /// The answers that the assistant has cached for reuse, at most one per tenant and query embedding.
     pub given: Vec<CachedAnswer>,
 }
 

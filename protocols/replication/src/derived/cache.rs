@@ -10,9 +10,11 @@ use sim::prelude::*;
 pub struct Cache {
     pub follower: ChangeLogFollower,
     cached_row_by_document: SortedMap<DocumentId, VersionedRow>,
-    /// The outstanding lease on each document: its ID and when it was granted, on the cache's clock.
+    /// For each document that a client may fetch and put in the cache: the lease's ID, and when it was granted on the
+    /// cache's clock.
     fill_leases: SortedMap<DocumentId, (u64, Time)>,
-    /// The ID of the latest lease. IDs are unique across restarts.
+    /// The ID of the most recently granted lease. IDs are unique across restarts, so a fill from before a crash matches
+    /// no new lease.
     last_lease_id: u64,
     /// The newest version seen for each document. The `drop_if_older` pothole checks fills against it instead of using leases.
     newest_version_by_document: SortedMap<DocumentId, u64>,
@@ -40,7 +42,7 @@ impl Cache {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
                 Message::Look { number, document } => self.on_lookup(from, number, document, context),
-                Message::Keep { document, row, lease } => self.on_fill(document, row, lease, context),
+                Message::Keep { document, row, lease } => self.try_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
                 Message::Changes { asked, after, upto, rows }
                     if self.follower.try_advance(asked, after, upto, context) =>
@@ -80,7 +82,8 @@ impl Cache {
         context.send(client, Message::Missing { number, lease: self.last_lease_id });
     }
 
-    fn on_fill(&mut self, document: DocumentId, row: VersionedRow, lease: u64, context: &mut Context<'_>) {
+    /// Caches the `row` that a client fetched, unless its `lease` has been revoked or replaced, as the row may be stale.
+    fn try_fill(&mut self, document: DocumentId, row: VersionedRow, lease: u64, context: &mut Context<'_>) {
         if self.cached_row(document) == Some(&row) {
             return context.rule("fill", || format!("already has this version of document {document}"));
         }

@@ -13,18 +13,20 @@ use std::sync::Arc;
 
 /// The maximum length of a document's text, in bytes.
 const MAX_DOCUMENT_TEXT_BYTES: usize = 200;
-/// The prefix of the value that a deletion writes in the history. A unique number follows it.
+/// The prefix of a tombstone's text. A unique number follows it, so that the consistency checker can tell deletions
+/// apart.
 const DELETION_VALUE_PREFIX: &str = "deleted";
 
-/// A client with its open request and the versions that it has seen.
-type Session = Client<ClientState>;
-type Open = OpenRequest<DocumentRequest>;
+/// A client actor: its unanswered request, if any, and its [`ClientState`].
+type ClientActor = Client<ClientState>;
+/// A request that the client has issued and that is still waiting for its response.
+type Pending = OpenRequest<DocumentRequest>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum ClientOperation {
     Put(Arc<str>),
     Delete,
-    /// A read through the given derived copy.
+    /// Reads the document from the given derived copy: the cache, the search index or the assistant.
     Read(ServiceKind),
 }
 
@@ -47,7 +49,8 @@ impl DocumentRequest {
         }
     }
 
-    /// The label that users see. The plain label is hashed as part of facts.
+    /// Returns `short_label` in the wording that users see. The two are separate because `short_label` goes into facts,
+    /// so rewording it would change the trace hash.
     pub(super) fn display_label(&self) -> String {
         sim::names::DisplayNames::new(super::names::NAMES).current_wording(&self.short_label()).into_owned()
     }
@@ -58,7 +61,7 @@ impl DocumentRequest {
 enum ReadTarget {
     #[default]
     DerivedCopy,
-    /// Reading from the store in order to fill the cache under this lease.
+    /// After a cache miss, the client reads from the store and then fills the cache, using the lease with this ID.
     StoreWithLease(u64),
     PrimaryStore,
 }
@@ -71,13 +74,16 @@ pub struct ClientState {
     /// The text that the pending request writes.
     pending_write_text: Arc<str>,
     read_target: ReadTarget,
-    /// How many times the cache has told the pending request to wait.
+    /// How many times the cache has told the pending read to wait for another client's fill. Above
+    /// `MAX_LOOKUP_RETRIES`, the client reads from the store.
     cache_wait_response_count: u32,
-    /// With `drop_if_older`, the result of the first of two store reads. The second read supplies the version.
+    /// The result of the first of the two store reads that fill the cache under the `drop_if_older` pothole. The client
+    /// pairs its text with the second read's version, which is the bug. `None` at other times.
     earlier_store_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
     newest_seen_versions: SortedMap<DocumentId, u64>,
-    /// For the latest response: the requested document, and the document that was actually returned.
+    /// The document that the latest successful request asked for, then the document that its response came from.
+    /// Invariants compare the two to detect a wrong answer. `None` before the first success.
     pub told: Option<(DocumentId, DocumentId)>,
 }
 
@@ -87,7 +93,8 @@ impl ClientState {
         *known = version.max(*known);
     }
 
-    /// Returns a number for the next request that is unique across all clients.
+    /// Returns a number that no other request of any client gets, so that the next write or deletion can have a unique
+    /// text.
     fn next_unique_write_number(&self, context: &Context<'_>) -> u64 {
         let (clients, me) = (u64::from(context.settings().clients.max(1)), u64::from(context.me().number()));
         self.issued_request_count * clients + me - 1
@@ -172,7 +179,7 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. After a timeout, the retry always goes to the store.
-    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, pending: &mut Pending, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
             (self.read_target, self.earlier_store_read) = (ReadTarget::PrimaryStore, None);
@@ -195,7 +202,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &Pending, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.short_label().into() });
     }
 
@@ -236,15 +243,16 @@ impl Requests for ClientState {
 }
 
 /// Retries the cache lookup, since the lease holder may have filled the cache by now.
-pub(super) fn retry_cache_lookup(client: &mut Session, context: &mut Context<'_>) {
+pub(super) fn retry_cache_lookup(client: &mut ClientActor, context: &mut Context<'_>) {
     if client.memory.read_target == ReadTarget::DerivedCopy {
         client.send_open_request(false, context);
     }
 }
 
-/// Redirects the open read to the store. With a `lease`, the client then fills the cache.
+/// Resends the client's pending read to the primary store, and reports `why`. With a `lease` ID, the client later puts
+/// the result in the cache.
 fn read_from_store(
-    client: &mut Session,
+    client: &mut ClientActor,
     lease: Option<u64>,
     why: StoreReadReason,
     context: &mut Context<'_>,
@@ -257,9 +265,10 @@ fn read_from_store(
     client.send_open_request(false, context);
 }
 
-/// Handles a read response from a copy or the store: enforces session guarantees and fills the cache if the client holds a lease.
+/// Completes the pending read with `row`, and first fills the cache if the client holds a lease. With session
+/// freshness, a copy's row that is older than one already seen is discarded, and the client reads from the store.
 fn on_read_response(
-    client: &mut Session,
+    client: &mut ClientActor,
     from: ActorId,
     source: DocumentId,
     mut row: VersionedRow,
@@ -294,7 +303,7 @@ fn on_read_response(
 }
 
 fn complete_request(
-    client: &mut Session,
+    client: &mut ClientActor,
     from: ActorId,
     source: DocumentId,
     row: VersionedRow,

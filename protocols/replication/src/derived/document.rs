@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 /// Tenant names. No tenant may see another tenant's documents.
 const TENANT_NAMES: [&str; 4] = ["cafe", "club", "shop", "zoo"];
-/// The subjects of documents, which also serve as their names.
+/// The names of the documents that each tenant can have. A name is also the subject that the assistant is asked about.
 pub const SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"];
 
 /// Identifies a document by the indices of its tenant (`customer`) and its subject. It is displayed as `cafe/menu`.
@@ -53,11 +53,13 @@ pub fn subject_embedding(model: u64, subject: u8) -> u8 {
 /// One version of a document. The default, version 0, means that the document was never written.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct VersionedRow {
-    /// The position of this change in the store's log.
+    /// The document's version: the position in the store's change log of the write that created it. 0 means never
+    /// written.
     pub version: u64,
-    /// The contents. A tombstone has a unique text, so that the history can distinguish deletions.
+    /// The document's text. A deletion stores a unique placeholder, so that the consistency checker can tell deletions
+    /// apart.
     pub text: Arc<str>,
-    /// True if this version is a tombstone.
+    /// True if this version records the document's deletion (a tombstone).
     pub gone: bool,
 }
 

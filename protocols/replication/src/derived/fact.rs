@@ -6,7 +6,8 @@ use sim::kit::quote_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A node's role. The variants are in the order of the node IDs.
+/// The service that a node runs: the primary store or one of its three derived copies. The variants are in node order,
+/// n1 to n4.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ServiceKind {
     PrimaryStore,
@@ -16,7 +17,7 @@ pub enum ServiceKind {
 }
 
 impl ServiceKind {
-    /// The noun that sentences use. [`ServiceKind::id`] is the ID.
+    /// Returns the service's name for use in sentences, such as `primary store` or `AI assistant`.
     pub(super) fn display_name(self) -> &'static str {
         match self {
             ServiceKind::PrimaryStore => "primary store",
@@ -33,6 +34,7 @@ impl ServiceKind {
         Self::ALL.into_iter().find(|kind| node_id_of(*kind) == node)
     }
 
+    /// Returns the one-word role name that commands and facts use: `store`, `cache`, `index` or `assistant`.
     pub fn id(self) -> &'static str {
         match self {
             ServiceKind::PrimaryStore => "store",
@@ -55,15 +57,17 @@ pub enum Fact {
     #[role(kind.display_role())]
     Starts { kind: ServiceKind },
 
-    /// The store wrote or deleted a document.
-    #[says("{me} stores {} for document {document} as change {version}", describe_content(text))]
+    /// The primary store wrote or deleted `document` at change log position `version`. For a deletion, `text` is
+    /// `deleted`.
+    #[says("{me} stores {} for document {document} as change {version}", describe_row_text(text))]
     Writes { document: DocumentId, text: Arc<str>, version: u64 },
 
-    /// A derived copy synced for the first time since it started, and may now serve reads.
+    /// A derived copy got its first poll response since it started, up to change log position `place`, and may now
+    /// serve reads.
     #[says("{me} has caught up with the store's change log, up to position {place}")]
     #[matters]
     CaughtUp { place: u64 },
-    #[says("{me} applies change {version} and stores {} for document {document}", describe_content(text))]
+    #[says("{me} applies change {version} and stores {} for document {document}", describe_row_text(text))]
     Takes { document: DocumentId, text: Arc<str>, version: u64 },
     #[says("{me} ignores a late update of document {document} ({text}), because it has a newer version")]
     #[matters]
@@ -77,21 +81,21 @@ pub enum Fact {
     #[matters]
     Behind { client: ActorId, silent: Span },
 
-    /// The cache invalidated an entry.
+    /// The cache evicted its entry for `document`, because the document changed in the store.
     #[says("{me} invalidates its cache entry for document {document}, which has changed")]
     Drops { document: DocumentId },
     #[says("{me} has no cache entry for document {document} and gives {client} a lease to fetch it")]
     Leases { document: DocumentId, client: ActorId },
-    #[says("{me} caches {} for document {document}", describe_content(text))]
+    #[says("{me} caches {} for document {document}", describe_row_text(text))]
     Keeps { document: DocumentId, text: Arc<str> },
     #[says(
         "{me} refuses to cache {} for document {document}, because the client's lease is no longer valid",
-        describe_content(text)
+        describe_row_text(text)
     )]
     #[matters]
     Refuses { document: DocumentId, text: Arc<str> },
 
-    /// The assistant served a cached answer.
+    /// The assistant sent `client` a cached answer that quotes `document`, instead of generating a new one.
     #[says("{me} sends {client} a cached answer based on document {document}")]
     #[values(client, document)]
     Reuses { client: ActorId, document: DocumentId },
@@ -133,13 +137,13 @@ pub enum Fact {
 /// which goals can match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum StoreReadReason {
-    /// A cache miss: the client has a lease to fetch the document.
+    /// The document was not cached, so the cache gave the client a lease to fetch it and fill the entry.
     #[display("the cache has not got it")]
     CacheMiss,
     /// The copy rejected the read as too stale.
     #[display("the copy may be too old")]
     DerivedCopyTooStale,
-    /// The client has seen a newer version than the copy returned.
+    /// The derived copy returned an older version of the document than the client has already seen.
     #[display("it knows something newer than the copy")]
     CopyOlderThanSeen,
     /// The lease holder is taking too long to fill the cache.
@@ -164,8 +168,9 @@ fn describe_node_start(me: ActorId, kind: ServiceKind) -> String {
     format!("{me} starts as the {}{data}", kind.display_name())
 }
 
-/// Describes a document's content, given the text of its row.
-fn describe_content(text: &str) -> String {
+/// Turns a row's displayed text into a phrase for a sentence: `a tombstone` for `deleted`, `an empty result` for
+/// `nothing`, and otherwise the text in quotes.
+fn describe_row_text(text: &str) -> String {
     match text {
         "deleted" => "a tombstone".to_owned(),
         "nothing" => "an empty result".to_owned(),
@@ -173,7 +178,8 @@ fn describe_content(text: &str) -> String {
     }
 }
 
-/// Spells out the hashed label of a request for use in a sentence.
+/// Turns a request's short label into a phrase for a sentence: `find menu` becomes `search for menu`, and `menu=milk`
+/// becomes `write menu=milk`.
 fn expand_request_label(label: &str) -> String {
     match label.split_once(' ') {
         None => format!("write {label}"),

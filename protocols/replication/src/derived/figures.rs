@@ -5,8 +5,8 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, count_facts};
 
-const NAMES: &[&str] = &["without leases", "with leases"];
-const CACHE_LEASE_SETTINGS: [&str; 2] = ["no_lease=on", "no_lease=off"];
+const CURVES: &[&str] = &["without leases", "with leases"];
+const LEASE_SETTING_BY_CURVE: [&str; 2] = ["no_lease=on", "no_lease=off"];
 /// The x values: how many other clients request the document while the first client fetches it.
 const EXTRA_READER_COUNTS: [u32; 5] = [0, 3, 6, 9, 12];
 
@@ -22,24 +22,25 @@ sim::figures! {
         y: Axis::linear("load on the store", "queries"),
         published: &[
             ReferenceCurve {
-                name: NAMES[0],
+                name: CURVES[0],
                 points: &[(0.0, 1.0), (3.0, 4.0), (6.0, 7.0), (9.0, 10.0), (12.0, 13.0)],
             },
-            ReferenceCurve { name: NAMES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
+            ReferenceCurve { name: CURVES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
         ],
-        ours: FigureMethod::Computed { names: NAMES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
+        ours: FigureMethod::Computed { names: CURVES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
         tolerance: "exactly equal",
     }
 }
 
-/// Measures one point: writes a document, which invalidates it, and has clients read it 3 ms apart. Returns the curve, the number
-/// of additional readers and the number of store queries.
+/// Simulates clients that read a just-written document 3 ms apart. `point_index` selects the number of readers and
+/// whether leases are on. Returns one point: the curve's index, the number of additional readers and the number of
+/// store queries.
 fn measure_thundering_herd(point_index: u32) -> Vec<CurvePoint> {
-    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % NAMES.len();
+    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % CURVES.len();
     let others = EXTRA_READER_COUNTS[point_index as usize % EXTRA_READER_COUNTS.len()];
     let trace = Experiment::new(&super::LAB)
         .set("load=off customers=1 latency_min=10ms latency_max=10ms work=0s")
-        .set(&format!("clients={} {}", others + 1, CACHE_LEASE_SETTINGS[curve]))
+        .set(&format!("clients={} {}", others + 1, LEASE_SETTING_BY_CURVE[curve]))
         .command("200ms put c1 menu=milk")
         .commands((0..=others).map(|other| format!("{}ms get c{} menu", 1_000 + 3 * other, other + 1)))
         .run(Span::secs(2));
@@ -57,7 +58,7 @@ mod tests {
                 panic!("no point in part {part}")
             };
             let rule = if curve == 0 { 1.0 + others } else { 1.0 };
-            assert_eq!(asked, rule, "{}, {others} others", NAMES[curve]);
+            assert_eq!(asked, rule, "{}, {others} others", CURVES[curve]);
             let drawn = FIGURES[0].published[curve].points.iter().find(|(at, _)| *at == others);
             assert!(drawn.is_none_or(|(_, theirs)| *theirs == rule));
         }

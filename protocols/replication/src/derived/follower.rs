@@ -12,7 +12,8 @@ pub struct ChangeLogFollower {
     /// The send time of the latest answered poll, on the copy's clock. The copy has every write acknowledged before then. `None`
     /// until the first response.
     last_answered_poll_sent_at: Option<Time>,
-    /// When the copy started, empty, on its own clock.
+    /// When the copy last started, on its own clock. Until its first poll is answered, a rejected read reports the time
+    /// since then.
     started_at: Time,
 }
 
@@ -40,8 +41,9 @@ impl ChangeLogFollower {
         context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
     }
 
-    /// Handles the response to the poll sent at `asked`, which covers log positions `after` (exclusive) to `upto`. Returns true
-    /// if the caller should apply the changes, and false if that would leave a gap.
+    /// Advances the copy's log position to at least `upto`, given the response to the poll sent at `asked`, which holds
+    /// the changes after position `after`. Returns true if the caller should apply them. Returns false and changes
+    /// nothing if the copy has not reached `after`, since it would miss changes.
     pub fn try_advance(&mut self, asked: Time, after: u64, upto: u64, context: &mut Context<'_>) -> bool {
         let applied = self.applied_change_log_position;
         if after > applied {

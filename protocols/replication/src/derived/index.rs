@@ -12,7 +12,8 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Starts an empty index. `kind` identifies the owner, because the assistant also contains an index.
+    /// Creates an empty index and starts polling the store. `kind` is the service to report as started: the search
+    /// index, or the assistant, which has an index of its own.
     pub fn start(kind: ServiceKind, context: &mut Context<'_>) -> Self {
         Self { follower: ChangeLogFollower::start(kind, context), row_by_document: SortedMap::new() }
     }
@@ -46,7 +47,8 @@ impl SearchIndex {
         }
     }
 
-    /// Applies a change if it is newer than the stored version. Responses can be reordered or duplicated.
+    /// Stores `row` if it is newer than the index's version of `document`, because changes can arrive late or twice.
+    /// The `last_arrival_wins` pothole stores older rows too.
     fn apply_change(&mut self, document: DocumentId, row: &VersionedRow, context: &mut Context<'_>) {
         let has = self.row_by_document.get(&document).map_or(0, |row| row.version);
         if row.version == has {

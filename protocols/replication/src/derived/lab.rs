@@ -68,7 +68,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// Clients talk to every node, and the derived copies talk only to the store.
+/// Returns the lab's actors and who talks to whom: clients talk to every node, and the derived copies poll only the
+/// store.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let nodes = ServiceKind::ALL.map(node_id_of);
     let (store, copies) = nodes.split_at(1);

@@ -5,7 +5,8 @@ use sim::kit::strip_incarnation;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A message. `number` is a client's request ID, which retries reuse and responses echo.
+/// A message between the clients, the primary store and the derived copies. `number` is a client's request ID, which
+/// retries reuse and responses echo.
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
     /// A client asks the store to write a document, or to delete it if `gone` is set.
@@ -67,7 +68,8 @@ pub enum Message {
     #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", format_all_document_changes(rows)) })]
     #[routine(rows.is_empty())]
     Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedRow)]> },
-    /// With dual writes, a change that the store pushes to a copy in place of a change log.
+    /// Under the `dual_write` pothole, the store notifies a derived copy of one change. It is sent once, so a lost one
+    /// is never made up for.
     #[says("{row}")]
     #[detail("change notification: {}", describe_document_version(*document, row))]
     Publish { document: DocumentId, row: VersionedRow },
@@ -105,7 +107,8 @@ fn format_all_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     join_with(rows.iter().map(|(document, row)| format!("{document} = {row}")), ", ")
 }
 
-/// Describes one version of a document.
+/// Returns a clause that says what `document` contains in `row` and at which version, or that it was deleted or does
+/// not exist.
 pub(super) fn describe_document_version(document: DocumentId, row: &VersionedRow) -> String {
     match row.version {
         0 => format!("document {document} does not exist"),

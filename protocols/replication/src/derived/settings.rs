@@ -118,7 +118,8 @@ impl Settings {
         u8::try_from(index).unwrap_or_default()
     }
 
-    /// The staleness bound in real time. It allows for a clock that runs 20 % slow and so counts four seconds while five pass.
+    /// Returns the longest real time for which a copy may serve stale data: `max_age` plus 25 % and 1 ms. A copy
+    /// measures `max_age` on its own clock, which may count only four seconds while five pass.
     pub fn real_staleness_bound(&self) -> Span {
         Span(self.max_age.0 / 4 * 5) + Span::millis(1)
     }

@@ -5,7 +5,8 @@ use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, VersionedRow
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// Durable state: the store's documents, or the assistant's embedding model.
+/// What a node keeps on disk. The primary store uses it for documents and each client's latest write, and the assistant
+/// only for `model`.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableState {
     /// The position of the latest change in the log.
@@ -14,7 +15,8 @@ pub struct DurableState {
     latest_row_by_document: SortedMap<DocumentId, VersionedRow>,
     /// For deduplicating retries: the ID of each client's latest write request, and the version that it created, if any.
     last_write_by_client: SortedMap<ActorId, (u64, Option<u64>)>,
-    /// The embedding model that the assistant uses.
+    /// The version of the embedding model that the assistant last switched to. It is 0 before any upgrade, which stands
+    /// for model 1.
     pub model: u64,
 }
 
@@ -129,7 +131,8 @@ impl PrimaryStore {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    /// Stores `row` as the latest change to `document`, made by a client's request with this number.
+    /// Writes `row` to disk as the latest version of `document`, and records `client`'s request `number` to deduplicate
+    /// retries. Under the `dual_write` pothole, it also notifies each derived copy.
     fn commit_change(
         &mut self,
         (client, number): (ActorId, u64),

@@ -10,6 +10,7 @@ use super::document::{DocumentId, SUBJECT_NAMES, VersionedRow};
 use super::{Actor, DerivedDataLab, DurableState, Settings, node_id_of};
 use sim::kit::inspector::*;
 
+/// The state of every node and client of this lab at the displayed time.
 pub(super) type Nodes<'a> = Cluster<'a, DerivedDataLab>;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
@@ -74,15 +75,15 @@ pub(super) fn row_on_node(cluster: &Nodes<'_>, kind: ServiceKind, id: DocumentId
 }
 
 /// Returns the primary store's version of `document`.
-pub(super) fn true_row(cluster: &Nodes<'_>, document: DocumentId) -> VersionedRow {
+pub(super) fn primary_row(cluster: &Nodes<'_>, document: DocumentId) -> VersionedRow {
     row_on_node(cluster, PrimaryStore, document).unwrap_or_default()
 }
 
-// --- strips ---
+// --- state panels ---
 
 pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
-    vec![documents_strip(cluster), cached_answers_strip(assistant)]
+    vec![documents_table(cluster), cached_answers_table(assistant)]
 }
 
 /// Returns the documents to display: those in the automatic workload, plus any that were written manually.
@@ -92,9 +93,10 @@ pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) 
     (0..settings.customers).flat_map(of).filter(is_shown).collect()
 }
 
-/// Builds the table of documents, one row per node. Entries that differ from the store are outlined.
-fn documents_strip(cluster: &Nodes<'_>) -> StatePanel {
-    let all = shown_documents(cluster.settings, |document| true_row(cluster, document).version > 0);
+/// Builds the table of each node's version of every document, one row per node. Entries that differ from the store's
+/// are outlined.
+fn documents_table(cluster: &Nodes<'_>) -> StatePanel {
+    let all = shown_documents(cluster.settings, |document| primary_row(cluster, document).version > 0);
     let row = |kind: ServiceKind| {
         let node = node_id_of(kind);
         let cache = cluster.actor_state(node).and_then(Actor::cache);
@@ -105,7 +107,7 @@ fn documents_strip(cluster: &Nodes<'_>) -> StatePanel {
                     false => TableEntry::new("–").emphasised(Emphasis::Faint),
                 };
             };
-            let tone = match row.text == true_row(cluster, document).text {
+            let tone = match row.text == primary_row(cluster, document).text {
                 false => Emphasis::Divergent,
                 true if row.is_absent_or_deleted() => Emphasis::Faint,
                 true => Emphasis::Plain,
@@ -123,7 +125,8 @@ fn documents_strip(cluster: &Nodes<'_>) -> StatePanel {
     StatePanel::table("Documents", legend, columns, ServiceKind::ALL.map(row))
 }
 
-/// Formats a copy's estimate of its own staleness, as in `0.2 s old`.
+/// Formats a derived copy's estimate of its own staleness, as in `0.2 s old`, or `not synced`. Returns `down` for a
+/// crashed node, and an empty string for a running store.
 pub(super) fn staleness_label(cluster: &Nodes<'_>, kind: ServiceKind) -> String {
     let node = node_id_of(kind);
     let follower = match cluster.actor_state(node) {
@@ -139,7 +142,7 @@ pub(super) fn staleness_label(cluster: &Nodes<'_>, kind: ServiceKind) -> String 
 }
 
 /// Builds the table of the assistant's cached answers.
-fn cached_answers_strip(assistant: Option<&RetrievalAugmentedAssistant>) -> StatePanel {
+fn cached_answers_table(assistant: Option<&RetrievalAugmentedAssistant>) -> StatePanel {
     let given = assistant.map_or(&[][..], |assistant| &assistant.given);
     let row = |given: &CachedAnswer| {
         let says = assistant.map(|it| it.index.row_or_default(given.source)).unwrap_or_default();

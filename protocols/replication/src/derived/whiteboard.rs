@@ -6,28 +6,29 @@ use super::{Actor, DocumentId, Fact, node_id_of};
 use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// How much of the run the history covers.
+/// How far back in simulated time the whiteboard's timeline of one document reaches.
 const TIMELINE_SPAN: Span = Span::secs(4);
-/// The most documents that a node's box lists.
+/// The maximum number of documents listed on one node's card on the whiteboard.
 const MAX_DOCUMENTS_PER_CARD: usize = 4;
-/// The most reads that the history shows, apart from a wrong one.
+/// The maximum number of client reads marked on the timeline. A read that violates a guarantee is shown in addition.
 const MAX_SHOWN_READS: usize = 3;
 
 /// A response to a client's read.
 #[derive(Clone, Copy)]
-struct Read<'a> {
+struct ReadReply<'a> {
     received_at: Time,
     client: ActorId,
     /// The node that served the read.
     node: ActorId,
     /// The document that the client asked for.
     requested: DocumentId,
-    /// The document that the response came from.
+    /// The document whose content was returned. It differs from `requested` only if the assistant quoted the wrong one.
     source: DocumentId,
     content: &'a str,
 }
 
-/// A period in which a node held a value, from this time until the next. `None` is no value at all.
+/// A change in a node's copy of a document: when it happened, and the text held from then on. `None` means that the
+/// node holds no copy.
 type TimedValue = (Time, Option<String>);
 
 pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -45,17 +46,18 @@ pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels: vec![draw_copies_panel(cluster, document, bad_read), history] }
 }
 
-fn parse_read_response((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<Read<'_>> {
+fn parse_read_response((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<ReadReply<'_>> {
     let Fact::Answered { ref text, ref answer, node, document, source } = *fact else { return None };
     let is_read = !text.contains('=') && !text.starts_with("delete");
-    is_read.then_some(Read { received_at, client, node, requested: document, source, content: answer })
+    is_read.then_some(ReadReply { received_at, client, node, requested: document, source, content: answer })
 }
 
-/// Returns the read that caused a recent violation, if any.
-fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[Read<'a>]) -> Option<Read<'a>> {
+/// Returns the read among `reads` that demonstrates the violation on display, or `None` if there is no violation or no
+/// such read.
+fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[ReadReply<'a>]) -> Option<ReadReply<'a>> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
-    let is_proof = |read: &&Read<'_>| {
+    let is_proof = |read: &&ReadReply<'_>| {
         proof.iter().any(|it| (it.client, it.completed) == (read.client, Some(read.received_at)))
     };
     let misdirected = reads.iter().find(|it| it.received_at == violation.at && it.source != it.requested);
@@ -63,13 +65,14 @@ fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[Read<'a>]) -> Option<
     misdirected.or(from_copy).or_else(|| reads.iter().rfind(is_proof)).copied()
 }
 
-fn node_label(kind: ServiceKind) -> String {
+fn service_and_node_label(kind: ServiceKind) -> String {
     format!("{} {}", kind.display_name(), node_id_of(kind))
 }
 
-/// Draws what each node holds at the displayed time.
-fn draw_copies_panel(cluster: &Nodes<'_>, focus: DocumentId, bad_read: Option<Read<'_>>) -> Panel {
-    let truth = |document| view::true_row(cluster, document);
+/// Draws a card for each node that lists its documents, including `focus`, and highlights the stale ones. What
+/// `bad_read` returned is marked as a violation.
+fn draw_copies_panel(cluster: &Nodes<'_>, focus: DocumentId, bad_read: Option<ReadReply<'_>>) -> Panel {
+    let truth = |document| view::primary_row(cluster, document);
     let documents = view::shown_documents(cluster.settings, |document| truth(document).version > 0);
     let focus_index = documents.iter().position(|it| *it == focus).unwrap_or(0);
     let first = focus_index.saturating_sub(MAX_DOCUMENTS_PER_CARD - 1);
@@ -82,7 +85,7 @@ fn draw_copies_panel(cluster: &Nodes<'_>, focus: DocumentId, bad_read: Option<Re
             Some(Actor::Assistant(it)) if it.next.is_some() => ("upgrading its embedding model", Plain),
             _ => (&*format!("reports: {}", view::staleness_label(cluster, kind)), Plain),
         };
-        let heading = DiagramItem::new(&format!("{}\n{status}", node_label(kind)), style);
+        let heading = DiagramItem::new(&format!("{}\n{status}", service_and_node_label(kind)), style);
         let mut card = GraphCard::new(heading.selecting(node));
         let bad_read = bad_read.filter(|it| it.node == node);
         for &document in documents.iter().skip(first).take(MAX_DOCUMENTS_PER_CARD) {
@@ -113,7 +116,8 @@ fn draw_copies_panel(cluster: &Nodes<'_>, focus: DocumentId, bad_read: Option<Re
     Panel::new(&format!("The store and the copies fed by {feed}"), Diagram::Graph(graph))
 }
 
-/// The values that a node has held for a document since shortly before the displayed period, oldest first.
+/// Returns each change to document `id` on the node of this `kind`, oldest first, starting two timeline spans before
+/// the timeline does. If there was none, returns just the node's current value.
 fn value_history(
     cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
@@ -144,15 +148,15 @@ fn draw_value_history_panel(
     cluster: &Nodes<'_>,
     past: &TraceSoFar<'_>,
     document: DocumentId,
-    reads: &[Read<'_>],
-    bad_read: Option<Read<'_>>,
+    reads: &[ReadReply<'_>],
+    bad_read: Option<ReadReply<'_>>,
 ) -> Panel {
     let period = past.time_window(TIMELINE_SPAN);
     let mut lanes = Swimlanes::new(period);
     let store_history = value_history(cluster, past, PrimaryStore, document);
     for kind in ServiceKind::ALL {
         let (node, held) = (node_id_of(kind), value_history(cluster, past, kind, document));
-        let mut lane = past.lane_with_downtime(&node_label(kind), node, period);
+        let mut lane = past.lane_with_downtime(&service_and_node_label(kind), node, period);
         for (index, (from, text)) in held.iter().enumerate().rev().take(40) {
             let to = held.get(index + 1).map_or(past.now(), |(next, _)| *next);
             let Some(value) = text.as_ref().filter(|_| to >= period.0) else { continue };
@@ -186,9 +190,9 @@ fn draw_value_history_panel(
 }
 
 /// Adds a lane with the latest reads of a document, each with an arrow from the node that served it.
-fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[Read<'_>], bad_read: Option<Read<'_>>) {
+fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[ReadReply], bad_read: Option<ReadReply>) {
     let mut readers = Lane::new(DiagramItem::new(&format!("clients of {}", id.tenant_name()), Plain));
-    let is_earlier = |read: &Read<'_>| bad_read.is_none_or(|bad| read.received_at < bad.received_at);
+    let is_earlier = |read: &ReadReply<'_>| bad_read.is_none_or(|bad| read.received_at < bad.received_at);
     let others = reads.iter().rev().filter(|it| it.requested == id && is_earlier(it)).take(MAX_SHOWN_READS);
     for (read, style) in others.map(|read| (*read, Faint)).chain(bad_read.map(|read| (read, Violation))) {
         let text = if read.content.is_empty() { "an empty text" } else { read.content };
@@ -203,7 +207,8 @@ fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[Read<'_>], bad
     lanes.lanes.push(readers);
 }
 
-/// The write that replaced a value in the store before `time`.
+/// Returns the entry of the store's `history` that last replaced `value` at or before `time`. If none did, returns the
+/// oldest entry, or `None` if the history starts after `time`.
 fn find_superseding_write<'a>(history: &'a [TimedValue], value: &str, time: Time) -> Option<&'a TimedValue> {
     let earlier = &history[..history.partition_point(|(at, _)| *at <= time)];
     let (_, older) = earlier.split_last()?;
@@ -211,9 +216,10 @@ fn find_superseding_write<'a>(history: &'a [TimedValue], value: &str, time: Time
     earlier.get(last_held.map_or(0, |index| index + 1))
 }
 
-/// Says what is wrong with a read.
-fn describe_violating_read(read: &Read<'_>, store_history: &[TimedValue]) -> String {
-    let Read { received_at, client, node, requested, source, content } = *read;
+/// Returns the whiteboard's note on why `read` is wrong: it returned another document, a torn row, or a value that the
+/// store had already replaced.
+fn describe_violating_read(read: &ReadReply<'_>, store_history: &[TimedValue]) -> String {
+    let ReadReply { received_at, client, node, requested, source, content } = *read;
     let server = ServiceKind::of_node(node).map_or("node", ServiceKind::display_name);
     if source != requested {
         let is_leak = source.customer != requested.customer;
