@@ -28,7 +28,7 @@ pub struct Block {
     pub miner: ActorId,
     /// The miner's wall-clock time, raised if necessary to be later than the parent's timestamp.
     pub stamp: Time,
-    /// The block's difficulty.
+    /// The block's difficulty: the proof of work that it adds to its chain, starting at [`INITIAL_DIFFICULTY`].
     pub work: u64,
     /// The total work of the chain up to and including this block.
     pub total: u64,
@@ -58,7 +58,7 @@ pub struct Reorganisation {
 impl BlockTree {
     /// Rebuilds the block tree from a persisted main chain.
     pub fn from_main_chain(main: &ChunkedVec<Arc<Block>>) -> Self {
-        let spent = main.iter().flat_map(|block| coin_spends(block)).collect();
+        let spent = main.iter().flat_map(|block| spent_coins_with_height_and_payee(block)).collect();
         Self { main: main.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
     }
 
@@ -66,7 +66,8 @@ impl BlockTree {
         self.main.len()
     }
 
-    /// The total work of the main chain.
+    /// The sum of the difficulties of the main chain's blocks, or 0 if it is empty. Nodes follow the chain with the
+    /// most.
     pub fn total_work(&self) -> u64 {
         self.main.last().map_or(0, |block| block.total)
     }
@@ -87,12 +88,12 @@ impl BlockTree {
     }
 
     /// The blocks of the main chain, from height 1.
-    pub(super) fn main(&self) -> &ChunkedVec<Arc<Block>> {
+    pub(super) fn main_chain(&self) -> &ChunkedVec<Arc<Block>> {
         &self.main
     }
 
     /// The blocks at a height that are on other branches.
-    pub(super) fn side_blocks_at(&self, height: u64) -> impl Iterator<Item = &Arc<Block>> {
+    pub(super) fn side_branch_blocks_at(&self, height: u64) -> impl Iterator<Item = &Arc<Block>> {
         let ids = BlockId { height, hash: 0 }..=BlockId { height, hash: u64::MAX };
         self.side_branches.range(ids).map(|(_, block)| block)
     }
@@ -155,7 +156,8 @@ impl BlockTree {
         Block { id, parent, miner, stamp, work, total: self.total_work() + work, payments: payments.into() }
     }
 
-    /// The difficulty of the next block on the main chain.
+    /// The difficulty that the next block on the main chain must have. `interval` is the target time between blocks, or
+    /// `None` if the difficulty is fixed.
     pub fn next_difficulty(&self, interval: Option<Span>) -> u64 {
         self.difficulty_for_child_of(self.block_id_at_height(self.height()), interval)
     }
@@ -206,7 +208,7 @@ impl BlockTree {
             self.side_branches.insert(block.id, Arc::clone(block));
         }
         for block in &added {
-            spent.extend(coin_spends(block));
+            spent.extend(spent_coins_with_height_and_payee(block));
             self.side_branches.remove(&block.id);
             self.main.push(Arc::clone(block));
         }
@@ -227,14 +229,15 @@ impl BlockTree {
         locator.into()
     }
 
-    /// The blocks after the first entry of the locator `locator` that is on the main chain, up to height `max_height`.
+    /// The main-chain blocks that a peer lacks, up to `max_height`. `locator` samples the peer's chain, newest first.
+    /// The result starts after the newest sampled block that both chains share, or at height 1 if there is none.
     pub fn blocks_after_locator(&self, locator: &[BlockId], max_height: u64) -> Arc<[Arc<Block>]> {
         let common_height = locator.iter().find(|id| self.is_on_main_chain(**id)).map_or(0, |id| id.height);
         self.blocks_between(common_height.min(max_height), max_height).cloned().collect()
     }
 }
 
-fn coin_spends(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
+fn spent_coins_with_height_and_payee(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
     block.payments.iter().map(|payment| (payment.coin, (block.id.height, payment.to)))
 }
 

@@ -5,7 +5,7 @@
 //! - `steal`: the miner pays the shop while holding a secret block that sends the same coin back to itself. It publishes its
 //!   branch once it has the goods and the branch is longer (Nakamoto 2008, section 11). If peer tables are unprotected, it also
 //!   fills them with Sybil identities, so that miners hear from no one else (Heilman and others, “Eclipse Attacks”, 2015).
-//! - `split-view`: the log operator shows its victims a different log. See [`super::reader`].
+//! - `split-view`: the log operator shows its victims a different log. See [`super::log_node`].
 
 use super::miner::PEER_TABLE_SLOTS;
 use super::{Coin, Context, Fact, Message, Miner, Payment};
@@ -17,7 +17,7 @@ pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-
 /// A double-spender gives up when it is this many blocks behind the public chain.
 const MAX_BLOCKS_BEHIND: u64 = 6;
 
-/// A miner's strategy.
+/// When a miner publishes its blocks: at once (honest), or later, to waste others' work or to spend a coin twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MiningStrategy {
     Honest,
@@ -35,12 +35,12 @@ impl MiningStrategy {
     }
 }
 
-/// The state of a miner's secret branch.
+/// What a Byzantine miner tracks about the blocks that it has mined but not yet published.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct WithheldBranchState {
-    /// How many blocks at the end of its chain are withheld.
+    /// How many blocks at the end of the miner's chain it has not yet published.
     pub hidden: u64,
-    /// The height of the public chain.
+    /// The height of the highest competing chain that this miner has seen, which its secret branch must beat.
     public_chain_height: u64,
     /// Whether the miner has just published a branch that ties with the public chain.
     pub racing: bool,
@@ -61,7 +61,8 @@ impl Miner {
         }
     }
 
-    /// For the first block of a double spend, returns the payment that sends the coin back to the attacker.
+    /// Returns the payment that sends the attacker's coin back to itself, for the first block of its secret branch.
+    /// Returns `None` if `strategy` is not to double-spend, or if that branch already exists.
     pub fn double_spend_payment(&self, strategy: MiningStrategy, context: &Context<'_>) -> Option<Payment> {
         (strategy == MiningStrategy::DoubleSpend && self.secret.hidden == 0)
             .then(|| self.attacker_payment_to_shop(self.chain.height() + 1, context).with_payee(context.me()))
@@ -72,8 +73,8 @@ impl Miner {
         Payment { coin, to: context.settings().shop_id(), text: "gold".into() }
     }
 
-    /// Publishes or withholds the block that was just mined. An honest miner publishes it, and so does a miner that is in a
-    /// tie.
+    /// Publishes the block just mined if the miner is honest or the block breaks a tie with the public chain. Otherwise
+    /// keeps it secret. With its first secret block, a double-spender also sends the shop an order.
     pub fn publish_or_withhold_block(&mut self, strategy: MiningStrategy, context: &mut Context<'_>) {
         let height = self.chain.height();
         if self.secret.hidden == 0 && (strategy == MiningStrategy::Honest || self.secret.racing) {
@@ -144,8 +145,8 @@ impl Miner {
 
     // --- double spending ---
 
-    /// Records that the shop has delivered `order`. The order may belong to an earlier attempt, whose payment went through
-    /// after all.
+    /// Handles the shop's reply that it has delivered the attacker's request number `order`, and publishes the secret
+    /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
     pub fn on_order_delivered(&mut self, order: u64, context: &mut Context<'_>) {
         if let Some((gold, delivered)) = &mut self.secret.double_spend_payment_and_delivered {
             *delivered |= gold.coin.number == order;

@@ -14,7 +14,7 @@ pub(super) const LOG_WITNESS_ROLE: Role = Role::new(RoleCategory::Follower, "wat
 
 #[derive(Clone, Debug, PartialEq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// `size` is the number of blocks or log entries on the node's disk.
+    /// A node starts or restarts in `role`, with `size` blocks or log entries on its disk.
     #[says("{me} starts as {}, with {} on its disk", role_title_with_article(*role), if *size == 0 { "an empty ledger".to_owned() } else { format!("a ledger of length {size}") })]
     #[values(size)]
     #[role(*role)]
@@ -32,7 +32,8 @@ pub enum Fact {
     )]
     #[values(height, miner)]
     Adds { height: u64, miner: ActorId, total: u64 },
-    /// A reorganisation. `had` and `has` are the chain's total work before and after it.
+    /// A reorganisation: the node abandons `count` blocks, from `height` up, which held `payments`. `had` and `has` are
+    /// its chain's total work before and after.
     #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), less_or_more_work_word(*has, *had))]
     #[values(count, height)]
     #[matters]
@@ -61,7 +62,7 @@ pub enum Fact {
     #[matters]
     Robs { text: Arc<str> },
 
-    #[says("{}", describe_payment_log_append(me, text, *size))]
+    #[says("{}", describe_appended_log_entry(me, text, *size))]
     #[values(size, text)]
     Writes { size: u64, text: Arc<str> },
     #[says("{me} forks its log, so that only one version contains the payment for {text}")]
@@ -75,7 +76,8 @@ pub enum Fact {
     #[matters]
     Catches { size: u64 },
 
-    /// `at` is the height of the payment's block, or its position in the log, counting from 1.
+    /// The shop delivers the item `text` to the buyer `to`. `at` is the height of the payment's block, or its position
+    /// in the log, counting from 1.
     #[says("{me} delivers {text} to {to}")]
     #[values(text, to, at)]
     #[matters]
@@ -104,7 +106,8 @@ fn format_block_range(first: u64, count: u64) -> String {
     }
 }
 
-/// Returns “less” or “more”. A node switches to less work only with the `count_blocks` pothole.
+/// Returns “less” if `new_work` is below `old_work`, and otherwise “more”, for the sentence that describes a switch of
+/// branch. A node switches to less work only with the `count_blocks` pothole.
 fn less_or_more_work_word(new_work: u64, old_work: u64) -> &'static str {
     if new_work < old_work { "less" } else { "more" }
 }
@@ -112,15 +115,12 @@ fn less_or_more_work_word(new_work: u64, old_work: u64) -> &'static str {
 /// A role's title with its article: "a miner", "the shop".
 fn role_title_with_article(role: Role) -> String {
     let title = DisplayNames::new(NAMES).title(NameKind::Role, role.label);
-    if role == SHOP_ROLE || role == LOG_OPERATOR_ROLE {
-        format!("the {title}")
-    } else {
-        sim::kit::with_indefinite_article(&title)
-    }
+    let is_unique = role == SHOP_ROLE || role == LOG_OPERATOR_ROLE;
+    if is_unique { format!("the {title}") } else { sim::kit::with_indefinite_article(&title) }
 }
 
 /// Describes a new log entry. `text` is the item, followed by `→` and the payee if the payment is redirected.
-fn describe_payment_log_append(operator: ActorId, text: &str, size: u64) -> String {
+fn describe_appended_log_entry(operator: ActorId, text: &str, size: u64) -> String {
     match text.split_once('→') {
         Some((item, payee)) => format!(
             "{operator} appends the payment for {item} to its log as entry {size}, with {payee} as the payee"

@@ -24,7 +24,8 @@ pub struct SignedLogNode {
     /// Proof of a split view: two signed tree heads that conflict.
     pub proof: Option<[SignedTreeHead; 2]>,
     pub shop: Shop,
-    /// At the shop: how many entries each witness has confirmed.
+    /// At the shop: for each witness, how many entries from the start of the shop's log it has confirmed as matching
+    /// its own.
     pub agreed: SortedMap<ActorId, u64>,
     unsynced_writes: UnsyncedWrites,
 }
@@ -57,7 +58,7 @@ impl SignedLogNode {
                 context.set_timer(Timer::SyncWithPeers, context.settings().status);
                 if context.me() != LOG_OPERATOR {
                     self.poll_operator(context);
-                    self.query_witnesses(context);
+                    self.ask_witnesses_to_confirm_head(context);
                 }
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -166,7 +167,8 @@ impl SignedLogNode {
         }
     }
 
-    /// Appends entries that match the signed tree head, and acts on them.
+    /// Appends and persists `new`, which the caller has verified against `head`. The shop then asks the witnesses to
+    /// confirm `head`, and answers the orders whose outcome is known.
     fn accept_entries(&mut self, head: SignedTreeHead, new: &[Payment], context: &mut Context<'_>) {
         new.iter().for_each(|entry| self.history.push(entry.clone()));
         self.head = Some(head);
@@ -177,7 +179,7 @@ impl SignedLogNode {
         context.report_fact(Fact::Reads { size: head.size });
         self.unsynced_writes
             .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
-        self.query_witnesses(context);
+        self.ask_witnesses_to_confirm_head(context);
         self.settle_orders(&self.shop.open_order_coins(), context);
     }
 
@@ -217,7 +219,8 @@ impl SignedLogNode {
 
     // --- the shop ---
 
-    /// How many entries at least `majority` witnesses have confirmed.
+    /// The length of the longest prefix of the shop's log that at least `majority` witnesses have confirmed, or 0 if
+    /// too few have replied.
     pub fn witness_confirmed_log_size(&self, majority: usize) -> u64 {
         let mut agreed: Vec<u64> = self.agreed.values().copied().collect();
         agreed.sort_unstable();
@@ -225,7 +228,7 @@ impl SignedLogNode {
     }
 
     /// At the shop: asks the witnesses to confirm its tree head, unless a majority already has.
-    fn query_witnesses(&self, context: &mut Context<'_>) {
+    fn ask_witnesses_to_confirm_head(&self, context: &mut Context<'_>) {
         let settings = context.settings();
         let (Some(head), None) = (self.head, self.proof) else { return };
         let is_open = self.witness_confirmed_log_size(settings.witness_majority_size()) < self.history.size();
@@ -234,7 +237,8 @@ impl SignedLogNode {
         }
     }
 
-    /// Settles each order for `coins` whose outcome is known: its entry is confirmed, or the operator was caught equivocating.
+    /// Delivers or declines each open order for `coins` whose log entry a majority of witnesses has confirmed (with the
+    /// `nobody_compares` pothole, any entry counts). Declines them all if the operator has signed conflicting logs.
     fn settle_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());

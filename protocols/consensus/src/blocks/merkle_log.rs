@@ -27,9 +27,10 @@ fn domain_separated_hash(prefix: u8, parts: [&[u8]; 2]) -> Digest {
 /// An append-only Merkle tree.
 #[derive(Clone, Debug, Default, Serialize)]
 struct MerkleTree {
-    /// The size and root of each perfect subtree, largest first.
+    /// The leaf count (a power of two) and root hash of each completely filled subtree, largest first. They suffice to
+    /// compute the next root without rehashing old entries.
     perfect_subtrees: Vec<(u64, Digest)>,
-    /// The root after each entry.
+    /// Every root hash that the tree has had: element `i` is the root of the first `i + 1` entries.
     root_after_each_entry: ChunkedVec<Digest>,
 }
 
@@ -94,14 +95,15 @@ impl PaymentLog {
         self.tree.root_at(size)
     }
 
-    /// Like [`Self::root`], as if `appended` had been appended to the log.
+    /// The Merkle root that the first `size` entries would have if `appended` were added, or `None` if the log would
+    /// still be shorter. The log does not change, so a node can verify entries before it accepts them.
     pub fn merkle_root_after_appending(&self, appended: &[Payment], size: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();
         appended.iter().for_each(|entry| tree.push(&entry.to_leaf_bytes()));
         tree.root_at(size)
     }
 
-    /// Signs a tree head for the entire log.
+    /// Signs the log's current size and Merkle root with the operator's key. The result is always `Some`.
     pub fn signed_tree_head(&self) -> Option<SignedTreeHead> {
         Some(SignedTreeHead::sign(self.size(), self.merkle_root(self.size())?))
     }

@@ -20,7 +20,8 @@ pub enum OrderOutcome {
 }
 
 impl OrderOutcome {
-    /// The wording that traces hash and that goals match. It must never change.
+    /// The outcome's text as recorded in traces. It must never change, because trace hashes and lesson goals depend on
+    /// it.
     pub(super) fn trace_text(self) -> &'static str {
         match self {
             OrderOutcome::Delivered => "delivered",
@@ -53,7 +54,8 @@ pub enum Message {
     #[detail("{}", describe_blocks(it))]
     #[bytes(200 * u32::try_from(it.len()).unwrap_or(u32::MAX / 200))]
     Blocks(Arc<[Arc<Block>]>),
-    /// The sender's chain tip and total work.
+    /// Announces the sender's newest published block, `tip`, and the `total` work of its chain, so that a peer that is
+    /// behind can catch up.
     #[says("height {}", tip.height)]
     #[detail("the sender's chain has height {} and total work {total}", tip.height)]
     #[routine]
@@ -67,12 +69,13 @@ pub enum Message {
     )]
     #[asks]
     WhichBlocks { known: Arc<[BlockId]> },
-    /// Connection requests from `names` Sybil identities of one attacker.
+    /// An attacker connects to a miner under `names` fake (Sybil) identities, to push honest peers out of its peer
+    /// table.
     #[says("{names} Sybil peers")]
     #[detail("connection requests from {names} identities that all belong to one attacker")]
     Call { names: u8 },
 
-    /// Polls the operator for entries after the first `size`.
+    /// A witness or the shop, which has `size` log entries, asks the operator for any newer ones.
     #[says("get entries after {size}")]
     #[detail("request for any log entries after entry {size}")]
     #[routine]

@@ -28,7 +28,8 @@ pub struct Miner {
     /// The mempool: payments that are waiting for a block.
     pub pool: SortedMap<Coin, Payment>,
     pub shop: Shop,
-    /// At the shop: payments for delivered goods that its chain has lost.
+    /// At the shop: payments for goods already delivered that a reorganisation has removed from its chain, kept for
+    /// resending to the miners. Empty at other nodes.
     lost_payments: SortedMap<Coin, Payment>,
     /// The blocks that the miner is withholding, if it is Byzantine.
     pub secret: WithheldBranchState,
@@ -36,15 +37,16 @@ pub struct Miner {
     pub dropped: u64,
     /// When the next block will be mined, on the node's monotonic clock.
     next_block_mined_at: Time,
-    /// The number of the peer that received the last tip announcement.
+    /// The node number (3 for n3) of the peer to which this node last announced its newest block. Peers take turns.
     last_tip_sent_to_peer: u16,
-    /// The peer table, newest first. Only the `neighbours_who_call` pothole uses it.
+    /// The peers whose blocks this miner accepts, newest first. An attacker can fill every slot. Only the
+    /// `neighbours_who_call` pothole uses the table; without it, all peers are accepted.
     peer_table: Vec<ActorId>,
     pub(super) unsynced_writes: UnsyncedWrites,
 }
 
 /// The target time between blocks, or `None` if the difficulty is fixed.
-fn target_interval(settings: &Settings) -> Option<Span> {
+fn target_block_interval(settings: &Settings) -> Option<Span> {
     settings.retarget.then_some(settings.block_time)
 }
 
@@ -71,7 +73,7 @@ impl Miner {
             peer_table: Vec::new(),
             unsynced_writes: UnsyncedWrites::default(),
         };
-        miner.schedule_next_mined_block(context);
+        miner.arm_mining_timer(context);
         miner
     }
 
@@ -118,13 +120,13 @@ impl Miner {
     // --- mining ---
 
     /// Sets the mining timer to a random delay that depends on the difficulty and on the node's share of the hash rate.
-    fn schedule_next_mined_block(&mut self, context: &mut Context<'_>) {
+    fn arm_mining_timer(&mut self, context: &mut Context<'_>) {
         let settings = context.settings();
         let share = settings.hash_rate_basis_points(context.me());
         if share == 0 {
             return;
         }
-        let difficulty = self.chain.next_difficulty(target_interval(settings));
+        let difficulty = self.chain.next_difficulty(target_block_interval(settings));
         let mean = settings.block_time.0 as f64 * difficulty as f64 / INITIAL_DIFFICULTY as f64;
         let span = -libm::log(context.new_rng().random_fraction()) * mean * 10_000.0 / share as f64;
         let span = Span(span as u64).max(Span::micros(1));
@@ -135,7 +137,7 @@ impl Miner {
     fn mine_block(&mut self, context: &mut Context<'_>) {
         if context.monotonic_time().since(self.next_block_mined_at) > PAUSE_DETECTION_THRESHOLD {
             context.report_fact(Fact::MissedBlockWhilePaused);
-            return self.schedule_next_mined_block(context);
+            return self.arm_mining_timer(context);
         }
         let strategy = MiningStrategy::current(context);
         let own = self.double_spend_payment(strategy, context);
@@ -143,7 +145,7 @@ impl Miner {
         let capacity = if limits_block_to_one_payment(context) { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
         payments.extend(own);
-        let interval = target_interval(context.settings());
+        let interval = target_block_interval(context.settings());
         let block = self.chain.build_next_block(context.me(), context.wall_time(), payments, interval);
         let id = block.id;
         context.rule("mine", || {
@@ -164,8 +166,9 @@ impl Miner {
 
     // --- other nodes ---
 
-    /// Returns whether to accept a message from `from`, which is normally always true. With the `neighbours_who_call` pothole,
-    /// only peers already in the table are accepted, and `from` takes `identities` slots from the oldest peers.
+    /// Returns whether to accept a message from `from`: always, unless the `neighbours_who_call` pothole is on and this
+    /// is a miner whose peer table lacked `from`. With that pothole, a new peer, or one that claims several
+    /// `identities`, also takes that many slots in the table, evicting the oldest peers.
     fn admit_peer(&mut self, from: ActorId, identities: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
@@ -194,7 +197,8 @@ impl Miner {
         self.launch_eclipse_attack(context);
     }
 
-    /// Sends a miner the payments that the shop has delivered for and its chain has lost.
+    /// Resends to miner `to` the payments that a reorganisation removed after the shop had delivered the goods, so that
+    /// they are mined again. Does nothing if the `rebroadcast` setting is off.
     fn rebroadcast_lost_payments(&self, to: ActorId, context: &mut Context<'_>) {
         if context.settings().rebroadcast && !self.lost_payments.is_empty() {
             context.rule("rebroadcast", || {
@@ -329,7 +333,7 @@ impl Miner {
             let Block { id, miner, total, .. } = **block;
             context.report_fact(Fact::Adds { height: id.height, miner, total });
         }
-        self.schedule_next_mined_block(context);
+        self.arm_mining_timer(context);
         self.settle_confirmed_orders(&self.shop.open_order_coins(), context);
     }
 
@@ -342,7 +346,8 @@ impl Miner {
         }
     }
 
-    /// Settles each order for `coins` whose coin has enough confirmations (section 11).
+    /// Answers each open order whose coin is in `coins` and has enough confirmations: the shop delivers if the coin was
+    /// paid to it, and declines otherwise (Nakamoto 2008, section 11).
     fn settle_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         let (me, depth, height) = (context.me(), context.settings().depth, self.chain.height());
         let deep = |coin: &Coin| {

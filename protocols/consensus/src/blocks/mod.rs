@@ -83,8 +83,9 @@ pub enum Actor {
 pub struct Durable {
     /// The node's main chain.
     pub blocks: ChunkedVec<Arc<Block>>,
-    /// The entries of the signed log. `head` is the last tree head that the node verified.
+    /// The payments in this node's copy of the signed log, oldest first.
     pub entries: ChunkedVec<Payment>,
+    /// The last signed tree head (the log's size and Merkle root) that the node verified, if any.
     pub head: Option<SignedTreeHead>,
     /// The coins for which the shop has delivered.
     pub delivered: Arc<SortedSet<Coin>>,
@@ -103,8 +104,10 @@ pub enum DiskRecord {
         entries: Arc<[Payment]>,
         head: Option<SignedTreeHead>,
     },
+    /// Records that the shop has delivered the goods that this coin paid for. Used with the signed log.
     Delivered(Coin),
-    /// Like `Delivered`, and adds the payment to the wallet.
+    /// Records that the shop has delivered the goods for this payment, and keeps the payment so that the shop can
+    /// resend it if it drops out of the blockchain.
     SaleRecorded(Payment),
 }
 
@@ -116,6 +119,7 @@ pub enum Timer {
     /// Fires periodically. The node announces its chain tip to a peer, or polls the log for new entries.
     #[named("status")]
     SyncWithPeers,
+    /// Fires when a buyer's pause between orders ends.
     Think,
     Retry,
     GiveUp,

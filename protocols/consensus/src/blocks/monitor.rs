@@ -3,7 +3,7 @@
 use super::Invariant::*;
 use super::confirmation::ReinclusionTracker;
 use super::miner::MAX_PAYMENTS_PER_BLOCK;
-use super::{Actor, Coin, Fact, Invariant, Miner, Payment, PaymentLedger, Settings};
+use super::{Actor, Coin, Fact, Miner, Payment, PaymentLedger, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
@@ -14,17 +14,18 @@ pub struct Monitor {
     settings: Arc<Settings>,
     /// The total work of each running node's chain.
     total_work_by_node: SortedMap<ActorId, u64>,
-    /// The total work that every chain must have by each deadline.
-    work_deadlines: DeadlineQueue<u64>,
-    /// The coins for which the shop has delivered, with the height of each payment's block.
-    delivery_heights: Arc<SortedMap<Coin, u64>>,
+    /// Deadlines for the nodes to catch up, each with the total proof of work that every running node's chain must have
+    /// by then. They are suspended during faults.
+    catch_up_deadlines: DeadlineQueue<u64>,
+    /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
+    sale_height_by_coin: Arc<SortedMap<Coin, u64>>,
     /// The payments for which the shop has delivered, by index in the log.
     sold_payment_by_log_index: Arc<SortedMap<u64, Payment>>,
-    /// What each reader of the log was shown.
-    shown_logs: SortedMap<ActorId, ChunkedVec<Payment>>,
+    /// The log entries that each witness, and the shop, has accepted from the operator.
+    log_by_reader: SortedMap<ActorId, ChunkedVec<Payment>>,
     /// The first payment that any reader was shown at each position of the log.
-    first_payment_by_index: ChunkedVec<Payment>,
-    reinclusion: ReinclusionTracker,
+    first_seen_log_entries: ChunkedVec<Payment>,
+    lost_payments: ReinclusionTracker,
     /// Whether the operator has deliberately forked its log.
     operator_equivocated: bool,
 }
@@ -34,12 +35,12 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         Self {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
-            work_deadlines: DeadlineQueue::default(),
-            delivery_heights: Arc::default(),
+            catch_up_deadlines: DeadlineQueue::default(),
+            sale_height_by_coin: Arc::default(),
             sold_payment_by_log_index: Arc::default(),
-            shown_logs: SortedMap::new(),
-            first_payment_by_index: ChunkedVec::new(),
-            reinclusion: ReinclusionTracker::default(),
+            log_by_reader: SortedMap::new(),
+            first_seen_log_entries: ChunkedVec::new(),
+            lost_payments: ReinclusionTracker::default(),
             operator_equivocated: false,
         }
     }
@@ -53,44 +54,44 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         report: &mut MonitorReport,
     ) {
         use MonitorEvent::{Crashed, Disturbed, Healed, Started};
-        if self.work_deadlines.is_suspended() && report.is_cluster_healthy() {
+        if self.catch_up_deadlines.is_suspended() && report.is_cluster_healthy() {
             self.on_faults_healed(at);
         }
         match (happening, state) {
             (Started, Some(Actor::Miner(miner))) => {
                 self.total_work_by_node.insert(id, miner.chain.total_work());
-                self.reinclusion.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
-                if !self.work_deadlines.is_suspended() {
+                self.lost_payments.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
+                if !self.catch_up_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
-            (Started, Some(Actor::Reader(reader))) if self.shown_logs.contains_key(&id) => {
-                self.shown_logs.insert(id, reader.history.entries().clone());
+            (Started, Some(Actor::Reader(reader))) if self.log_by_reader.contains_key(&id) => {
+                self.log_by_reader.insert(id, reader.history.entries().clone());
             }
             (Crashed, _) => {
                 self.total_work_by_node.remove(&id);
                 if id == self.settings.shop_id() {
-                    self.reinclusion.clear();
+                    self.lost_payments.clear();
                 }
             }
             (Healed, _) => self.on_faults_healed(at),
             (Disturbed, _) => {
-                self.work_deadlines.suspend();
-                self.reinclusion.set_cluster_healthy(false, at);
+                self.catch_up_deadlines.suspend();
+                self.lost_payments.set_cluster_healthy(false, at);
             }
             (MonitorEvent::Fact(fact), Some(Actor::Miner(miner))) => {
                 self.on_miner_fact(at, id, fact, miner, report)
             }
             (MonitorEvent::Fact(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
-                self.check_new_entries(id, reader.history.entries(), report);
+                self.check_new_log_entries(id, reader.history.entries(), report);
             }
-            (MonitorEvent::Fact(fact), _) => self.on_other_fact(fact, report),
+            (MonitorEvent::Fact(fact), _) => self.on_log_or_client_fact(fact, report),
             _ => {}
         }
     }
 
     fn looks_around(&self) -> bool {
-        self.work_deadlines.is_suspended()
+        self.catch_up_deadlines.is_suspended()
     }
 
     fn set(&mut self, settings: &Settings) {
@@ -98,7 +99,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.work_deadlines.earliest_deadline()
+        self.catch_up_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -118,13 +119,13 @@ impl Monitor {
         self.check_chain_convergence(at, report);
         match fact {
             Fact::Finds { height } => {
-                self.reinclusion.on_block_mined(*height, at, self.settings.max_propagation_time())
+                self.lost_payments.on_block_mined(*height, at, self.settings.max_propagation_time())
             }
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(id, *total);
                 if Some(*total) > max_work {
-                    self.work_deadlines.push(at + self.settings.max_propagation_time(), *total);
+                    self.catch_up_deadlines.push(at + self.settings.max_propagation_time(), *total);
                 }
                 if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
@@ -135,7 +136,7 @@ impl Monitor {
                 report.goal_reached(AbandonedBlockObserved);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.reinclusion.track_coins(delivered, &miner.chain, at);
+                self.lost_payments.track_coins(delivered, &miner.chain, at);
                 report.goal_reached_if(*count >= 6, SixBlockReorgObserved);
                 report.violation_if(has < had, ChainWorkNeverDecreases, || {
                     let blocks = pluralize(*count, "block");
@@ -155,7 +156,7 @@ impl Monitor {
             Fact::Returns { .. } => report.goal_reached(ReturnToMempoolObserved),
             Fact::MissedBlockWhilePaused => report.goal_reached(PausedMinerObserved),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.delivery_heights).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.sale_height_by_coin).insert(payment.coin, *at);
                 let is_unpaid =
                     miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
@@ -171,7 +172,7 @@ impl Monitor {
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let is_theft = |it: &&Payment| it.to != shop && self.delivery_heights.contains_key(&it.coin);
+        let is_theft = |it: &&Payment| it.to != shop && self.sale_height_by_coin.contains_key(&it.coin);
         let Some(taken) = block.payments.iter().find(is_theft) else { return };
         let buyer = taken.coin.owner;
         let recipient =
@@ -183,11 +184,14 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// A block that the shop follows must not leave out a payment that is overdue.
+    /// Reports a violation if the shop's block at `height` has spare room but omits a payment that a reorganisation
+    /// removed after delivery, and that every miner should have received again by now.
     fn check_overdue_payments(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        let Some(coin) = self.reinclusion.find_overdue_coin(&miner.chain, height, capacity) else { return };
+        let Some(coin) = self.lost_payments.find_overdue_coin(&miner.chain, height, capacity) else {
+            return;
+        };
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
         let sentence = format!(
             "the shop, {shop}, delivered goods to {buyer}, but the payment dropped out of the chain \
@@ -196,12 +200,13 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// Compares a reader's new entries with what other readers were shown, and with what the shop delivered for.
-    fn check_new_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
-        let known = self.shown_logs.insert(id, log.clone()).map_or(0, |before| before.len());
+    /// Records the entries that node `id` has newly accepted. Reports a violation if an honest operator showed another
+    /// node different entries, or if the witnesses contradict a payment for which the shop has delivered.
+    fn check_new_log_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
+        let known = self.log_by_reader.insert(id, log.clone()).map_or(0, |before| before.len());
         for (index, entry) in (known..).zip(log.range(known.min(log.len()), log.len())) {
-            match self.first_payment_by_index.get(index) {
-                None => self.first_payment_by_index.push(entry.clone()),
+            match self.first_seen_log_entries.get(index) {
+                None => self.first_seen_log_entries.push(entry.clone()),
                 Some(first) if first != entry && !self.operator_equivocated => {
                     let (number, one, other) = (index + 1, &first.text, &entry.text);
                     let sentence = format!(
@@ -211,16 +216,16 @@ impl Monitor {
                 }
                 Some(_) => {}
             }
-            self.check_sale_witnessed(index, report);
+            self.check_witnesses_back_sale(index, report);
         }
     }
 
-    fn on_other_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
+    fn on_log_or_client_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
                 Arc::make_mut(&mut self.sold_payment_by_log_index).insert(index, payment.clone());
-                self.check_sale_witnessed(index, report);
+                self.check_witnesses_back_sale(index, report);
             }
             Fact::Splits { .. } => self.operator_equivocated = true,
             Fact::Catches { size } if !self.operator_equivocated => {
@@ -234,10 +239,11 @@ impl Monitor {
         }
     }
 
-    /// If a witness sees another payment at this position than the shop delivered for, a majority must back the shop.
-    fn check_sale_witnessed(&self, index: u64, report: &mut MonitorReport) {
+    /// Reports a violation if the shop delivered goods for log entry `index` (from 0), a witness holds a different
+    /// payment there, and no majority of witnesses holds the shop's version.
+    fn check_witnesses_back_sale(&self, index: u64, report: &mut MonitorReport) {
         let Some(sold) = self.sold_payment_by_log_index.get(&index) else { return };
-        let seen = self.settings.witness_ids().filter_map(|id| self.shown_logs.get(&id)?.get(index));
+        let seen = self.settings.witness_ids().filter_map(|id| self.log_by_reader.get(&id)?.get(index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
             let (shop, payee) = (sold.to, other.to);
@@ -253,13 +259,13 @@ impl Monitor {
     // --- convergence ---
 
     fn on_faults_healed(&mut self, at: Time) {
-        self.reinclusion.set_cluster_healthy(true, at);
+        self.lost_payments.set_cluster_healthy(true, at);
         let max_work = self.total_work_by_node.values().max().copied().unwrap_or(0);
-        self.work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
+        self.catch_up_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
     }
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(total) = self.work_deadlines.pop_overdue(at) {
+        while let Some(total) = self.catch_up_deadlines.pop_overdue(at) {
             if let Some((id, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
                     "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"
@@ -273,6 +279,7 @@ impl Monitor {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::blocks::Invariant;
     use sim::Monitor as _;
 
     const SHOP: ActorId = ActorId::node(7);
@@ -309,7 +316,7 @@ mod tests {
             for (reader, coin) in [(2, 1), (3, coin)] {
                 let mut entries = ChunkedVec::new();
                 entries.push(payment(coin, SHOP));
-                monitor.check_new_entries(ActorId::node(reader), &entries, &mut report);
+                monitor.check_new_log_entries(ActorId::node(reader), &entries, &mut report);
             }
             let names: Vec<_> =
                 report.all_violations().map(|(place, _)| Invariant::ALL[place].name).collect();
@@ -327,7 +334,7 @@ mod tests {
             for index in 0..backers + dissenters {
                 let mut entries = ChunkedVec::new();
                 entries.push(payment(1, if index < backers { SHOP } else { ActorId::node(1) }));
-                monitor.shown_logs.insert(ActorId::node(2 + index), entries);
+                monitor.log_by_reader.insert(ActorId::node(2 + index), entries);
             }
             let mut report = MonitorReport::default();
             monitor.observe(Time::ZERO, SHOP, &MonitorEvent::Fact(&sold), None, &mut report);

@@ -6,7 +6,7 @@ use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off
 use sim::Parameters;
 use sim::names::DisplayNames;
 
-/// Settings and potholes that only a chain has.
+/// The names of the settings and potholes that have no effect when the ledger is a signed log.
 const BLOCKCHAIN_ONLY_SETTINGS: [&str; 10] = [
     "power",
     "block_time",
@@ -25,10 +25,9 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let potholes = set.potholes;
     let notes = match used.ledger {
         LedgerKind::SignedLog => {
-            let cause = format_enabled_potholes(&[
-                ("sign_before_fsync", potholes.sign_too_soon),
-                ("no_witnesses", potholes.nobody_compares),
-            ]);
+            let log_potholes =
+                [("sign_before_fsync", potholes.sign_too_soon), ("no_witnesses", potholes.nobody_compares)];
+            let cause = format_enabled_potholes(&log_potholes);
             let mut ignored = parameters.non_default_assignments();
             let is_for_chain = |(id, _): (&str, &str)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id);
             ignored.retain(|set| set.split_once('=').is_some_and(is_for_chain));

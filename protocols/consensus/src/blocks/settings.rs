@@ -164,8 +164,8 @@ impl Settings {
         self.status * (2 * u64::from(self.nodes + 3)) + self.latency_max * 8 + Span::millis(50)
     }
 
-    /// The time within which `count` blocks are mined, in all but about one run in ten billion.
-    fn time_to_mine(&self, block_count: u64) -> Span {
+    /// The time within which `block_count` blocks are mined, in all but about one run in ten billion.
+    fn max_time_to_mine(&self, block_count: u64) -> Span {
         self.block_time * (2 * block_count + 24)
     }
 
@@ -173,7 +173,7 @@ impl Settings {
     pub fn recovery_time_bound(&self) -> Span {
         let asked = self.timeout * 2 + self.think * 2 + self.max_propagation_time() * 2 + self.sync_max * 8;
         match self.ledger {
-            LedgerKind::Blockchain => asked + self.time_to_mine(self.depth + 1),
+            LedgerKind::Blockchain => asked + self.max_time_to_mine(self.depth + 1),
             LedgerKind::SignedLog => asked + self.latency_max * 12,
         }
     }
@@ -196,7 +196,8 @@ impl Settings {
         self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
 
-    /// Whether chaos may make a node Byzantine.
+    /// Whether random fault injection may make a node Byzantine: always with the signed log, and with a blockchain only
+    /// if the settings tolerate a double-spender or a pothole needs one.
     pub fn allows_byzantine_nodes(&self) -> bool {
         let allows_thief = self.potholes.need_double_spender() || self.tolerates_double_spender();
         self.ledger == LedgerKind::SignedLog || allows_thief

@@ -15,7 +15,7 @@ pub struct PurchaseOrder {
     pub payment: Payment,
     /// The buyer, which receives the response.
     pub by: ActorId,
-    /// The buyer's request number.
+    /// The number that the buyer gave its request. The shop's reply repeats it, so that the buyer can match the two.
     request_number: u64,
 }
 
@@ -23,7 +23,7 @@ pub struct PurchaseOrder {
 pub struct Shop {
     /// The open orders, by the coin that pays for each.
     pub orders: SortedMap<Coin, PurchaseOrder>,
-    /// The coins for which the shop has delivered.
+    /// The coins for which the shop has delivered goods, kept so that a retried order is not delivered twice.
     pub delivered: Arc<SortedSet<Coin>>,
     /// The most recent sales, oldest first.
     pub sold: VecDeque<Payment>,

@@ -1,4 +1,4 @@
-//! The lab's views: each node's chain or log in the inspector, and strips under the canvas for all ledgers and the shop's
+//! The lab's views: each node's chain or log in the inspector, and panels under the canvas for all ledgers and the shop's
 //! orders.
 
 use super::{
@@ -9,8 +9,8 @@ use crate::whiteboard_helpers;
 use sim::kit::inspector::*;
 use std::sync::Arc;
 
-/// The maximum number of cells in a row. The newest are shown.
-const MAX_CELLS_PER_ROW: u64 = 100;
+/// How many of each node's newest blocks or log entries the “Chains” and “Logs” panels show.
+const MAX_CELLS_PER_NODE: u64 = 100;
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (shop, buyers, all) =
@@ -95,12 +95,12 @@ fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
     }
 }
 
-// --- strips ---
+// --- state panels ---
 
 pub(super) fn state_strips(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePanel> {
     match cluster.settings.ledger {
-        LedgerKind::Blockchain => vec![chains_strip(cluster), orders_strip(cluster)],
-        LedgerKind::SignedLog => vec![payment_logs_strip(cluster), orders_strip(cluster)],
+        LedgerKind::Blockchain => vec![main_chains_panel(cluster), orders_table(cluster)],
+        LedgerKind::SignedLog => vec![payment_logs_panel(cluster), orders_table(cluster)],
     }
 }
 
@@ -116,8 +116,9 @@ fn common_prefix_height(one: &BlockTree, other: &BlockTree) -> u64 {
     (1..=one.height().min(other.height())).rfind(is_shared).unwrap_or(0)
 }
 
-/// The strip that shows each node's main chain. Blocks are coloured by branch, and the shop's branch has the first colour.
-fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+/// Builds the panel that shows each running node's main chain. Blocks are coloured by branch, and the shop's branch has
+/// the first colour.
+fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let (settings, none) = (cluster.settings, BlockTree::default());
     let shop = cluster.actor_state(settings.shop_id()).and_then(Actor::miner);
     let first =
@@ -132,7 +133,7 @@ fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             let id = chain.block_id_at_height(shared + 1);
             branch = 2 + whiteboard_helpers::index_or_push(&mut branches, id) as u64;
         }
-        let cells = chain.blocks_between(height.saturating_sub(MAX_CELLS_PER_ROW), height).map(|block| {
+        let cells = chain.blocks_between(height.saturating_sub(MAX_CELLS_PER_NODE), height).map(|block| {
             let column = block.id.height;
             let deep = column + settings.depth <= height + 1;
             let state = match column > miner.published_chain_height() {
@@ -154,14 +155,14 @@ fn chains_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     StatePanel::cells("Chains", legend, rows)
 }
 
-/// The strip that shows each node's copy of the log.
-fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+/// Builds the panel that shows each running node's copy of the log, and marks entries that differ from the shop's.
+fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let shop = cluster.running(Actor::reader).last().map(|(_, reader)| reader.history.entries());
     let rows = cluster.running(Actor::reader).map(|(actor, reader)| {
         let (entries, size) = (reader.history.entries(), reader.history.size());
         let confirmed = || reader.witness_confirmed_log_size(cluster.settings.witness_majority_size());
         let settled = if actor == cluster.settings.shop_id() { confirmed() } else { size };
-        let cells = (size.saturating_sub(MAX_CELLS_PER_ROW)..size).filter_map(|index| {
+        let cells = (size.saturating_sub(MAX_CELLS_PER_NODE)..size).filter_map(|index| {
             let entry = entries.get(index)?;
             let other = shop.and_then(|shop| shop.get(index)).is_some_and(|one| one != entry);
             let state = if index < settled { LogCellState::Committed } else { LogCellState::Durable };
@@ -175,11 +176,11 @@ fn payment_logs_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     StatePanel::cells("Logs", legend, rows)
 }
 
-/// The strip that shows the shop's open orders and most recent deliveries.
-fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+/// Builds the table of the shop's open orders and most recent deliveries.
+fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
-        let spend = state.and_then(|shop| spend_position_depth_payee(shop, payment));
+        let spend = state.and_then(|shop| find_spend_in_shop_ledger(shop, payment));
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
@@ -200,8 +201,9 @@ fn orders_strip(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     StatePanel::table("Orders", legend, ["buyer", "paid in block", "confirmations", "status"], rows)
 }
 
-/// Where the shop's ledger spends a payment's coin: the position, the number of confirmations and the payee.
-fn spend_position_depth_payee(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
+/// Looks up `payment`'s coin in the shop's ledger. Returns the block height or log position (from 1) at which it is
+/// spent, the number of confirmations, and the payee, or `None` if it is unspent.
+fn find_spend_in_shop_ledger(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         let (height, to) = chain.spend_height_and_payee(&payment.coin)?;
         return Some((height, chain.height() + 1 - height, to));

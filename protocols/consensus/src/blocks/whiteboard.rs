@@ -9,17 +9,19 @@ use crate::whiteboard_helpers::{empty_log_grid, explain_violation, last_log_posi
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// The most entries shown of each copy.
+/// The maximum number of entries that the diagram shows of each node's log.
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
-/// How far back from the end of the shortest copy a conflict is looked for, in entries.
-const MAX_CONFLICT_SCAN: u64 = 100;
+/// Limits the search for an entry on which the nodes' logs disagree to about this many entries on either side of the
+/// end of the shortest log, to keep drawing cheap.
+const FORK_SCAN_RADIUS: u64 = 100;
 
-/// A node's copy of the log, read from its disk if the node is down.
-struct LogReplica<'a> {
+/// One row of the log diagram: a node's copy of the log, read from its disk if the node is down.
+struct LogDiagramRow<'a> {
     id: ActorId,
     heading: DiagramItem,
     payments: &'a ChunkedVec<Payment>,
-    live: Option<(&'a SignedLogNode, &'a PaymentLog)>,
+    /// The node's state and the log that this row shows, or `None` if the node is down.
+    running_node: Option<(&'a SignedLogNode, &'a PaymentLog)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -31,14 +33,14 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
     for (id, reader, durable) in cluster.nodes_with_disks(Actor::reader) {
         let Some(reader) = reader else {
             let heading = DiagramItem::new(&cast.kind_name_and_id(id), Down).selecting(id);
-            copies.push(LogReplica { id, heading, payments: &durable.entries, live: None });
+            copies.push(LogDiagramRow { id, heading, payments: &durable.entries, running_node: None });
             continue;
         };
         let mut add = |name: &str, history| {
             let heading =
                 DiagramItem::new(name, if id == LOG_OPERATOR { Leader } else { Plain }).selecting(id);
-            let (payments, live) = (PaymentLog::entries(history), Some((reader, history)));
-            copies.push(LogReplica { id, heading, payments, live });
+            let (payments, running_node) = (PaymentLog::entries(history), Some((reader, history)));
+            copies.push(LogDiagramRow { id, heading, payments, running_node });
         };
         add(&cast.kind_name_and_id(id), &reader.history);
         if let Some(other) = &reader.forked_log_shown_to_victims {
@@ -50,17 +52,17 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
     Whiteboard { panels: vec![log, tree_heads_panel(cluster.settings, &copies)] }
 }
 
-/// Whether two copies have different entries at a position, counting from 1.
-fn conflict_at(copies: &[LogReplica<'_>], position: u64) -> bool {
+/// Whether any two copies of the log hold different payments at `position`, counting from 1.
+fn logs_differ_at(copies: &[LogDiagramRow<'_>], position: u64) -> bool {
     let mut entries = copies.iter().filter_map(|copy| copy.payments.get(position - 1));
     entries.next().is_some_and(|first| entries.any(|other| other != first))
 }
 
-fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
+fn log_entries_panel(settings: &Settings, copies: &[LogDiagramRow<'_>]) -> Panel {
     let sizes = copies.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let mut suspects = last_log_positions(last.min(shortest + MAX_CONFLICT_SCAN), 2 * MAX_CONFLICT_SCAN);
-    let conflict = suspects.find(|position| conflict_at(copies, *position));
+    let mut suspects = last_log_positions(last.min(shortest + FORK_SCAN_RADIUS), 2 * FORK_SCAN_RADIUS);
+    let conflict = suspects.find(|position| logs_differ_at(copies, *position));
     let focus = conflict.unwrap_or(last);
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
     let mut grid = empty_log_grid("entry", &columns, focus);
@@ -70,8 +72,8 @@ fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
             |node: &SignedLogNode| node.witness_confirmed_log_size(settings.witness_majority_size());
         let cell = |position: u64| {
             let payment = copy.payments.get(position - 1)?;
-            let style = match copy.live {
-                _ if conflict_at(copies, position) => {
+            let style = match copy.running_node {
+                _ if logs_differ_at(copies, position) => {
                     let shown_to_shop = copies.iter().rev().find_map(|copy| copy.payments.get(position - 1));
                     if shown_to_shop == Some(payment) { InTransition } else { Violation }
                 }
@@ -91,13 +93,13 @@ fn log_entries_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
     panel.with_note(&text, Violation)
 }
 
-fn tree_heads_panel(settings: &Settings, copies: &[LogReplica<'_>]) -> Panel {
+fn tree_heads_panel(settings: &Settings, copies: &[LogDiagramRow<'_>]) -> Panel {
     let mut grid = Grid::with_columns("", ["size", "Merkle root", "status"]);
     for copy in copies {
         let size = copy.payments.len();
-        let root = copy.live.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
+        let root = copy.running_node.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
         let root = root.map(|root| DiagramItem::new(&format!("{root:?}")[..8], Plain));
-        let status = match copy.live {
+        let status = match copy.running_node {
             None => DiagramItem::new("down", Down),
             Some((reader, _)) if reader.proof.is_some() => DiagramItem::new("saw conflict", Violation)
                 .tooltip("It holds two signed tree heads that contradict each other."),
