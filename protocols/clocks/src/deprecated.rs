@@ -13,6 +13,9 @@ macro_rules! aliases {
             Release => CommitWaitEnd;
             Ask => RequestLease;
             Lapse => LeaseExpiry;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
         }
     } };
     (board::client) => { sim::renamed! {
@@ -139,7 +142,14 @@ macro_rules! aliases {
         use Locking => DistributedLock;
         use list => shopping_list;
         use voter => redlock;
-        impl Timer { Expire => ServiceLeaseExpiry; Edit => EditFinished; Lease => ClientLeaseExpiry; }
+        impl Timer {
+            Expire => ServiceLeaseExpiry;
+            Edit => EditFinished;
+            Lease => ClientLeaseExpiry;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (lock::client) => { sim::renamed! {
         struct Wish => ListOperation;
@@ -256,7 +266,13 @@ macro_rules! aliases {
     } };
     (snapshot) => { sim::renamed! {
         use Moving => ChandyLamport;
-        impl Timer { Resend => Retransmit; Late => SendPostponedMarkers; }
+        impl Timer {
+            Resend => Retransmit;
+            Late => SendPostponedMarkers;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (snapshot::branch) => { sim::renamed! {
         struct Recording => LocalSnapshotRecording;

@@ -9,7 +9,13 @@ macro_rules! aliases {
         use history => merkle_log;
         use liar => byzantine;
         use reader => log_node;
-        impl Timer { Block => MiningFinished; Status => SyncWithPeers; }
+        impl Timer {
+            Block => MiningFinished;
+            Status => SyncWithPeers;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (blocks::block) => { sim::renamed! {
         const WORK: u64 => INITIAL_DIFFICULTY;
@@ -118,7 +124,14 @@ macro_rules! aliases {
             fn settle(&mut self, coin: Coin, answer: OrderOutcome, ledger_position: u64, unsynced: &mut UnsyncedWrites, context: &mut Context<'_>) => settle_order;
         }
     } };
-    (paxos) => { sim::renamed! { impl Timer { Propose => ProposerBackoff; } } };
+    (paxos) => { sim::renamed! {
+        impl Timer {
+            Propose => ProposerBackoff;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
+    } };
     (paxos::invariants) => { sim::renamed! {
         impl Invariant {
             OneValue => OneValueChosenPerSlot;
@@ -175,7 +188,13 @@ macro_rules! aliases {
         use lies => byzantine;
         use schemes => signature_schemes;
         use signed => signed_messages;
-        impl Timer { Suspect => ViewChange; Status => ReportStatus; }
+        impl Timer {
+            Suspect => ViewChange;
+            Status => ReportStatus;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (pbft::client) => { sim::renamed! {
         struct Asker => PbftClient;
@@ -331,7 +350,13 @@ macro_rules! aliases {
     } };
     (raft) => { sim::renamed! {
         use members => configuration;
-        impl Timer { Transfer => TransferTimeout; Operate => NextMembershipChange; }
+        impl Timer {
+            Transfer => TransferTimeout;
+            Operate => NextMembershipChange;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (raft::client) => { sim::renamed! { struct Asker => RaftClient; } };
     (raft::configuration) => { sim::renamed! {

@@ -7,7 +7,13 @@ macro_rules! aliases {
         use Write => DiskRecord;
         use belief => member_status;
         use silence => heartbeat_detector;
-        impl Timer { Period => ProtocolPeriod; Patience => PingTimeout; }
+        impl Timer {
+            Period => ProtocolPeriod;
+            Patience => PingTimeout;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (swim::fact) => { sim::renamed! { impl Fact { DiskFails => DiskErrorOccurred; GaveUp => ClientGaveUp; } } };
     (swim::heartbeat_detector) => { sim::renamed! {

@@ -115,13 +115,13 @@ fn old_news_revives_is_found_in_a_few_seeds() {
 
 #[test]
 fn conflicting_settings_get_a_note() {
-    let notes = |set: &[&str]| LAB.setting_notes(&parameters_with_overrides(&LAB, set));
+    let notes = |set: &[&str]| LAB.setting_warnings(&parameters_with_overrides(&LAB, set));
     assert!(
         notes(&[]).is_empty()
             && notes(&["nodes=3"]).is_empty()
             && notes(&["detector=phi", "phi=3"]).is_empty()
     );
-    assert!(LAB.setting_notes(&sim::Parameters::defaults_at_revision(LAB.parameters(), 1)).is_empty());
+    assert!(LAB.setting_warnings(&sim::Parameters::defaults_at_revision(LAB.parameters(), 1)).is_empty());
     for (set, expected) in [
         (&["detector=phi", "restart_at_one=on"][..], "uses detector=swim"),
         (&["phi=3", "silence=2s"], "ignores heartbeat_timeout, phi_threshold"),

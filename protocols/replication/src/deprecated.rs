@@ -6,7 +6,12 @@ macro_rules! aliases {
     (chain) => { sim::renamed! {
         use history => write_log;
         use Chain => ChainLab;
-        impl Timer { Beat => Heartbeat; }
+        impl Timer {
+            Beat => Heartbeat;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (chain::config) => { sim::renamed! {
         struct Config => ChainConfig;
@@ -103,7 +108,14 @@ macro_rules! aliases {
     } };
     (derived) => { sim::renamed! {
         use Derived => DerivedDataLab;
-        impl Timer { Poll => PollStoreForChanges; Embed => EmbedNextDocument; Again => RetryCacheLookup; }
+        impl Timer {
+            Poll => PollStoreForChanges;
+            Embed => EmbedNextDocument;
+            Again => RetryCacheLookup;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (derived::assistant) => { sim::renamed! {
         struct Vectors => EmbeddingIndex;
@@ -208,7 +220,12 @@ macro_rules! aliases {
     } };
     (documents) => { sim::renamed! {
         use Documents => DocumentsLab;
-        impl Timer { Beat => AntiEntropy; }
+        impl Timer {
+            Beat => AntiEntropy;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (documents::change) => { sim::renamed! {
         const MOST_DEVICES: usize => MAX_DEVICES;
@@ -316,7 +333,13 @@ macro_rules! aliases {
         use pbs => staleness_model;
         use tree => merkle_tree;
         use Dynamo => DynamoLab;
-        impl Timer { Compare => AntiEntropy; Lag => ReadBackOwnWrite; }
+        impl Timer {
+            Compare => AntiEntropy;
+            Lag => ReadBackOwnWrite;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (dynamo::client) => { sim::renamed! {
         use What => ClientOperation;
@@ -493,6 +516,9 @@ macro_rules! aliases {
             Session => CheckBrokerSessions;
             Late => CheckLagAndTimeouts;
             Checkpoint => CheckpointWatermarks;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
         }
     } };
     (log::broker) => { sim::renamed! {
@@ -625,7 +651,12 @@ macro_rules! aliases {
     } };
     (regions) => { sim::renamed! {
         use Regions => MultiRegionLab;
-        impl Timer { Beat => Heartbeat; }
+        impl Timer {
+            Beat => Heartbeat;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (regions::durable) => { sim::renamed! {
         use Write => DiskRecord;

@@ -5,7 +5,7 @@ use sim::Lab;
 use tests::run_helpers::parameters_with_overrides;
 
 fn notes(lab: &dyn Lab, set: &str) -> Vec<String> {
-    lab.setting_notes(&parameters_with_overrides(lab, &set.split_whitespace().collect::<Vec<_>>()))
+    lab.setting_warnings(&parameters_with_overrides(lab, &set.split_whitespace().collect::<Vec<_>>()))
 }
 
 /// Asserts that each list of assignments gets one note, which quotes all of them by their aliases.

@@ -309,7 +309,13 @@ macro_rules! aliases {
         use Jobs => JobsLab;
         use program => workflow;
         use tool => external_service;
-        impl Timer { Beat => Heartbeat; Rise => WorkerRestart; }
+        impl Timer {
+            Beat => Heartbeat;
+            Rise => WorkerRestart;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (jobs::client) => { sim::renamed! {
         impl JobsClientRequest { Order => PlaceOrder; }
@@ -431,7 +437,14 @@ macro_rules! aliases {
             fn meter(&self) -> Option<&UtilisationMeter> => utilisation_meter;
             fn books(&self) -> Option<&ShopState> => shop_state;
         }
-        impl Timer { Go => ProcessBatch; Beat => Heartbeat; Second => UtilisationTick; }
+        impl Timer {
+            Go => ProcessBatch;
+            Beat => Heartbeat;
+            Second => UtilisationTick;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (scale::fact) => { sim::renamed! { impl NodeRole { Front => FrontEnd; fn role(self) -> Role => display_role; } } };
     (scale::front_end) => { sim::renamed! {

@@ -14,7 +14,7 @@ use sim::{ActorId, Parameters};
 pub fn setting_warnings(run: &Run) -> Vec<String> {
     let names = run.lab().names();
     let of = |parameters: &Parameters| {
-        let own = run.lab().setting_notes(parameters);
+        let own = run.lab().setting_warnings(parameters);
         // A lab's own note on a range says more than the general one.
         let mut notes = inverted_range_warnings(names, parameters);
         notes.retain(|(ids, _)| !own.iter().any(|note| ids.iter().all(|id| note.contains(id))));

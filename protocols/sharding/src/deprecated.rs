@@ -13,6 +13,9 @@ macro_rules! aliases {
             Ask => RenewLease;
             Patience => LookupTimeout;
             Expire => LeaseExpiry;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
         }
     } };
     (index::console) => { sim::renamed! {
@@ -87,7 +90,13 @@ macro_rules! aliases {
         use Sharding => ShardingLab;
         use keeper => metadata_service;
         use map => shard_map;
-        impl Timer { Drive => AdvanceReconfigurations; Window => LoadWindowEnd; }
+        impl Timer {
+            Drive => AdvanceReconfigurations;
+            Window => LoadWindowEnd;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (store::client) => { sim::renamed! {
         struct Memory => ClientState;

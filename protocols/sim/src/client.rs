@@ -44,7 +44,7 @@ pub struct RequestPacing {
 }
 
 /// Defines [`Requests::TIMERS`] and [`Requests::pace`] inside an `impl` block, for a lab that uses the usual names: the
-/// timers `Think`, `Retry` and `GiveUp`, and the [common settings](crate::kit::common) `load`, `think` and `give_up`.
+/// timers `ClientNextRequest`, `ClientRetry` and `ClientGiveUp`, and the [common settings](crate::kit::common) `load`, `think` and `give_up`.
 ///
 /// Write `sim::default_pacing!(Timer, Settings);`. If `load` is not a switch, add a function that says whether it is on:
 /// `sim::default_pacing!(Timer, Settings, |settings| settings.load != Load::Off);`.
@@ -55,9 +55,9 @@ macro_rules! default_pacing {
     };
     ($timer:ty, $settings:ty, $has_load:expr) => {
         const TIMERS: $crate::client::ClientTimers<$timer> = $crate::client::ClientTimers {
-            think: <$timer>::Think,
-            retry: <$timer>::Retry,
-            give_up: <$timer>::GiveUp,
+            think: <$timer>::ClientNextRequest,
+            retry: <$timer>::ClientRetry,
+            give_up: <$timer>::ClientGiveUp,
         };
 
         fn pace(settings: &$settings) -> $crate::client::RequestPacing {

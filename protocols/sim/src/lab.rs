@@ -199,8 +199,8 @@ pub trait Lab: Sync + Send {
     fn claims(&self, parameters: &Parameters) -> Vec<GuaranteeClaim>;
     /// The faults that can be injected at random.
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass>;
-    /// Notes on settings that contradict each other or are overruled; see [`Protocol::setting_notes`].
-    fn setting_notes(&self, _parameters: &Parameters) -> Vec<String> {
+    /// Notes on settings that contradict each other or are overruled; see [`Protocol::setting_warnings`].
+    fn setting_warnings(&self, _parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
     /// The replica groups in which a write needs a quorum; see [`Protocol::write_quorums`].
@@ -352,8 +352,8 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass> {
         P::faults(parameters)
     }
-    fn setting_notes(&self, parameters: &Parameters) -> Vec<String> {
-        P::setting_notes(parameters)
+    fn setting_warnings(&self, parameters: &Parameters) -> Vec<String> {
+        P::setting_warnings(parameters)
     }
     fn unsupported_request(&self, parameters: &Parameters, verb: &str, words: &[Arc<str>]) -> Option<String> {
         P::unsupported_request(&P::settings(parameters), verb, words)

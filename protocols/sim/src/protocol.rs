@@ -205,7 +205,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn faults(parameters: &Parameters) -> Vec<FaultClass>;
     /// Notes on settings that contradict each other or are overruled: one sentence per conflict, which names the settings'
     /// IDs and says what the run does instead. Such settings are never refused, because released links may contain them.
-    fn setting_notes(_parameters: &Parameters) -> Vec<String> {
+    fn setting_warnings(_parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
     /// The data model that the history is checked against with these parameters.

@@ -12,6 +12,9 @@ macro_rules! aliases {
             Look => CheckWorkerLiveness;
             Piece => WriteNextCheckpointPart;
             Next => StartNextStep;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
         }
     } };
     (descent::gradient_sum) => { sim::renamed! {

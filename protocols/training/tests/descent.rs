@@ -89,7 +89,7 @@ fn losing_a_checkpoint_before_its_reply_arrives_is_a_violation() {
 
 #[test]
 fn conflicting_settings_get_a_note() {
-    let notes = |set: &[&str]| LAB.setting_notes(&parameters_with_overrides(&LAB, set));
+    let notes = |set: &[&str]| LAB.setting_warnings(&parameters_with_overrides(&LAB, set));
     assert!(notes(&[]).is_empty() && notes(&["bandwidth=5", "gradient_size=1"]).is_empty());
     for (set, expected) in [
         (&["samples=10"][..], "batch is larger than samples"),

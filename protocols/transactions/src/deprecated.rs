@@ -115,7 +115,12 @@ macro_rules! aliases {
     } };
     (percolator) => { sim::renamed! {
         use stamp => timestamp;
-        impl Timer { Again => ResendOrRetry; }
+        impl Timer {
+            Again => ResendOrRetry;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (percolator::invariants) => { sim::renamed! {
         impl Invariant {
@@ -194,7 +199,13 @@ macro_rules! aliases {
     } };
     (saga) => { sim::renamed! {
         impl Actor { fn log(&self) -> Option<(&SagaLog, u64)> => log_and_durable_count; }
-        impl Timer { Relay => OutboxResend; Patience => SagaDeadline; }
+        impl Timer {
+            Relay => OutboxResend;
+            Patience => SagaDeadline;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (saga::invariants) => { sim::renamed! {
         impl Invariant {
@@ -285,7 +296,14 @@ macro_rules! aliases {
     (spanner) => { sim::renamed! {
         use base => replica_core;
         use manager => transaction_manager;
-        impl Timer { Stand => ElectionTimeout; Beat => Heartbeat; Pass => CommitWaitOrReadDue; }
+        impl Timer {
+            Stand => ElectionTimeout;
+            Beat => Heartbeat;
+            Pass => CommitWaitOrReadDue;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
+        }
     } };
     (spanner::groups) => { sim::renamed! {
         struct Groups => GroupLayout;
@@ -411,6 +429,9 @@ macro_rules! aliases {
             Resend => ResendCommit;
             Ask => InquireOutcome;
             Idle => PrepareTimeout;
+            Think => ClientNextRequest;
+            Retry => ClientRetry;
+            GiveUp => ClientGiveUp;
         }
     } };
     (two_phase::coordinator) => { sim::renamed! {

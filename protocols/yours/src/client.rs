@@ -158,8 +158,11 @@ impl Requests for WorkloadClient {
     type Protocol = LearnerProtocol;
     type Request = PlannedRequest;
 
-    const TIMERS: ClientTimers<Timer> =
-        ClientTimers { think: Timer::Think, retry: Timer::Retry, give_up: Timer::GiveUp };
+    const TIMERS: ClientTimers<Timer> = ClientTimers {
+        think: Timer::ClientNextRequest,
+        retry: Timer::ClientRetry,
+        give_up: Timer::ClientGiveUp,
+    };
 
     fn pace(settings: &Settings) -> RequestPacing {
         RequestPacing { think: settings.load.then_some(settings.think), give_up: settings.timeout }

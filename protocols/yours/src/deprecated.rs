@@ -12,6 +12,7 @@ macro_rules! aliases {
         use Disk => JsonDisk;
         struct Write => JsonDiskWrite;
         use turn => host_api;
+        impl Timer { Think => ClientNextRequest; Retry => ClientRetry; GiveUp => ClientGiveUp; }
     } };
     (host_api) => { sim::renamed! {
         use Deed => SideEffect;

@@ -50,7 +50,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 }
 
 /// Warns about nodes that no client checks.
-pub(super) fn setting_notes(settings: &Settings) -> Vec<String> {
+pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
     let (nodes, clients) = (settings.nodes, settings.total_clients());
     let or_readers =
         if settings.workload.workload().has_final_reads() { " or read_all_nodes=on" } else { "" };

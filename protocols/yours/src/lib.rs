@@ -98,9 +98,12 @@ pub enum Timer {
     /// A timer set by the learner's program.
     #[shown]
     Own(u16),
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(
@@ -117,8 +120,8 @@ impl Protocol for LearnerProtocol {
 
     const COMPARE: Option<sim::compare::NodeComparator<Actor>> = Some(compare::compare_node_states);
 
-    fn setting_notes(parameters: &Parameters) -> Vec<String> {
-        lab::setting_notes(&Settings::read(parameters))
+    fn setting_warnings(parameters: &Parameters) -> Vec<String> {
+        lab::setting_warnings(&Settings::read(parameters))
     }
 
     fn model(parameters: &Parameters) -> &'static str {

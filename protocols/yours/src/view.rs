@@ -68,7 +68,7 @@ fn describe_node(node: &Node, disk: &Storage, view: &mut ActorView) {
 }
 
 /// Returns a table with one row per node and one column per state field.
-pub(super) fn state_strips(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, LearnerProtocol>) -> Vec<StatePanel> {
     let nodes = cluster.actors.iter().filter(|(id, ..)| id.is_node());
     let states = nodes.map(|(id, actor, _)| (*id, actor.and_then(|it| it.node()?.state.0.as_map())));
     let mut names: BTreeSet<Arc<str>> = BTreeSet::new();

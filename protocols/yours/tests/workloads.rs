@@ -115,7 +115,7 @@ fn runs_of_earlier_revisions_have_no_read_only_clients() {
     let with_one_client = |revision| {
         let mut parameters = Parameters::defaults_at_revision(LAB.parameters(), revision);
         parameters.assign("clients=1").unwrap();
-        (LAB.population(&parameters).clients, LAB.setting_notes(&parameters).len())
+        (LAB.population(&parameters).clients, LAB.setting_warnings(&parameters).len())
     };
     assert_eq!([2, 3].map(with_one_client), [(1, 1), (3, 0)]);
 }

@@ -185,7 +185,7 @@ fn redirect(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<
         // Select the server before the holder, because the retry advances to the next one.
         open.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
     }
-    context.set_timer(Timer::Retry, Span(context.settings().timeout.0 / 8 + 1));
+    context.set_timer(Timer::ClientRetry, Span(context.settings().timeout.0 / 8 + 1));
 }
 
 /// The command that would issue the same operation. It names the server that responded, because that choice

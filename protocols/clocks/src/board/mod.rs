@@ -106,9 +106,12 @@ pub enum Timer {
     #[shown]
     #[named("lapse")]
     LeaseExpiry,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(standard_layout, nodes = 1 + settings.servers, roles = ["holder"], parse_verb = BoardClient::read)]

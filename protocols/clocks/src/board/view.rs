@@ -71,8 +71,8 @@ fn describe_client(client: &Client<BoardClient>, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MessageBoard>) -> Vec<StatePanel> {
-    vec![message_board_strip(cluster), clock_offsets_strip(cluster), clock_readings_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, MessageBoard>) -> Vec<StatePanel> {
+    vec![message_board_panel(cluster), clock_offsets_panel(cluster), clock_readings_panel(cluster)]
 }
 
 /// The servers that are up, each with its wall-clock reading and TrueTime interval.
@@ -89,7 +89,7 @@ pub(super) fn running_server_clocks<'a>(
 }
 
 /// A strip that plots each clock's offset from true time.
-fn clock_offsets_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
+fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let offset = |time| signed_nanos_between(time, cluster.now);
     let mark = |time, name: &str, tone| ClockReading { at: offset(time), name: name.into(), tone };
     let mut rows = Vec::new();
@@ -119,7 +119,7 @@ pub(super) fn describe_offset(nanos: i64) -> String {
 }
 
 /// A table of each server's current clock readings.
-fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
+fn clock_readings_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let rows = running_server_clocks(cluster).map(|(actor, server, reading, time)| {
         let (lamport, vector, hybrid) = server.logical_clocks();
         let doubt = time.map_or(TableEntry::new("not synced").emphasised(Emphasis::Faint), |time| {
@@ -141,7 +141,7 @@ fn clock_readings_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
 
 /// A table of the newest published posts in the board's order, with their timestamps. A timestamp that
 /// contradicts happens-before is highlighted.
-fn message_board_strip(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
+fn message_board_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let shelves = running_server_clocks(cluster).flat_map(|(_, server, ..)| server.posts_by_origin());
     let mut posts = SortedMap::new();
     for post in shelves.flat_map(|shelf| shelf.iter().rev().take(MAX_SHOWN_POSTS)) {

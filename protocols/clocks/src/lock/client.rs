@@ -135,7 +135,7 @@ impl LockClient {
     /// Starts over, and sets the retry timer to the backoff.
     fn retry_after_backoff(&mut self, reason: &str, context: &mut Context<'_>) {
         let pause = self.back_off(reason, context);
-        context.set_timer(Timer::Retry, pause);
+        context.set_timer(Timer::ClientRetry, pause);
     }
 
     /// Releases the lock in order to try again. Returns a random backoff.
@@ -161,7 +161,7 @@ impl LockClient {
         });
         context.report_fact(Fact::Checked { left });
         (self.list, self.step) = (list, EditingList);
-        context.cancel_timer(Timer::Retry);
+        context.cancel_timer(Timer::ClientRetry);
         context.set_timer(Timer::EditFinished, context.settings().edit);
     }
 }

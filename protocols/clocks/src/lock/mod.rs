@@ -85,9 +85,12 @@ pub enum Timer {
     #[shown]
     #[named("lease")]
     ClientLeaseExpiry,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

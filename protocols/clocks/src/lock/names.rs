@@ -5,10 +5,10 @@ use std::borrow::Cow;
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
 pub(super) fn modernize_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).current_wording(text)
+    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("lock", "Lock algorithm"),
     Name::setting("store", "Token checks at the store"),

@@ -1,12 +1,12 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{LockAlgorithm, Settings, StoreTokenCheck};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Parameters, Span};
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, edit, ttl, lock_delay, .. } = settings;
     let needing_the_service = [
@@ -24,7 +24,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     };
     let mut notes = Vec::new();
     if let Some((planted_bug, _)) = needing_the_service.iter().find(|(_, on)| *on) {
-        let planted_bug = DisplayNames::new(NAMES).alias_or_id(NameKind::Setting, planted_bug);
+        let planted_bug = DisplayNames::new(DISPLAY_NAMES).alias_or_id(NameKind::Setting, planted_bug);
         if asked.lock != settings.lock {
             notes.push(format!("{planted_bug}=on overrides lock=redlock, so the run uses lock=service."));
         }

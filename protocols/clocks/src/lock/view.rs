@@ -90,8 +90,8 @@ fn phase_label(step: ClientPhase) -> &'static str {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DistributedLock>) -> Vec<StatePanel> {
-    vec![lock_holders_strip(cluster), list_copies_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, DistributedLock>) -> Vec<StatePanel> {
+    vec![lock_holders_panel(cluster), list_copies_panel(cluster)]
 }
 
 /// Formats the time remaining until `until`, or returns `None` if it has passed.
@@ -103,7 +103,7 @@ fn format_time_left(until: Time, now: Time) -> Option<String> {
 
 /// A table of the lock holder according to each lock node, and of the clients that believe they hold the
 /// lock.
-fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
+fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let free = || [TableEntry::new("free").emphasised(Faint), TableEntry::default()];
     let newest = cluster.running(Actor::service).find_map(|(_, service)| service.current_grant());
     let rows = cluster.actors.iter().filter_map(|(id, actor, _)| {
@@ -151,7 +151,7 @@ fn lock_holders_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
 }
 
 /// A table of the stored list and the copies that are about to replace it.
-fn list_copies_strip(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
+fn list_copies_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let cell = |list: &ShoppingList, day| {
         let line = list.get(day);

@@ -72,9 +72,12 @@ pub enum Timer {
     /// Sends the markers that the `late_markers` bug postponed.
     #[named("late")]
     SendPostponedMarkers,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 // The network delivers datagrams. FIFO order comes from the channels' sequence numbers and acknowledgements.

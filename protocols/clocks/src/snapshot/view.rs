@@ -41,12 +41,12 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ChandyLamport>) -> Vec<StatePanel> {
-    vec![balances_strip(cluster), total_money_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, ChandyLamport>) -> Vec<StatePanel> {
+    vec![balances_panel(cluster), total_money_panel(cluster)]
 }
 
 /// A table of the current balances, with a further column for each snapshot.
-fn balances_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
+fn balances_panel(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     let branches = || cluster.running(Actor::branch).map(|(_, branch)| branch);
     let taken: Vec<_> = branches().filter_map(|branch| branch.taken.as_ref()).collect();
     let running: Vec<_> = branches().filter_map(|branch| branch.running.as_ref()).collect();
@@ -76,7 +76,7 @@ fn recorded_state_cell((account, in_flight): (u64, u64)) -> TableEntry {
 
 /// Gauges for the money currently in accounts and in flight, and for the total of each node's latest
 /// snapshot.
-fn total_money_strip(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
+fn total_money_panel(cluster: &Cluster<'_, ChandyLamport>) -> StatePanel {
     let total = cluster.settings.total_money();
     let gauge = |name: &str, coins: u64, (accounts, in_flight): (u64, u64)| {
         let detail = format!("{accounts} in accounts, {in_flight} in flight");

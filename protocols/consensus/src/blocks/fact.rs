@@ -1,7 +1,7 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
 use super::Payment;
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -90,7 +90,7 @@ pub enum Fact {
     Asked { text: Arc<str> },
     #[says("{me} retries its order for {text}")]
     Retried { text: Arc<str> },
-    #[says("{me} receives the response “{}” to its order for {text}", DisplayNames::new(NAMES).current_wording(answer))]
+    #[says("{me} receives the response “{}” to its order for {text}", DisplayNames::new(DISPLAY_NAMES).current_wording(answer))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its order for {text}")]
@@ -114,7 +114,7 @@ fn less_or_more_work_word(new_work: u64, old_work: u64) -> &'static str {
 
 /// A role's title with its article: "a miner", "the shop".
 fn role_title_with_article(role: Role) -> String {
-    let title = DisplayNames::new(NAMES).title(NameKind::Role, role.label);
+    let title = DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, role.label);
     let is_unique = role == SHOP_ROLE || role == LOG_OPERATOR_ROLE;
     if is_unique { format!("the {title}") } else { sim::kit::with_indefinite_article(&title) }
 }

@@ -120,9 +120,12 @@ pub enum Timer {
     #[named("status")]
     SyncWithPeers,
     /// Fires when a buyer's pause between orders ends.
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

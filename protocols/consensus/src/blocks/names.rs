@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("ledger", "Ledger type"),
     Name::choice("ledger=chain", "Proof-of-work chain"),
     Name::choice("ledger=log", "Signed log"),

@@ -1,6 +1,6 @@
 //! Notes on settings that other settings override, or that the chosen ledger ignores.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{LedgerKind, Settings};
 use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, overrides_note};
 use sim::Parameters;
@@ -20,7 +20,7 @@ const BLOCKCHAIN_ONLY_SETTINGS: [&str; 10] = [
     "neighbours_who_call",
 ];
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let potholes = set.potholes;
     let notes = match used.ledger {
@@ -31,8 +31,10 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
             let mut ignored = parameters.non_default_assignments();
             let is_for_chain = |(id, _): (&str, &str)| BLOCKCHAIN_ONLY_SETTINGS.contains(&id);
             ignored.retain(|set| set.split_once('=').is_some_and(is_for_chain));
-            let ignored: Vec<String> =
-                ignored.iter().map(|set| DisplayNames::new(NAMES).assignment_with_aliases(set)).collect();
+            let ignored: Vec<String> = ignored
+                .iter()
+                .map(|set| DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(set))
+                .collect();
             vec![
                 overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())]),
                 (!ignored.is_empty())

@@ -97,7 +97,7 @@ fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
 
 // --- state panels ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePanel> {
     match cluster.settings.ledger {
         LedgerKind::Blockchain => vec![main_chains_panel(cluster), orders_table(cluster)],
         LedgerKind::SignedLog => vec![payment_logs_panel(cluster), orders_table(cluster)],

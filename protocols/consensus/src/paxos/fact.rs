@@ -1,6 +1,6 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{Ballot, Slot, SlotValue};
 use sim::kit::quote_result;
 use sim::names::DisplayNames;
@@ -60,7 +60,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(NAMES).current_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]

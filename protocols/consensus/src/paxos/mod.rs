@@ -76,9 +76,12 @@ pub enum Timer {
     ProposerBackoff,
     /// Fires periodically at a proposer, which sends heartbeats and resends unanswered messages.
     Heartbeat,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -3,7 +3,7 @@
 use crate::names::with_store_names;
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = with_store_names![
+pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("patience", "Proposer backoff").with_alias("backoff"),
     Name::setting("heartbeat", "Heartbeat interval"),
     Name::switch("thrifty", "Thrifty quorums", "Contact every acceptor", "Contact only a majority"),

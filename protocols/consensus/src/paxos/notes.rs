@@ -4,7 +4,7 @@ use super::Settings;
 use crate::overrides::*;
 use sim::Parameters;
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let potholes = format_enabled_potholes(&[
         ("accept_without_promise", set.potholes.last_overwrites),

@@ -75,7 +75,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
 }
 
 /// The strip that shows each node's slots, one row per node.
-pub(super) fn state_strips(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel> {
     let rows = cluster.nodes_with_disks(Actor::server).map(|(actor, server, durable)| {
         let (disk, applied) =
             server.map_or((durable, Slot(0)), |paxos| (&paxos.durable_state, paxos.last_applied_slot));

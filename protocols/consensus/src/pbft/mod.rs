@@ -89,9 +89,12 @@ pub enum Timer {
     /// Fires when a replica that is missing messages should report its status.
     #[named("status")]
     ReportStatus,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

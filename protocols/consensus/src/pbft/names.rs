@@ -3,7 +3,7 @@
 use crate::names::with_store_names;
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = with_store_names![
+pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("f", "Faults tolerated (f)").with_equivalent("PBFT paper: f"),
     Name::setting("patience", "View-change timeout")
         .with_alias("view_change_timeout")

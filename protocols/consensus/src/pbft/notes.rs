@@ -4,7 +4,7 @@ use super::Settings;
 use crate::overrides::{format_enabled_potholes, format_if_changed, format_span_if_changed, overrides_note};
 use sim::Parameters;
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let potholes = set.potholes;
     let busy_clients = format_enabled_potholes(&[

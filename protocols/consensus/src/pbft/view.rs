@@ -123,7 +123,7 @@ impl RequestLabels {
     }
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let labels = RequestLabels::from_cluster(cluster);
     let members = cluster.nodes_with_disks(Actor::replica).filter(|(id, ..)| cluster.settings.is_member(*id));
     let rows = members.map(|(id, replica, disk)| request_row(id, disk, replica, &labels));
@@ -135,11 +135,11 @@ pub(super) fn state_strips(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let votes = vote_rows(cluster, &labels);
     let said = StatePanel::table("Who says what", legend, cluster.settings.replica_ids(), votes);
     let has_queues = cluster.settings.link > 0 || !cluster.backlog.is_empty();
-    has_queues.then(|| send_queues_strip(cluster)).into_iter().chain([requests, said]).collect()
+    has_queues.then(|| send_queues_panel(cluster)).into_iter().chain([requests, said]).collect()
 }
 
 /// The strip that shows the bytes queued on each link between replicas.
-fn send_queues_strip(cluster: &Cluster<'_, Pbft>) -> StatePanel {
+fn send_queues_panel(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     let members = || cluster.settings.replica_ids();
     let links = members().flat_map(|from| members().filter(move |to| *to != from).map(move |to| (from, to)));
     let bar = |(from, to): (ActorId, ActorId)| {

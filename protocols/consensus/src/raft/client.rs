@@ -29,7 +29,7 @@ impl RaftClient {
                 client.memory.leader = Some(leader);
                 client.redirect(leader, context);
             }
-            None => context.set_timer(Timer::Retry, context.settings().heartbeat),
+            None => context.set_timer(Timer::ClientRetry, context.settings().heartbeat),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
 use sim::kit::quote_result;
@@ -157,7 +157,7 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(NAMES).current_wording(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// `node` is not the leader. `leader` is its hint, if it has one.
@@ -179,7 +179,7 @@ pub enum Fact {
 
 /// Describes a refused command, given the hashed reason: "cannot add n5, because …".
 pub(super) fn describe_refusal(reason: &str) -> String {
-    DisplayNames::new(NAMES).current_wording(reason).into_owned()
+    DisplayNames::new(DISPLAY_NAMES).current_wording(reason).into_owned()
 }
 
 /// Describes the response to a read, given the hashed text `REQUEST: VALUE`.

@@ -96,12 +96,15 @@ pub enum Timer {
     /// Fires if a leadership transfer takes too long.
     #[named("transfer")]
     TransferTimeout,
-    Think,
+    #[named("think")]
+    ClientNextRequest,
     /// Fires when the simulated operator should request the next membership change.
     #[named("operate")]
     NextMembershipChange,
-    Retry,
-    GiveUp,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

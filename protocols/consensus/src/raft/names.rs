@@ -3,7 +3,7 @@
 use crate::names::with_store_names;
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = with_store_names![
+pub(super) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("spares", "Spare nodes"),
     Name::setting("election_min", "Minimum election timeout").with_equivalent("etcd: --election-timeout"),
     Name::setting("election_max", "Maximum election timeout")

@@ -4,7 +4,7 @@ use super::{ReadMode, Settings};
 use crate::overrides::*;
 use sim::Parameters;
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let slow_entries = format_enabled_potholes(&[
         ("commit_old_terms", set.potholes.commit_old_terms),

@@ -112,7 +112,7 @@ fn describe_client(client: &Client<RaftClient>, view: &mut ActorView) {
 }
 
 /// The strip that shows the logs, one row per node.
-pub(super) fn state_strips(cluster: &Cluster<'_, RaftStore>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, RaftStore>) -> Vec<StatePanel> {
     let mut rows = Vec::new();
     for (id, raft, durable) in cluster.nodes_with_disks(Actor::server) {
         let spare = id.number() > cluster.settings.nodes;

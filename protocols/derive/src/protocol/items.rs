@@ -216,7 +216,11 @@ impl<'a> ProtocolItemGenerator<'a> {
         let latency = quote!(::sim::kit::LabSettings::sync_latency(settings));
         self.add_method("sync_latency", quote!((#settings) -> (::sim::Span, ::sim::Span)), latency);
 
-        self.add_forwarding_method("setting_notes", quote!((#parameters) -> Vec<String>), quote!(parameters));
+        self.add_forwarding_method(
+            "setting_warnings",
+            quote!((#parameters) -> Vec<String>),
+            quote!(parameters),
+        );
         self.add_forwarding_method("sites", quote!((#settings) -> ::sim::sites::Sites), quote!(settings));
         self.add_forwarding_method("cast", quote!((#settings) -> ::sim::roster::Roster), quote!(settings));
         self.add_forwarding_method(

@@ -102,9 +102,12 @@ pub enum Timer {
     /// The ping timeout. When it fires, the member probes indirectly.
     #[named("patience")]
     PingTimeout,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(standard_layout, without(arrangement), parse_verb = JobClient::read)]

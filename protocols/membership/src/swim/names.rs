@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("nodes", "Members"),
     Name::setting("detector", "Failure detector"),
     Name::choice("detector=swim", "SWIM"),

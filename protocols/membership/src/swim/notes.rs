@@ -1,6 +1,6 @@
 //! Notes on settings that other settings override, or that the chosen detector ignores.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{FailureDetector, Settings};
 use sim::Parameters;
 use sim::names::{DisplayNames, NameKind};
@@ -12,7 +12,7 @@ const DETECTOR_SPECIFIC_SETTINGS: [(FailureDetector, &[&str]); 3] = [
     (FailureDetector::PhiAccrual, &["phi", "acceptable_pause"]),
 ];
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (set, used) = (Settings::read(parameters), Settings::of(parameters));
     let is_changed = |id: &str| {
         // Runs from earlier revisions of the lab have its earlier defaults, which nobody chose.
@@ -26,7 +26,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     let unused = DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(reader, _)| *reader != used.detector);
     let ignored = unused.flat_map(|(_, ids)| *ids).filter(|id| is_changed(id));
     let ignored: Vec<_> =
-        ignored.map(|id| DisplayNames::new(NAMES).alias_or_id(NameKind::Setting, id)).collect();
+        ignored.map(|id| DisplayNames::new(DISPLAY_NAMES).alias_or_id(NameKind::Setting, id)).collect();
     let notes = [
         (set.detector != used.detector).then(|| {
             "reset_incarnation, stale_gossip_revives and ping_as_health_check are bugs in SWIM, so the run uses \

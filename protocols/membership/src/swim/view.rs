@@ -48,7 +48,7 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
 }
 
 /// A table with one row for each member's list and one column for each member listed.
-pub(super) fn state_strips(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
     let status_of = |actor, about| Some(cluster.actor_state(actor)?.member()?.status_of(about));
     // The most common status for each member. A tie goes to the healthier status.

@@ -71,7 +71,7 @@ pub enum Fact {
     #[matters]
     GaveUp { text: Arc<str> },
     /// A command had no effect.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).current_wording(reason))]
+    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::DISPLAY_NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
 }

@@ -81,9 +81,9 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_connections(&replicas, &[&replicas[..], &manager, &client_ids(settings.clients)].concat())
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let is_chain = settings.copies == Topology::Chain;
     if is_chain {
         let wait = "a chain always waits for every replica, so set topology=primary";

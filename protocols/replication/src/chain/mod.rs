@@ -96,9 +96,12 @@ pub enum Timer {
     /// The heartbeat tick. Servers send heartbeats and retransmit, and the manager checks for failed servers.
     #[named("beat")]
     Heartbeat,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 // The nodes are the servers plus the manager.
@@ -106,7 +109,7 @@ pub enum Timer {
     standard_layout,
     nodes = settings.nodes + 1,
     roles = ["head", "tail", "primary"],
-    setting_notes = lab::setting_notes
+    setting_warnings = lab::setting_warnings
 )]
 impl Protocol for ChainLab {
     type Durable = Durable;

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("nodes", "Replicas"),
     Name::setting("copies", "Replication topology").with_alias("topology"),

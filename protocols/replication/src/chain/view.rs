@@ -57,9 +57,9 @@ fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ChainLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, ChainLab>) -> Vec<StatePanel> {
     let order = servers_in_chain_order(cluster);
-    vec![logs_strip(cluster, &order), replication_lag_strip(cluster, &order)]
+    vec![logs_panel(cluster, &order), replication_lag_panel(cluster, &order)]
 }
 
 /// Returns the newest configuration that any node has, in memory or on disk.
@@ -89,7 +89,7 @@ pub(super) fn log_and_commit<'a>(
     Some(server.map_or((disk, disk.last_compacted().place), |it| (it.log(), it.commit_position())))
 }
 
-fn logs_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
+fn logs_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
     let row = |id: &ActorId| {
         let (history, committed) = log_and_commit(cluster, *id)?;
         Some(history.to_view_row(*id, committed, &cluster.disk(*id)?.history))
@@ -99,7 +99,7 @@ fn logs_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel 
     StatePanel::cells("Histories", legend, order.iter().filter_map(row))
 }
 
-fn replication_lag_strip(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
+fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
     let leader_log = order.first().and_then(|first| log_and_commit(cluster, *first));
     let leader_position = leader_log.map_or(0, |(history, _)| history.last_write_id().place);
     let row = |id: &ActorId| {

@@ -52,7 +52,9 @@ impl DocumentRequest {
     /// Returns `short_label` in the wording that users see. The two are separate because `short_label` goes into facts,
     /// so rewording it would change the trace hash.
     pub(super) fn display_label(&self) -> String {
-        sim::names::DisplayNames::new(super::names::NAMES).current_wording(&self.short_label()).into_owned()
+        sim::names::DisplayNames::new(super::names::DISPLAY_NAMES)
+            .current_wording(&self.short_label())
+            .into_owned()
     }
 }
 

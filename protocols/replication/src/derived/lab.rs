@@ -88,9 +88,9 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![client_ids(settings.clients), copies.map(node_id_of).to_vec(), vec![store]])
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
     let is_bounded = settings.fresh != Freshness::UnboundedStaleness;
     if !is_bounded {

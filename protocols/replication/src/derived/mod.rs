@@ -96,16 +96,19 @@ pub enum Timer {
     /// A client that was told to wait retries its cache lookup.
     #[named("again")]
     RetryCacheLookup,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(
     standard_layout,
     nodes = ServiceKind::ALL.len() as u16,
     roles = ["store", "cache", "index", "assistant"],
-    setting_notes = lab::setting_notes
+    setting_warnings = lab::setting_warnings
 )]
 impl Protocol for DerivedDataLab {
     type Durable = DurableState;

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("customers", "Tenants").with_alias("tenants"),
     Name::setting("documents", "Documents per tenant"),

@@ -81,7 +81,7 @@ pub(super) fn primary_row(cluster: &Nodes<'_>, document: DocumentId) -> Versione
 
 // --- state panels ---
 
-pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
     vec![documents_table(cluster), cached_answers_table(assistant)]
 }

@@ -70,9 +70,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     if !settings.potholes.forget_deletes_by_age {
         let behaviour = "a device keeps each tombstone until every device has received it";
         notes.note_if_overridden("forget_after", "forget_deletes_by_age", behaviour);

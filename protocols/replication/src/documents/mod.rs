@@ -87,15 +87,18 @@ pub enum Timer {
     /// A device garbage-collects tombstones and sends its version vector to the others.
     #[named("beat")]
     AntiEntropy,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(
     standard_layout,
     clients = settings.nodes,
-    setting_notes = lab::setting_notes,
+    setting_warnings = lab::setting_warnings,
     parse_verb = UserState::read,
     arrangement = view::canvas_layout
 )]

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use sim::names::{DisplayNames, Name};
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("nodes", "Devices"),
     Name::setting("beat", "Sync interval").with_alias("sync_interval"),
@@ -99,5 +99,5 @@ pub(super) const NAMES: &[Name] = &[
 
 /// The current wording of a hashed text.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).current_wording(text)
+    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

@@ -61,11 +61,11 @@ pub(super) fn device_replicas<'a>(
     devices.map(|(id, device, disk)| (id, device.map_or(disk, Device::replica)))
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DocumentsLab>) -> Vec<StatePanel> {
-    vec![lists_strip(cluster), tags_and_registers_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, DocumentsLab>) -> Vec<StatePanel> {
+    vec![lists_panel(cluster), tags_and_registers_panel(cluster)]
 }
 
-fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
+fn lists_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let row = |(id, replica): (ActorId, &Replica)| {
         let entry = |(of, item): (super::change::ChangeId, &super::list::ListItem)| {
             let text = &item.text;
@@ -87,7 +87,7 @@ fn lists_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     StatePanel::table("Lists", legend, 1..=longest, rows)
 }
 
-fn tags_and_registers_strip(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
+fn tags_and_registers_panel(cluster: &Cluster<'_, DocumentsLab>) -> StatePanel {
     let keys = device_replicas(cluster).flat_map(|(_, replica)| replica.document.map.keys());
     let keys: SortedSet<_> = keys.cloned().collect();
     let row = |(id, replica): (ActorId, &Replica)| {

@@ -230,7 +230,7 @@ impl Requests for ClientState {
             let Some(pending) = client.open_request_if_current(number, context) else { return };
             context.report_fact(Fact::Refused { text: pending.request.label().into(), node: from });
             // Some nodes may have stored the write, so it has not definitely failed. Retry on another node.
-            return context.set_timer(Timer::Retry, context.settings().patience);
+            return context.set_timer(Timer::ClientRetry, context.settings().patience);
         }
         let Some(pending) = client.take_request_if_current(number, context) else { return };
         let (text, key) = (pending.request.label().into(), Arc::clone(&pending.request.key));
@@ -263,8 +263,8 @@ fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, by: ActorId
     }
     // A probe skips its think time, and reads its write back after the probe delay.
     context.complete_operation(id, OperationOutcome::Ok, None, Some(by));
-    context.cancel_timer(Timer::Retry);
-    context.cancel_timer(Timer::GiveUp);
+    context.cancel_timer(Timer::ClientRetry);
+    context.cancel_timer(Timer::ClientGiveUp);
     context.set_timer(Timer::ReadBackOwnWrite, context.settings().lag);
 }
 

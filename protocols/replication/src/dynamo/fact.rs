@@ -68,7 +68,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::NAMES).current_wording(reason))]
+    #[says("{me} rejects the command: {}", DisplayNames::new(super::names::DISPLAY_NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]

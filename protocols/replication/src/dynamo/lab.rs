@@ -121,9 +121,9 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     Roster::default().with_kind("replica", ActorIcon::Database, &replicas)
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let effective = Settings::of(parameters);
     let node_count = settings.nodes + settings.spares;
     if settings.n > node_count {

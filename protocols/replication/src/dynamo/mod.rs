@@ -109,12 +109,15 @@ pub enum Timer {
     Patience(u64),
     /// The quorum timeout: a coordinator gives up on the request.
     Deadline(u64),
-    Think,
+    #[named("think")]
+    ClientNextRequest,
     /// A probing client reads back the value that it wrote.
     #[named("lag")]
     ReadBackOwnWrite,
-    Retry,
-    GiveUp,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(
@@ -123,7 +126,7 @@ pub enum Timer {
     spares = settings.spares,
     plots = lab::PLOTS,
     quiet = ["load=off"],
-    setting_notes = lab::setting_notes
+    setting_warnings = lab::setting_warnings
 )]
 impl Protocol for DynamoLab {
     type Durable = Durable;
@@ -191,6 +194,6 @@ mod tests {
             }
         }
         let last = Timer::unpack(8);
-        assert_eq!((last, last.pack(), last.name()), (Timer::GiveUp, 8, "give-up"));
+        assert_eq!((last, last.pack(), last.name()), (Timer::ClientGiveUp, 8, "give-up"));
     }
 }

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("spares", "Spare nodes"),
     Name::setting("n", "Replication factor (N)").with_equivalent("Cassandra: replication_factor"),

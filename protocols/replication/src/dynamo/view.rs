@@ -90,7 +90,7 @@ pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> H
     build_ring_view(&stores, ring, cluster.settings.n, &stored_keys(&stores))
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
     let (stores, ring) = (node_stores(cluster), merged_membership_ring(cluster));
     let (keys, copies) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \

@@ -251,7 +251,7 @@ fn on_error(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, cont
         _ => None,
     };
     let elsewhere = memory.retry_target.is_some_and(|retry_target| retry_target != from);
-    context.set_timer(Timer::Retry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
+    context.set_timer(Timer::ClientRetry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
 }
 
 /// Returns what a producer learns from the acknowledgement of a record.

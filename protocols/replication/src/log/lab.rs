@@ -68,9 +68,9 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     if consumers.is_empty() { cast } else { cast.with_group("consumer group", &consumers) }
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     if settings.min_insync > settings.brokers {
         notes.add_note(
             "{min_insync} exceeds {brokers}, so records with acks=all, transactions and offset commits are \

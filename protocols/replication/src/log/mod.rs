@@ -113,16 +113,19 @@ pub enum Timer {
     Work(u16),
     /// A consumer retries its pending request for this partition.
     Ask(u16),
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(
     standard_layout,
     nodes = settings.brokers + 1 + settings.consumers,
     roles = ["leader", "controller", "coordinator"],
-    setting_notes = lab::setting_notes
+    setting_warnings = lab::setting_warnings
 )]
 impl Protocol for KafkaLogLab {
     type Durable = Durable;

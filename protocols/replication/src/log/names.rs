@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use sim::names::{DisplayNames, Name};
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("brokers", "Brokers").with_equivalent("Kafka: default.replication.factor"),
     Name::setting("partitions", "Partitions").with_equivalent("Kafka: num.partitions"),
@@ -222,5 +222,9 @@ pub(super) const NAMES: &[Name] = &[
 
 /// The current wording of a hashed text. A single word may be a record's value, so it is left alone.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') { DisplayNames::new(NAMES).current_wording(text) } else { Cow::Borrowed(text) }
+    if text.contains(' ') {
+        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
+    } else {
+        Cow::Borrowed(text)
+    }
 }

@@ -147,13 +147,13 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
 /// The titles of the log strips, which must be static strings.
 const PARTITION_LOG_TITLES: [&str; 3] = ["Log of p1", "Log of p2", "Log of p3"];
 
-pub(super) fn state_strips(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel> {
     let legend = "The number and colour show the leader epoch in which a record was appended. Filled records are \
                   below the broker's high watermark.";
     let partitions = (1..=cluster.settings.partitions).zip(PARTITION_LOG_TITLES);
     let logs = partitions.map(|(it, title)| StatePanel::cells(title, legend, log_rows(cluster, it)));
-    let group = (cluster.settings.consumers > 0).then(|| consumer_group_strip(cluster));
-    logs.chain([replica_status_strip(cluster)]).chain(group).collect()
+    let group = (cluster.settings.consumers > 0).then(|| consumer_group_panel(cluster));
+    logs.chain([replica_status_panel(cluster)]).chain(group).collect()
 }
 
 /// The coordinator's state, according to the most up-to-date replica of its log.
@@ -166,7 +166,7 @@ pub(super) fn coordinator_state(cluster: &Cluster<'_, KafkaLogLab>) -> Arc<Coord
     CoordinatorSnapshot::latest_before_offset(&newest, newest.end_offset())
 }
 
-fn consumer_group_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
+fn consumer_group_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let state = coordinator_state(cluster);
     let partitions = 1..=cluster.settings.partitions;
     let entry = |id: ActorId, partition: u16| {
@@ -224,7 +224,7 @@ pub(super) fn current_metadata(cluster: &Cluster<'_, KafkaLogLab>) -> ClusterMet
     on_disk.unwrap_or_else(|| ClusterMetadata::initial(cluster.settings))
 }
 
-fn replica_status_strip(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
+fn replica_status_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     let map = current_metadata(cluster);
     let rows = cluster.settings.broker_ids().map(|id| {
         let broker = cluster.actor_state(id).and_then(Actor::broker);

@@ -84,9 +84,9 @@ pub(super) fn actor_roles(_: &Settings) -> Roster {
     Roster::default().with_kind("replica", ActorIcon::Database, &node_ids(1, NODE_COUNT))
 }
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::NAMES);
+    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let Potholes { stale_without_bound, promote_unfenced, .. } = settings.potholes;
     let any_age = "the nearest replica answers reads, however stale it is";
     if stale_without_bound {

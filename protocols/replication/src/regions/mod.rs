@@ -94,9 +94,12 @@ pub enum Timer {
     /// The heartbeat tick. Leaders send heartbeats, and other voters check their election timeout.
     #[named("beat")]
     Heartbeat,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 // The latency settings apply within a region. The latency between regions is added to them.
@@ -105,7 +108,7 @@ pub enum Timer {
     without(arrangement),
     nodes = region::NODE_COUNT,
     roles = ["leader"],
-    setting_notes = lab::setting_notes,
+    setting_warnings = lab::setting_warnings,
     sites = lab::region_sites,
     by_hand = crate::chain::client::to_user_command
 )]

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use sim::names::{DisplayNames, Name};
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("copies", "Replica placement")
         .with_alias("placement")
@@ -126,8 +126,12 @@ pub(super) const NAMES: &[Name] = &[
     Name::reworded("survives a region", "survives a region failure"),
 ];
 
-/// Returns `text` as users should see it today. Texts that are part of a trace's hash cannot change, so `NAMES` rewords
+/// Returns `text` as users should see it today. Texts that are part of a trace's hash cannot change, so `DISPLAY_NAMES` rewords
 /// them for display. A text without a space may be a client's stored value, so it is returned unchanged.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') { DisplayNames::new(NAMES).current_wording(text) } else { Cow::Borrowed(text) }
+    if text.contains(' ') {
+        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
+    } else {
+        Cow::Borrowed(text)
+    }
 }

@@ -95,7 +95,7 @@ pub(super) fn closed_timestamp_age(cluster: &Nodes<'_>, id: ActorId, replica: &R
 
 // --- state panels ---
 
-pub(super) fn state_strips(cluster: &Nodes<'_>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
     let logs = |title, rows| StatePanel::cells(title, legend, log_view_rows(cluster, rows));
     let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));

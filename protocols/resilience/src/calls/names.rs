@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("services", "Services"),
     Name::setting("devices", "Devices per client"),

@@ -4,7 +4,7 @@ use super::{OverloadGuardKind, Settings};
 use sim::{Parameters, Span};
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
     let Settings { potholes, backoff, backoff_max, timeout, deadline, hedge, budget, fetches, .. } = settings;

@@ -4,7 +4,7 @@
 //! (the callee and the state, such as `n2 closed`) and `cached`. A client has `open`, `good` and `surge`.
 
 use super::fact::display_role;
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{Actor, BreakerState, Client, Node, OutboundCallManager, OverloadLab, Settings, Tier};
 use sim::kit::inspector::*;
 use sim::names::{DisplayNames, NameKind};
@@ -79,12 +79,12 @@ fn describe_recent_calls(in_time: u32, finished: u32) -> String {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, OverloadLab>) -> Vec<StatePanel> {
-    vec![goodput_strip(cluster), queues_strip(cluster), callers_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, OverloadLab>) -> Vec<StatePanel> {
+    vec![goodput_panel(cluster), queues_panel(cluster), callers_panel(cluster)]
 }
 
 /// A gauge of the percentage of recent calls, across all clients, that completed in time.
-fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
+fn goodput_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let windows = cluster.running(Actor::client).map(|(_, client)| client.recent_outcomes());
     let counts = windows.map(|window| window.success_and_total_counts());
     let (good, seen) = counts.fold((0, 0), |(good, seen), (g, s)| (good + g, seen + s));
@@ -94,10 +94,10 @@ fn goodput_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     StatePanel::gauges("Goodput", legend, [gauge])
 }
 
-fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
+fn queues_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::node).map(|(id, node, _)| {
         let part = Tier::of_node(id, cluster.settings);
-        let title = DisplayNames::new(NAMES).title(NameKind::Role, display_role(part).label);
+        let title = DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, display_role(part).label);
         let backlog = |node: &Node| (node.request_processor().queue_len(), node.awaiting_callee_count());
         let (waiting, held) = node.map_or((0, 0), backlog);
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
@@ -110,7 +110,7 @@ fn queues_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
 }
 
 /// A table of each caller's remaining retry budget, circuit breaker states and cache size.
-fn callers_strip(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
+fn callers_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
     let settings = cluster.settings;
     let warn_if = |is_empty| if is_empty { Emphasis::InTransition } else { Emphasis::Plain };
     let row = |(id, actor, _): &(ActorId, Option<&Actor>, &())| {

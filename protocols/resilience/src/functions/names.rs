@@ -5,10 +5,10 @@ use sim::names::{DisplayNames, Name};
 /// Converts a request's label to the wording that users see. The label itself is hashed into the trace, so changing it
 /// would change recorded runs.
 pub(super) fn reword_trace_text(text: &str) -> String {
-    DisplayNames::new(NAMES).current_wording(text).into_owned()
+    DisplayNames::new(DISPLAY_NAMES).current_wording(text).into_owned()
 }
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("instances", "Concurrency limit").with_equivalent("Lambda: reserved concurrency"),
     Name::setting("period", "Request interval").with_alias("request_interval"),

@@ -5,7 +5,7 @@ use super::settings::ScalingMode;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
     let Settings { potholes, visibility, limit, again, compute, .. } = settings;

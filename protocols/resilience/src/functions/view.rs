@@ -75,7 +75,7 @@ fn fill_database_view(database: &Database, view: &mut ActorView) {
 
 // --- state panels ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ServerlessLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, ServerlessLab>) -> Vec<StatePanel> {
     vec![connection_gauges(cluster), instances_table(cluster), order_queue_table(cluster)]
 }
 

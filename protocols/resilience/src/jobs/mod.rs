@@ -98,9 +98,12 @@ pub enum Timer {
     /// A crashed worker process restarts.
     #[named("rise")]
     WorkerRestart,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -6,10 +6,10 @@ use sim::names::{DisplayNames, Name};
 
 /// Returns the display wording of a text that must stay as it is because it is hashed.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).current_wording(text)
+    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("workers", "Workers"),
     Name::setting("mails", "Emails per workflow").with_alias("emails"),

@@ -4,7 +4,7 @@ use super::Settings;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let Settings { rest, rest_most, hide, deliveries, .. } = settings;
     let hidden = settings.effective_visibility_timeout();

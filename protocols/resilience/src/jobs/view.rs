@@ -80,8 +80,8 @@ fn add_ledger_to_view(store: &DurableJobStore, fact: &'static str, view: &mut Ac
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
-    vec![jobs_strip(cluster), payments_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
+    vec![jobs_panel(cluster), payments_panel(cluster)]
 }
 
 /// An external service's ledger: from its memory, or from its disk while it is down.
@@ -103,7 +103,7 @@ fn problem_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> Tab
 }
 
 /// A table of each workflow's recorded history and status, beside the payments and emails that really happened.
-fn jobs_strip(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
+fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
     let row = |(id, job): (JobId, &Job)| {
         let steps: Arc<[RecordedActivity]> = job.completed_activities().collect();
         // Two mails to different people must not look like one that was sent twice.
@@ -172,7 +172,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
     }
 }
 
-fn payments_strip(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
+fn payments_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
     let pages = ledger(cluster, true).into_iter().flat_map(DurableJobStore::ledger_pages);
     let jobs: Vec<JobId> = pages.flat_map(|(_, entries)| entries).map(|entry| entry.key.job).collect();
     let paid = jobs.iter().collect::<SortedSet<_>>().len();

@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, plots, measures and lesson conditions.
 
 use super::OrderStep;
-use super::names::{NAMES, reword_trace_text};
+use super::names::{DISPLAY_NAMES, reword_trace_text};
 use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ impl NodeRole {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    #[says("{me} starts as {} {}", if *part == NodeRole::Follower { "a" } else { "the" }, DisplayNames::new(NAMES).title(NameKind::Role, part.display_role().label))]
+    #[says("{me} starts as {} {}", if *part == NodeRole::Follower { "a" } else { "the" }, DisplayNames::new(DISPLAY_NAMES).title(NameKind::Role, part.display_role().label))]
     #[values(part.display_role().label)]
     #[role(part.display_role())]
     Serves { part: NodeRole },

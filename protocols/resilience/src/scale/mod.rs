@@ -108,9 +108,12 @@ pub enum Timer {
     UtilisationTick,
     /// A retransmission timeout, keyed by follower or client number. At a service, it marks the external partner's response.
     Again(u16),
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(standard_layout, roles = ["leader"], mesh = settings.shape == Architecture::Monolith)]

@@ -1,12 +1,12 @@
 //! Notes on settings that contradict each other or are overruled.
 
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use super::{Architecture, Settings};
 use sim::Parameters;
 use sim::names::DisplayNames;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, batch, .. } = settings;
     let pothole = if potholes.call_per_item { "call_per_item" } else { "single_queue" };
@@ -23,7 +23,7 @@ pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
     };
     for assignment in parameters.non_default_assignments() {
         if assignment.split_once('=').is_some_and(|(id, _)| unused.contains(&id)) {
-            let assignment = DisplayNames::new(NAMES).assignment_with_aliases(&assignment);
+            let assignment = DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(&assignment);
             notes.push(format!("{assignment} is ignored with architecture={shape}."));
         }
     }

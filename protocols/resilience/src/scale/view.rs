@@ -74,11 +74,11 @@ fn short_role_title(part: NodeRole) -> &'static str {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ScalingLab>) -> Vec<StatePanel> {
-    vec![throughput_strip(cluster), utilisation_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, ScalingLab>) -> Vec<StatePanel> {
+    vec![throughput_panel(cluster), utilisation_panel(cluster)]
 }
 
-fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
+fn throughput_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let actors = || cluster.actors.iter().filter_map(|(_, actor, _)| *actor);
     let totals = |actor: &Actor| Some(actor.utilisation_meter()?.last_second_totals());
     let first = actors().next().and_then(totals).map_or(0, |done| done.orders);
@@ -95,7 +95,7 @@ fn throughput_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     StatePanel::gauges("Throughput", legend, gauges)
 }
 
-fn utilisation_strip(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
+fn utilisation_panel(cluster: &Cluster<'_, ScalingLab>) -> StatePanel {
     let bars = cluster.nodes_with_disks(Actor::utilisation_meter).map(|(node, meter, _)| {
         let (own, others) = meter.map_or((0, 0), |meter| meter.last_second_totals().utilisation_percents());
         let name =

@@ -53,7 +53,7 @@ impl Requests for StatelessClient {
             Message::OutOfService { number } if client.open_request_if_current(number, context).is_some() => {
                 context.report_fact(Fact::TurnedAway { node: from });
                 // Pause briefly, so that a client that every server rejects does not retry in a tight loop.
-                context.set_timer(Timer::Retry, Span::millis(50));
+                context.set_timer(Timer::ClientRetry, Span::millis(50));
             }
             _ => {}
         }

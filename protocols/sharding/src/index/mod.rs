@@ -88,9 +88,12 @@ pub enum Timer {
     #[shown]
     #[named("expire")]
     LeaseExpiry,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

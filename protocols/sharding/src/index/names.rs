@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("index", "Index servers").with_alias("index_servers"),
     Name::setting("storage", "Storage servers").with_alias("storage_servers"),
     Name::setting("load", "Index load time").with_alias("load_time"),

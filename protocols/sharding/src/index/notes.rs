@@ -1,19 +1,19 @@
 //! Notes on settings that contradict each other or are overruled.
 
 use super::Settings;
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use sim::names::DisplayNames;
 use sim::{Parameters, Span};
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let Settings { cost, timeout, backoff, .. } = settings;
     let mut notes = Vec::new();
     if settings.on_path {
         for change in parameters.non_default_assignments() {
             if let Some(("lease" | "backoff" | "no_backoff" | "timer_trusted", _)) = change.split_once('=') {
-                let set = DisplayNames::new(NAMES).assignment_with_aliases(&change);
+                let set = DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(&change);
                 notes.push(format!(
                     "{set} has no effect with on_path=on, because storage servers have no lease to renew."
                 ));

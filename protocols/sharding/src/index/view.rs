@@ -68,13 +68,13 @@ fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
     let legend = "Lookups queued at each index server. Lookups beyond the line will time out before they \
                   are answered.";
     let queues = StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(queue_bars(cluster)) };
     let legend = "How many servers are able to serve requests.";
     let in_service = StatePanel::gauges("In service", legend, in_service_gauges(cluster));
-    vec![queues, storage_status_strip(cluster), in_service]
+    vec![queues, storage_status_panel(cluster), in_service]
 }
 
 /// The number of queued lookups that an index server can answer within the lookup timeout.
@@ -102,7 +102,7 @@ fn queue_bars(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
     BarChart { unit: "lookups", bars, line: Some((useful, "timeout")) }
 }
 
-fn storage_status_strip(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel {
+fn storage_status_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> StatePanel {
     let cell = |id: ActorId| {
         let Some(storage) = cluster.actor_state(id).and_then(Actor::storage) else {
             return TableEntry::new("down").emphasised(Emphasis::Faint);

@@ -134,7 +134,7 @@ impl Requests for ClientState {
                 });
                 context.send(Settings::METADATA_SERVICE, Message::Fetch);
                 let retry_delay = context.settings().latency_max * 2 + context.settings().drive;
-                context.set_timer(Timer::Retry, retry_delay.min(context.settings().timeout));
+                context.set_timer(Timer::ClientRetry, retry_delay.min(context.settings().timeout));
             }
             Message::Reply { number, answer } => {
                 let Some(pending) = client.take_request_if_current(number, context) else { return };

@@ -1,7 +1,7 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::ShardId;
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use sim::kit::quote_result;
 use sim::names::DisplayNames;
 use sim::prelude::*;
@@ -58,7 +58,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId, moves: u64, needless: u64 },
     /// The metadata service rejected a user command.
-    #[says("metadata service {me} rejects the command because {}", DisplayNames::new(NAMES).current_wording(reason))]
+    #[says("metadata service {me} rejects the command because {}", DisplayNames::new(DISPLAY_NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]

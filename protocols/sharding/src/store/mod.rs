@@ -78,9 +78,12 @@ pub enum Timer {
     /// A load reporting interval ends.
     #[named("window")]
     LoadWindowEnd,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("servers", "Servers"),
     Name::setting("spares", "Spare servers"),
     Name::setting("shards", "Initial shards").with_equivalent("Elasticsearch: index.number_of_shards"),

@@ -5,7 +5,7 @@ use crate::placement::PlacementScheme;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, shards, keys, bound, points, .. } = settings;
     let mut notes = Vec::new();

@@ -85,10 +85,10 @@ pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap 
     }
 }
 
-pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel> {
     let map = authoritative_map(cluster);
-    let placements = placement_comparison_strip(cluster.settings, &map);
-    let mut strips = vec![shards_strip(cluster, &map), load_strip(cluster, &map), placements];
+    let placements = placement_comparison_panel(cluster.settings, &map);
+    let mut strips = vec![shards_panel(cluster, &map), load_panel(cluster, &map), placements];
     if cluster.settings.uses_hash_ring() {
         let legend = "Each virtual node owns the arc that ends at it. A shard drawn apart has not reached its \
                   new owner yet.";
@@ -98,7 +98,7 @@ pub(super) fn state_strips(cluster: &Cluster<'_, ShardingLab>) -> Vec<StatePanel
     strips
 }
 
-fn shards_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
+fn shards_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let columns = map.shards.iter().map(|shard| cluster.settings.range_name(shard.low, shard.high));
     let rows = cluster.actors.iter().filter_map(|(id, state, durable)| {
         let cell = |shard| match state {
@@ -163,7 +163,7 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
     TableEntry::new(text).emphasised(tone).with_version(held.epoch).with_tooltip(detail)
 }
 
-fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
+fn load_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let keeper = cluster.actor_state(Settings::METADATA_SERVICE).and_then(Actor::keeper);
     let window = cluster.settings.window.seconds();
     let bar = |(id, server): (ActorId, &Server)| {
@@ -188,7 +188,7 @@ fn load_strip(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel 
 }
 
 /// A table of each scheme's placement of the same shards, and of what it moved at the last membership change.
-fn placement_comparison_strip(settings: &Settings, map: &ShardMap) -> StatePanel {
+fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel {
     let shards = u32::from(settings.shards);
     let numbers = |nodes: &[ActorId]| nodes.iter().map(|node| u32::from(node.number())).collect::<Vec<u32>>();
     let (before, after) = (numbers(&map.before), numbers(&map.members));

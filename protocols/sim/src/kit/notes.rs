@@ -1,6 +1,6 @@
 //! Declares a lab's notes on settings that contradict each other or are overruled.
 
-/// Returns the sentences whose conditions hold, in order, for [`Protocol::setting_notes`](crate::Protocol::setting_notes).
+/// Returns the sentences whose conditions hold, in order, for [`Protocol::setting_warnings`](crate::Protocol::setting_warnings).
 /// Each sentence is a format string that can mention local variables.
 ///
 /// ```

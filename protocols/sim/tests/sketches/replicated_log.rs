@@ -65,9 +65,12 @@ enum Fact {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 enum Timer {
     Log,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[derive(Clone, Debug, Serialize)]

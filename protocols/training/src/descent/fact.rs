@@ -2,7 +2,7 @@
 
 use super::Model;
 use super::message::format_step_count;
-use super::names::NAMES;
+use super::names::DISPLAY_NAMES;
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use std::borrow::Cow;
@@ -86,7 +86,7 @@ pub enum Fact {
 
 /// Translates the fixed text that facts record for a request or response into the wording that users see.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
-    DisplayNames::new(NAMES).current_wording(text)
+    DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 
 fn describe_sample_count(count: u32) -> String {

@@ -95,9 +95,12 @@ pub enum Timer {
     /// The server writes the next piece of a checkpoint.
     #[named("piece")]
     WriteNextCheckpointPart,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
     /// A worker that trains alone starts its next step.
     #[named("next")]
     StartNextStep,

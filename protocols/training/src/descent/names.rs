@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] = &[
+pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("workers", "Workers").with_equivalent("PyTorch: world_size"),
     Name::setting("exchange", "Gradient exchange"),
     Name::choice("exchange=ring", "Ring all-reduce"),

@@ -3,7 +3,7 @@
 use super::{GradientExchange, Settings};
 use sim::Parameters;
 
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let batch = u64::from(settings.batch);
     let sets_bandwidth = parameters.non_default_assignments().iter().any(|set| set.starts_with("bandwidth="));

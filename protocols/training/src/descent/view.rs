@@ -52,7 +52,7 @@ fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
 
 // --- state panels ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, DistributedTraining>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, DistributedTraining>) -> Vec<StatePanel> {
     vec![model_weights_table(cluster), chunk_contributors_table(cluster)]
 }
 

@@ -106,9 +106,12 @@ pub enum Timer {
     /// A worker resends a request, or retries a transaction after its backoff.
     #[named("again")]
     ResendOrRetry,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -4,7 +4,7 @@ use super::{Isolation, ReadMode, Settings};
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { potholes, isolation, looks, stale_for, .. } = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
     sim::notes! {

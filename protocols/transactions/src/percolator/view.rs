@@ -85,11 +85,11 @@ fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorV
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Percolator>) -> Vec<StatePanel> {
-    vec![accounts_strip(cluster), transactions_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, Percolator>) -> Vec<StatePanel> {
+    vec![accounts_panel(cluster), transactions_panel(cluster)]
 }
 
-fn accounts_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
+fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     let (opening, nodes) = (cluster.settings.opening, cluster.settings.node_layout());
     let stores = nodes.shards().filter_map(|shard| cluster.memory_or_disk(shard, Actor::store));
     let of_lock = |lock: &Lock| ShownLock {
@@ -118,7 +118,7 @@ fn missed_earlier_commit(reader: &FinishedTransaction, writer: &FinishedTransact
     missed_write(reader, writer) && writer.at.is_some_and(|at| at <= reader.start)
 }
 
-fn transactions_strip(cluster: &Cluster<'_, Percolator>) -> StatePanel {
+fn transactions_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     let workers = cluster.running(Actor::worker);
     let mut past: Vec<(ActorId, &FinishedTransaction)> =
         workers.flat_map(|(id, worker)| worker.finished_transactions().map(move |past| (id, past))).collect();

@@ -100,9 +100,12 @@ pub enum Timer {
     #[shown]
     #[named("patience")]
     SagaDeadline,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -7,7 +7,7 @@ use crate::bank::names::{
 };
 use crate::names::{concat_name_tables, field_names_from_ids, total_name_count};
 
-pub(super) const NAMES: &[Name] =
+pub(super) const DISPLAY_NAMES: &[Name] =
     &concat_name_tables::<{ total_name_count(DISPLAY_NAME_TABLES) }>(DISPLAY_NAME_TABLES);
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[

@@ -4,7 +4,7 @@ use super::Settings;
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { patience, price, opening, .. } = Settings::of(parameters);
     let requested = Settings::read(parameters).patience;
     sim::notes! {

@@ -70,12 +70,12 @@ fn add_log_fields(log: &SagaLog, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
-    vec![orders_strip(cluster), accounts_strip(cluster), totals_strip(cluster), logs_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, Saga>) -> Vec<StatePanel> {
+    vec![orders_panel(cluster), accounts_panel(cluster), totals_panel(cluster), logs_panel(cluster)]
 }
 
 /// A table of the newest orders and the state of their three steps.
-fn orders_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn orders_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = node_logs(cluster);
     let keyed = logs.iter().flat_map(|(_, log)| log.keys.keys().map(|key| &key.order));
     let known = SortedSet::from_iter(keyed.chain(logs.iter().flat_map(|(_, log)| log.open.keys())).copied());
@@ -105,7 +105,7 @@ fn step_cell(order: OrderId, step: SagaStep, stage: Option<OrderStage>, logs: &L
     TableEntry::new(text).emphasised(if asked { Emphasis::InTransition } else { Emphasis::Plain })
 }
 
-fn accounts_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn accounts_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let settings = cluster.settings;
     let (branches, shows) = (&settings.account_placement(), settings.shows);
     let accounts: Vec<Account> = branches.accounts().chain([Account::SELLER]).collect();
@@ -126,7 +126,7 @@ fn accounts_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     StatePanel::table("Accounts and seats", legend, columns, rows)
 }
 
-fn totals_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn totals_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let (books, settings) = (money_and_seat_totals(cluster), cluster.settings);
     let detail = format!("{} free, {} held or sold", books.free_seats, books.taken_seats);
     let seats = Gauge::new("total seats", (books.free_seats + books.taken_seats) as f64, "seats", &detail)
@@ -137,7 +137,7 @@ fn totals_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
     StatePanel::gauges("All money, all seats", legend, [money, seats])
 }
 
-fn logs_strip(cluster: &Cluster<'_, Saga>) -> StatePanel {
+fn logs_panel(cluster: &Cluster<'_, Saga>) -> StatePanel {
     let logs = drawn::node_logs(cluster, Actor::log_and_durable_count)
         .map(|(node, log, durable_count)| (node, log.records(), durable_count));
     drawn::log_strip(logs, |record| (record.order_id().0, record.to_string()))

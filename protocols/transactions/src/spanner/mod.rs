@@ -104,9 +104,12 @@ pub enum Timer {
     #[shown]
     #[named("pass")]
     CommitWaitOrReadDue,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

@@ -5,7 +5,7 @@ use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPER
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
 
-pub(super) const NAMES: &[Name] =
+pub(super) const DISPLAY_NAMES: &[Name] =
     &concat_name_tables::<{ total_name_count(DISPLAY_NAME_TABLES) }>(DISPLAY_NAME_TABLES);
 
 const DISPLAY_NAME_TABLES: &[&[Name]] = &[

@@ -4,7 +4,7 @@ use super::{ReadMode, Settings};
 use sim::Parameters;
 
 /// Returns one sentence per conflict, which says what the run does instead.
-pub(super) fn setting_notes(parameters: &Parameters) -> Vec<String> {
+pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { lease, doubt, heartbeat, looks, ago, potholes, .. } = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
     let is_lease_unusable = lease <= doubt * 2 && !potholes.doubt_too_small;

@@ -76,12 +76,12 @@ fn describe_disk(disk: &DurableState, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
-    vec![clocks_strip(cluster), transactions_strip(cluster), accounts_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
+    vec![clocks_panel(cluster), transactions_panel(cluster), accounts_panel(cluster)]
 }
 
 /// A strip with each node's TrueTime interval and its timestamps in commit wait, relative to true time.
-fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
+fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
         let (_, wall) = cluster.monotonic_and_wall_time(actor)?;
         let now = cluster.settings.truetime_interval(wall);
@@ -106,7 +106,7 @@ fn clocks_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
 }
 
 /// A table of the latest committed transactions, in descending timestamp order.
-fn transactions_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
+fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     // Each transaction's commit timestamp, and the amount that it added to each account.
     let mut committed: SortedMap<&TransactionAttempt, (Time, Vec<(Account, Coins)>)> = SortedMap::new();
     let stores = cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk.store);
@@ -139,7 +139,7 @@ pub(super) fn most_advanced_disk<'a>(cluster: &Cluster<'a, Spanner>, group: u16)
 }
 
 /// A table of the accounts, according to the most up-to-date replica of each group.
-fn accounts_strip(cluster: &Cluster<'_, Spanner>) -> StatePanel {
+fn accounts_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.opening);
     let mut shown: SortedMap<Account, ShownAccount> = SortedMap::new();
     let mut leaders = LeaderCache::default();

@@ -113,9 +113,12 @@ pub enum Timer {
     /// A participant aborts a transaction for which no PREPARE has arrived.
     #[named("idle")]
     PrepareTimeout,
-    Think,
-    Retry,
-    GiveUp,
+    #[named("think")]
+    ClientNextRequest,
+    #[named("retry")]
+    ClientRetry,
+    #[named("give-up")]
+    ClientGiveUp,
 }
 
 #[sim::protocol(

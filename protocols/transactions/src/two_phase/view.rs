@@ -96,11 +96,11 @@ fn add_log_fields(log: &TransactionLog, view: &mut ActorView) {
 
 // --- strips ---
 
-pub(super) fn state_strips(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<StatePanel> {
-    vec![accounts_strip(cluster), money_strip(cluster), logs_strip(cluster)]
+pub(super) fn state_panels(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<StatePanel> {
+    vec![accounts_panel(cluster), money_panel(cluster), logs_panel(cluster)]
 }
 
-fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
+fn money_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let logs = || node_logs(cluster, Actor::log_and_durable_count);
     let known = |id: &TransactionId| {
         logs().any(|(_, it, _)| it.unfinished.contains_key(id) || it.committed.contains(id))
@@ -111,14 +111,14 @@ fn money_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     StatePanel::gauges("All money", legend, [money_gauge(in_accounts, in_transit, total)])
 }
 
-fn logs_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
+fn logs_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let logs = node_logs(cluster, Actor::log_and_durable_count);
     log_strip(logs.map(|(node, log, durable_count)| (node, log.records(), durable_count)), |record| {
         (record.transaction_id().map_or(0, TransactionId::log_colour_index), record.to_string())
     })
 }
 
-fn accounts_strip(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
+fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
     let branches = cluster.settings.account_placement();
     let shards = cluster.nodes_with_disks(Actor::shard).filter(|(id, ..)| branches.is_shard(*id));
     let rows = shards.map(|(id, shard, disk)| {
