@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 /// The autoscaler keeps the highest instance count that this many recent samples asked for, so that a brief dip in load
 /// does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.
-const STABILISATION_SAMPLES: usize = 20;
+const SCALE_DOWN_WINDOW_SAMPLES: usize = 20;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Autoscaler {
@@ -18,12 +18,13 @@ pub struct Autoscaler {
     last_sample_at: Time,
     /// The time that requests have spent running or waiting since the last sample, summed over all of them, in
     /// nanoseconds. Dividing it by the elapsed time gives the mean concurrency.
-    concurrency_integral: u64,
+    total_request_nanos: u64,
     /// The current number of concurrent requests, and when it was recorded.
-    last_concurrency_reading: (u64, Time),
+    concurrency_and_read_time: (u64, Time),
     /// The CPU time that functions have used since the last sample.
     cpu_time_since_sample: Span,
-    /// The number of instances that each recent sample asked for, oldest first.
+    /// The number of instances that each recent load measurement called for, oldest first. The platform runs the
+    /// maximum, so that a brief dip in load stops no instance.
     recent_desired_counts: VecDeque<u32>,
     /// The mean number of concurrent requests at each recent sample, in hundredths, oldest first.
     recent_load_hundredths: VecDeque<u64>,
@@ -47,7 +48,8 @@ pub fn desired_instance_count(
 }
 
 impl Autoscaler {
-    /// Starts at half the concurrency limit, as if those instances were at the target utilisation.
+    /// Returns an autoscaler that wants half the maximum number of instances, rounded up. Its history starts with the
+    /// load that would keep them at the target utilisation.
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
         let recent_load_hundredths = [u64::from(wanted) * settings.target].into();
@@ -56,37 +58,38 @@ impl Autoscaler {
 
     /// Records that the number of concurrent requests is `count` from `now` on.
     pub fn record_concurrency(&mut self, count: u64, now: Time) {
-        let (before, since) = std::mem::replace(&mut self.last_concurrency_reading, (count, now));
-        self.concurrency_integral =
-            self.concurrency_integral.saturating_add(before.saturating_mul(now.since(since).0));
+        let (before, since) = std::mem::replace(&mut self.concurrency_and_read_time, (count, now));
+        let added = before.saturating_mul(now.since(since).0);
+        self.total_request_nanos = self.total_request_nanos.saturating_add(added);
     }
 
-    /// The number of instances that the latest sample alone asked for. The platform runs more if another recent sample
-    /// asked for more.
-    pub(super) fn latest_desired_count(&self) -> u32 {
+    /// The number of instances that the latest load measurement alone called for. The platform runs more if another
+    /// recent measurement called for more.
+    pub(super) fn latest_desired_instances(&self) -> u32 {
         self.recent_desired_counts.back().copied().unwrap_or(self.wanted)
     }
 
-    /// Adds a finished invocation's CPU time to the total that the `scale_on_cpu` pothole uses as the load.
-    pub fn add_cpu_time(&mut self, span: Span) {
-        self.cpu_time_since_sample = self.cpu_time_since_sample + span;
+    /// Adds a finished invocation's CPU time to the total since the last load measurement. Only the `scale_on_cpu` bug
+    /// scales on this total.
+    pub fn add_cpu_time(&mut self, cpu_time: Span) {
+        self.cpu_time_since_sample = self.cpu_time_since_sample + cpu_time;
     }
 
     /// Measures the load since the last call, updates `wanted` and returns a [`Fact::Scales`] with both. `ready` counts
     /// the instances that have started, and `starting` those still warming up.
     pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
-        self.record_concurrency(self.last_concurrency_reading.0, now);
+        self.record_concurrency(self.concurrency_and_read_time.0, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);
-        let load = self.concurrency_integral.saturating_mul(100) / elapsed;
+        let load = self.total_request_nanos.saturating_mul(100) / elapsed;
         let computed = self.cpu_time_since_sample.0.saturating_mul(100) / elapsed;
-        (self.last_sample_at, self.concurrency_integral, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
+        (self.last_sample_at, self.total_request_nanos, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };
         let desired = desired_instance_count(counted.into(), ready.into(), measured, settings.target);
         let clamped = u32::try_from(desired.clamp(1, settings.instances.into())).unwrap_or(1);
-        push_bounded(&mut self.recent_desired_counts, clamped, STABILISATION_SAMPLES);
-        push_bounded(&mut self.recent_load_hundredths, load, STABILISATION_SAMPLES);
+        push_bounded(&mut self.recent_desired_counts, clamped, SCALE_DOWN_WINDOW_SAMPLES);
+        push_bounded(&mut self.recent_load_hundredths, load, SCALE_DOWN_WINDOW_SAMPLES);
         self.wanted = self.recent_desired_counts.iter().copied().max().unwrap_or(1);
         let most = self.recent_load_hundredths.iter().copied().max().unwrap_or(0);
         Fact::Scales { wanted: self.wanted, load, most }

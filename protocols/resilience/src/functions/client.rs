@@ -12,8 +12,9 @@ use std::sync::Arc;
 
 /// The percentage of generated requests that are orders; the rest are lookups.
 const PLACE_ORDER_PERCENT: u64 = 40;
-/// A generated lookup asks for one of the client's latest orders, chosen at random from this many.
-const RECENT_ORDERS_TO_LOOK_UP: u32 = 8;
+/// How far back the background workload looks: each lookup picks at random among this many of the client's latest
+/// orders.
+const LOOKUP_WINDOW_ORDERS: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 enum ShopRequest {
@@ -72,7 +73,7 @@ impl open_loop::Request for ShopRequest {
 #[derive(Clone, Debug, Serialize)]
 pub struct Client {
     open_loop_client: OpenLoopClient<ShopRequest>,
-    /// The number of orders placed so far.
+    /// The number of orders that this client has placed, which is also the sequence number of its latest order.
     placed_order_count: u32,
 }
 
@@ -97,7 +98,7 @@ impl Client {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::NextRequest) => {
                 self.open_loop_client.schedule_arrival(context);
-                let request = self.random_request(context);
+                let request = self.next_workload_request(context);
                 self.open_loop_client.submit(request, context);
             }
             Event::Timer(Timer::SurgeEnd) => self.set_load_surge_factor(1, context),
@@ -115,7 +116,7 @@ impl Client {
         let client = context.me();
         match UserCommand::parse(verb, args) {
             Ok(UserCommand::Order(item_name)) => {
-                let order = self.next_order_id(client);
+                let order = self.allocate_order_id(client);
                 self.open_loop_client.submit(ShopRequest::PlaceOrder { order, item_name }, context);
             }
             Ok(UserCommand::Find(number)) => {
@@ -136,13 +137,14 @@ impl Client {
         self.open_loop_client.set_surge_factor(factor, context);
     }
 
-    fn next_order_id(&mut self, client: ActorId) -> OrderId {
+    fn allocate_order_id(&mut self, client: ActorId) -> OrderId {
         self.placed_order_count += 1;
         OrderId { number: self.placed_order_count, client }
     }
 
-    /// Picks the next request of the generated workload.
-    fn random_request(&mut self, context: &mut Context<'_>) -> ShopRequest {
+    /// Picks the client's next background request: a new order or a lookup of a recent one. The last client (the back
+    /// office) always asks the database for its order count instead.
+    fn next_workload_request(&mut self, context: &mut Context<'_>) -> ShopRequest {
         let client = context.me();
         let &Settings { clients, bad, .. } = context.settings();
         if client == context.settings().back_office_client() {
@@ -150,10 +152,10 @@ impl Client {
         }
         let mut draw = context.new_rng();
         if self.placed_order_count > 0 && draw.random_below(100) >= PLACE_ORDER_PERCENT {
-            let back = draw.random_range(0..self.placed_order_count.min(RECENT_ORDERS_TO_LOOK_UP));
+            let back = draw.random_range(0..self.placed_order_count.min(LOOKUP_WINDOW_ORDERS));
             return ShopRequest::FindOrder(OrderId { number: self.placed_order_count - back, client });
         }
-        let order = self.next_order_id(client);
+        let order = self.allocate_order_id(client);
         let item_name = match draw.random_below(100) < bad {
             true => MALFORMED_PAYLOAD_PREFIX.into(),
             false => unique_value(u64::from(order.number) * u64::from(clients) + u64::from(client.number())),
@@ -161,7 +163,7 @@ impl Client {
         ShopRequest::PlaceOrder { order, item_name }
     }
 
-    fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+    fn on_message(&mut self, sender: ActorId, message: Message, context: &mut Context<'_>) {
         let (request, seen) = match message {
             Message::Accepted { request } => (request, None),
             Message::Found { request, word } => (request, Some(word.to_value())),
@@ -170,7 +172,7 @@ impl Client {
             Message::Refused { full, .. } => return context.report_fact(Fact::TurnedAway { full }),
             _ => return,
         };
-        self.open_loop_client.complete(request, OperationOutcome::Ok, seen, from, context);
+        self.open_loop_client.complete(request, OperationOutcome::Ok, seen, sender, context);
     }
 }
 

@@ -13,17 +13,22 @@ use std::collections::VecDeque;
 /// How long after an instance's last query the database closes the connections in that instance's own pool.
 const CONNECTION_IDLE_TIMEOUT: Span = Span::secs(10);
 
+type InstanceConnectionCount = u32;
+type ClientConnectionCount = u32;
+
 #[derive(Clone, Debug, Serialize)]
-struct PendingQuery {
-    from: ActorId,
+struct QueryRequest {
+    sender: ActorId,
     request_id: u64,
-    batch_position: u32,
+    /// The index, from 0, of the order that this query stores among the orders that the sending instance was given, or
+    /// 0 for a lookup or a count. The reply repeats it, so that the sender can ignore stale replies.
+    order_index: u32,
     statement: DatabaseQuery,
 }
 
-impl PendingQuery {
-    fn reply(&self, answer: DatabaseResponse) -> Message {
-        Message::Answer { number: self.request_id, part: self.batch_position, answer }
+impl QueryRequest {
+    fn build_reply(&self, answer: DatabaseResponse) -> Message {
+        Message::Answer { number: self.request_id, part: self.order_index, answer }
     }
 }
 
@@ -31,13 +36,13 @@ impl PendingQuery {
 pub struct Database {
     order_store: BufferedOrderStore,
     /// The number of connections that each instance keeps open for itself under the `pool_per_instance` pothole.
-    pool_size_by_instance: SortedMap<ActorId, u32>,
-    running_queries_by_id: SortedMap<u64, PendingQuery>,
+    private_pool_sizes: SortedMap<ActorId, u32>,
+    executing_queries_by_id: SortedMap<u64, QueryRequest>,
     /// Queries from instances that are waiting for a pooled connection.
-    waiting_queries: VecDeque<PendingQuery>,
+    queries_awaiting_connection: VecDeque<QueryRequest>,
     last_query_id: u64,
     /// The connections in use as last reported in a fact: (by function instances, by other clients).
-    last_reported_connections: (u32, u32),
+    last_traced_connection_counts: (InstanceConnectionCount, ClientConnectionCount),
 }
 
 impl Database {
@@ -51,49 +56,48 @@ impl Database {
         &self.order_store.store
     }
 
-    /// The size of an instance's own connection pool, or 0 if it has none.
-    fn instance_pool_size(&self, instance: ActorId) -> u32 {
-        self.pool_size_by_instance.get(&instance).copied().unwrap_or(0)
+    /// The number of connections that `instance` keeps open for itself under the `pool_per_instance` bug, or 0 if none.
+    fn private_pool_size(&self, instance: ActorId) -> u32 {
+        self.private_pool_sizes.get(&instance).copied().unwrap_or(0)
     }
 
     /// The instance or client that sent each query that the database is executing.
     fn running_query_senders(&self) -> impl Iterator<Item = ActorId> {
-        self.running_queries_by_id.values().map(|query| query.from)
+        self.executing_queries_by_id.values().map(|query| query.sender)
     }
 
     /// The number of connections that `actor` holds, either in its own pool or for a running query.
     pub fn connections_held_by(&self, actor: ActorId) -> u32 {
-        match self.instance_pool_size(actor) {
+        match self.private_pool_size(actor) {
             0 => u32::from(self.running_query_senders().any(|sender| sender == actor)),
             own => own,
         }
     }
 
-    /// The number of connections in use in the shared pool.
-    fn pooled_connections_in_use(&self) -> u32 {
-        let is_pooled = |from: &ActorId| from.is_node() && !self.pool_size_by_instance.contains_key(from);
+    /// The number of running queries that have borrowed a connection from the pool that all function instances share.
+    fn shared_connections_in_use(&self) -> u32 {
+        let is_pooled = |from: &ActorId| from.is_node() && !self.private_pool_sizes.contains_key(from);
         saturating_u32(self.running_query_senders().filter(is_pooled).count())
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
-    pub fn connection_counts(&self) -> (u32, u32) {
-        let others: SortedSet<ActorId> =
-            self.running_query_senders().filter(|sender| sender.is_client()).collect();
-        let functions = self.pool_size_by_instance.values().sum::<u32>() + self.pooled_connections_in_use();
+    pub fn connection_counts(&self) -> (InstanceConnectionCount, ClientConnectionCount) {
+        let others = SortedSet::from_iter(self.running_query_senders().filter(|from| from.is_client()));
+        let functions = self.private_pool_sizes.values().sum::<u32>() + self.shared_connections_in_use();
         (functions, saturating_u32(others.len()))
     }
 
     /// The number of queries that are waiting for a pooled connection.
     pub fn waiting_query_count(&self) -> u32 {
-        saturating_u32(self.waiting_queries.len())
+        saturating_u32(self.queries_awaiting_connection.len())
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Query { number, part, ask } } => {
+            Event::Message { from: sender, message: Message::Query { number, part, ask } } => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
-                let query = PendingQuery { from, request_id: number, batch_position: part, statement: ask };
-                self.on_query(query, context);
+                let query = QueryRequest { sender, request_id: number, order_index: part, statement: ask };
+                self.admit_queue_or_refuse_query(query, context);
             }
             Event::Timer(Timer::Query(request_id)) => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
@@ -101,7 +105,7 @@ impl Database {
             }
             Event::Timer(Timer::Unheard(number)) => {
                 let instance = ActorId::node(number);
-                if let Some(held) = self.pool_size_by_instance.remove(&instance) {
+                if let Some(held) = self.private_pool_sizes.remove(&instance) {
                     context.rule("connect", || {
                         let connections = pluralize(held.into(), "connection");
                         format!("closes {instance}'s {connections}, unused for {CONNECTION_IDLE_TIMEOUT}")
@@ -112,42 +116,42 @@ impl Database {
             _ => {}
         }
         let taken = self.connection_counts();
-        if self.last_reported_connections != taken {
-            self.last_reported_connections = taken;
+        if self.last_traced_connection_counts != taken {
+            self.last_traced_connection_counts = taken;
             context.report_fact(Fact::Slots { functions: taken.0, others: taken.1 });
         }
     }
 
-    fn on_query(&mut self, query: PendingQuery, context: &mut Context<'_>) {
-        let from = query.from;
+    fn admit_queue_or_refuse_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
+        let from = query.sender;
         let (functions, others) = self.connection_counts();
         let (slots, pool) = (context.settings().slots, context.settings().pool);
         let free = slots.saturating_sub(functions + others);
         if from.is_node() && !context.settings().potholes.pool_per_instance {
-            self.pool_size_by_instance.remove(&from);
-            let used = self.pooled_connections_in_use();
+            self.private_pool_sizes.remove(&from);
+            let used = self.shared_connections_in_use();
             if used >= pool {
                 context.rule("connect", || {
                     let size = pluralize(pool.into(), "connection");
                     format!("queues {from}'s query because the pool of {size} is fully in use")
                 });
                 context.report_fact(Fact::Waits { whom: from });
-                return self.waiting_queries.push_back(query);
+                return self.queries_awaiting_connection.push_back(query);
             }
             context.rule("connect", || {
                 format!("lends {from} a pooled connection, because the pool has {used} of {pool} in use")
             });
         } else if from.is_node() {
-            if self.instance_pool_size(from) == 0 && free > 0 {
+            if self.private_pool_size(from) == 0 && free > 0 {
                 let size = INSTANCE_POOL_SIZE.min(free);
-                self.pool_size_by_instance.insert(from, size);
+                self.private_pool_sizes.insert(from, size);
                 context.rule("connect", || {
                     let (left, size) = (free - size, pluralize(size.into(), "connection"));
                     format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
                 });
             }
             context.set_timer(Timer::Unheard(from.number()), CONNECTION_IDLE_TIMEOUT);
-            if self.instance_pool_size(from) == 0 {
+            if self.private_pool_size(from) == 0 {
                 return self.refuse_connection(&query, context);
             }
         } else if free == 0 && !self.running_query_senders().any(|sender| sender == from) {
@@ -160,26 +164,26 @@ impl Database {
         self.start_query(query, context);
     }
 
-    fn refuse_connection(&self, query: &PendingQuery, context: &mut Context<'_>) {
-        let (from, slots) = (query.from, context.settings().slots);
+    fn refuse_connection(&self, query: &QueryRequest, context: &mut Context<'_>) {
+        let (from, slots) = (query.sender, context.settings().slots);
         context.rule("connect", || {
             let held = self.connection_counts().0;
             format!("refuses {from}, because all {slots} connections are in use and function instances hold {held}")
         });
         context.report_fact(Fact::Refuses { whom: from });
-        context.send(from, query.reply(DatabaseResponse::ConnectionRefused));
+        context.send(from, query.build_reply(DatabaseResponse::ConnectionRefused));
     }
 
-    fn start_query(&mut self, query: PendingQuery, context: &mut Context<'_>) {
+    fn start_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
         self.last_query_id += 1;
-        self.running_queries_by_id.insert(self.last_query_id, query);
+        self.executing_queries_by_id.insert(self.last_query_id, query);
         context.set_timer(Timer::Query(self.last_query_id), context.settings().query);
     }
 
-    /// Executes a query whose time has elapsed, replies once any write is durable, and passes the freed connection to a
-    /// waiting query.
+    /// Applies a query once its simulated duration is over, replies when any write is durable, and passes the freed
+    /// connection to a waiting query.
     fn complete_query(&mut self, query_id: u64, context: &mut Context<'_>) {
-        let Some(query) = self.running_queries_by_id.remove(&query_id) else { return };
+        let Some(query) = self.executing_queries_by_id.remove(&query_id) else { return };
         let done = &self.order_store().done;
         let answer = match query.statement.clone() {
             DatabaseQuery::Add { order, .. } if done.contains_key(&order) => {
@@ -197,9 +201,9 @@ impl Database {
             DatabaseQuery::Find(order) => DatabaseResponse::Found { word: done.get(&order).cloned() },
             DatabaseQuery::CountOrders => DatabaseResponse::Counted(saturating_u32(done.len())),
         };
-        self.order_store.send_when_durable(query.from, query.reply(answer), context);
-        while self.pooled_connections_in_use() < context.settings().pool
-            && let Some(next) = self.waiting_queries.pop_front()
+        self.order_store.send_when_durable(query.sender, query.build_reply(answer), context);
+        while self.shared_connections_in_use() < context.settings().pool
+            && let Some(next) = self.queries_awaiting_connection.pop_front()
         {
             self.start_query(next, context);
         }

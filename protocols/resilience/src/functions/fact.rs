@@ -9,7 +9,7 @@ use sim::prelude::*;
 use std::sync::Arc;
 
 /// Returns the ordered item's name for display, or "malformed" if no function can process the order.
-pub(super) fn describe_payload(payload: &str) -> &str {
+pub(super) fn item_display_name(payload: &str) -> &str {
     if payload.starts_with(MALFORMED_PAYLOAD_PREFIX) { "malformed" } else { payload }
 }
 
@@ -68,7 +68,7 @@ pub enum Fact {
     #[values(u32::from(*busy))]
     Works { busy: bool },
     /// The platform added an order for the item `word` to its queue.
-    #[says("{me} accepts order {order} ({}) into its queue", describe_payload(word))]
+    #[says("{me} accepts order {order} ({}) into its queue", item_display_name(word))]
     #[values(word, order.to_string())]
     Accepts { order: OrderId, word: OrderPayload },
     /// An instance started running the function on `orders`, which is empty for a lookup.
@@ -81,7 +81,7 @@ pub enum Fact {
     /// cold start first.
     #[values(saturating_u32(orders.len()), u32::from(*cold))]
     Runs { orders: Arc<[Order]>, cold: bool },
-    #[says("order {order} ({}) is stored in the database", describe_payload(word))]
+    #[says("order {order} ({}) is stored in the database", item_display_name(word))]
     #[values(word, order.to_string())]
     #[matters]
     Done { order: OrderId, word: OrderPayload },
@@ -99,7 +99,7 @@ pub enum Fact {
     #[values(order.to_string(), runs)]
     Returns { order: OrderId, runs: u32 },
     /// The platform moved an order for the item `word` to the dead-letter queue.
-    #[says("{me} moves order {order} ({}) to the dead-letter queue", describe_payload(word))]
+    #[says("{me} moves order {order} ({}) to the dead-letter queue", item_display_name(word))]
     #[values(word, order.to_string())]
     #[matters]
     SetAside { order: OrderId, word: OrderPayload },

@@ -18,16 +18,17 @@ pub struct FunctionInstance {
 struct RunningInvocation {
     task: InvocationTask,
     is_cold_start: bool,
-    /// The index, within the batch, of the order that the function is processing.
-    batch_position: u32,
+    /// The index, from 0, of the order being processed among the orders that this invocation was given. It stays 0 for
+    /// a lookup. Database replies repeat it, so that a late reply about an earlier order is ignored.
+    current_order_index: u32,
     failed_orders: Vec<OrderId>,
-    cpu_time: Span,
+    cpu_used: Span,
 }
 
 impl RunningInvocation {
     /// The order that the function is processing, or `None` if the task is not a batch or the batch is finished.
     fn current_order(&self) -> Option<&Order> {
-        self.task.orders().get(usize::try_from(self.batch_position).ok()?)
+        self.task.orders().get(usize::try_from(self.current_order_index).ok()?)
     }
 }
 
@@ -46,7 +47,7 @@ impl FunctionInstance {
         if self.last_invocation_id == 0 { "not started" } else { self.state.label() }
     }
 
-    /// The task of the invocation in progress.
+    /// The work that the instance is doing or is booting up for, or `None` if it has no invocation.
     pub fn current_task(&self) -> Option<&InvocationTask> {
         self.invocation.as_ref().map(|work| &work.task)
     }
@@ -63,11 +64,11 @@ impl FunctionInstance {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         let last = self.last_invocation_id;
-        let position = self.invocation.as_ref().map(|work| work.batch_position);
+        let position = self.invocation.as_ref().map(|work| work.current_order_index);
         match event {
             Event::Message { message: Message::Call { number, task }, .. } if number > last => {
                 self.last_invocation_id = number;
-                self.on_invoke(task, context);
+                self.begin_invocation(task, context);
             }
             Event::Message { message: Message::Stop { before }, .. } if before > last => {
                 self.last_invocation_id = before - 1;
@@ -81,19 +82,19 @@ impl FunctionInstance {
             {
                 self.on_query_result(answer, context);
             }
-            Event::Timer(Timer::ColdStartDone) => self.run_function(context),
+            Event::Timer(Timer::ColdStartDone) => self.start_function(context),
             Event::Timer(Timer::FunctionTimeout) => self.on_function_timeout(context),
             _ => {}
         }
     }
 
-    fn on_invoke(&mut self, task: InvocationTask, context: &mut Context<'_>) {
+    fn begin_invocation(&mut self, task: InvocationTask, context: &mut Context<'_>) {
         let is_cold_start = matches!(self.state, InstanceState::NotRunning | InstanceState::ColdStarting);
-        let (batch_position, failed_orders, cpu_time) = (0, Vec::new(), Span::ZERO);
-        let work = RunningInvocation { task, is_cold_start, batch_position, failed_orders, cpu_time };
+        let (current_order_index, failed_orders, cpu_used) = (0, Vec::new(), Span::ZERO);
+        let work = RunningInvocation { task, is_cold_start, current_order_index, failed_orders, cpu_used };
         self.invocation = Some(work);
         if !is_cold_start {
-            self.run_function(context);
+            self.start_function(context);
         } else if self.state == InstanceState::NotRunning {
             let mean = context.settings().cold.0;
             let takes = Span(mean / 2 + context.new_rng().random_range(0..=mean));
@@ -103,26 +104,26 @@ impl FunctionInstance {
         }
     }
 
-    /// Starts running the function, after any cold start.
-    fn run_function(&mut self, context: &mut Context<'_>) {
+    /// Starts the invocation's work and its timeout, once the instance has booted. A warm-up has no work and ends at
+    /// once.
+    fn start_function(&mut self, context: &mut Context<'_>) {
         let Some(work) = &self.invocation else { return };
         if work.task == InvocationTask::WarmUp {
             return self.finish_invocation(InvocationResult::WarmedUp, context);
         }
         let (orders, cold) = (work.task.orders().into(), work.is_cold_start);
         let limit = context.settings().limit;
-        context.rule("run", || {
-            format!("runs the function for {}, with a timeout of {limit}", work.task.describe())
-        });
+        let reason = || format!("runs the function for {}, with a timeout of {limit}", work.task.describe());
+        context.rule("run", reason);
         self.set_state(InstanceState::Busy, context);
         context.report_fact(Fact::Runs { orders, cold });
         context.set_timer(Timer::FunctionTimeout, limit);
-        self.process_next_item(context);
+        self.process_lookup_or_next_order(context);
     }
 
     /// Spends the CPU time for the lookup or the batch's next order, then sends its database query. If no order is
     /// left, sends the batch's result to the platform instead.
-    fn process_next_item(&mut self, context: &mut Context<'_>) {
+    fn process_lookup_or_next_order(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {
             (InvocationTask::Find { order, .. }, _) => Some(DatabaseQuery::Find(*order)),
@@ -136,9 +137,9 @@ impl FunctionInstance {
             }
         };
         let (compute, limit) = (context.settings().compute, context.settings().limit);
-        let left = Span(limit.0.saturating_sub(work.cpu_time.0));
-        work.cpu_time = work.cpu_time + compute.min(left);
-        let (number, part) = (self.last_invocation_id, work.batch_position);
+        let left = Span(limit.0.saturating_sub(work.cpu_used.0));
+        work.cpu_used = work.cpu_used + compute.min(left);
+        let (number, part) = (self.last_invocation_id, work.current_order_index);
         context.simulate_processing_time(compute.min(left));
         match ask {
             // The function timeout expires during the computation.
@@ -146,7 +147,7 @@ impl FunctionInstance {
             Some(ask) => context.send(DATABASE_NODE, Message::Query { number, part, ask }),
             None => {
                 context.rule("fail", || "cannot process the order because it is malformed".to_owned());
-                self.fail_current_item(context);
+                self.fail_lookup_or_order(context);
             }
         }
     }
@@ -154,21 +155,22 @@ impl FunctionInstance {
     fn on_query_result(&mut self, answer: DatabaseResponse, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         match (&work.task, answer) {
-            (_, DatabaseResponse::ConnectionRefused) => self.fail_current_item(context),
+            (_, DatabaseResponse::ConnectionRefused) => self.fail_lookup_or_order(context),
             (InvocationTask::Find { known, .. }, DatabaseResponse::Found { word }) => {
                 let word = word.or_else(|| known.clone());
                 self.finish_invocation(InvocationResult::Found { word }, context);
             }
             _ => {
-                work.batch_position += 1;
-                self.process_next_item(context);
+                work.current_order_index += 1;
+                self.process_lookup_or_next_order(context);
             }
         }
     }
 
-    /// Fails the lookup or the current order. Depending on the queue policy and the potholes, a failed order fails the
-    /// whole batch, is reported alone, or is hidden.
-    fn fail_current_item(&mut self, context: &mut Context<'_>) {
+    /// Handles a refused database connection or a malformed order. A lookup fails. An order fails its whole batch, is
+    /// reported as failed on its own, or is wrongly reported as processed, depending on the retry policy and the
+    /// injected bugs.
+    fn fail_lookup_or_order(&mut self, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let Some(work) = &mut self.invocation else { return };
         let Some(order) = work.current_order().map(|order| order.id) else {
@@ -192,8 +194,8 @@ impl FunctionInstance {
                 .rule("fail", || format!("marks only order {order} as failed and continues with the batch"));
             work.failed_orders.push(order);
         }
-        work.batch_position += 1;
-        self.process_next_item(context);
+        work.current_order_index += 1;
+        self.process_lookup_or_next_order(context);
     }
 
     /// Aborts the invocation at its time limit. The function cannot report which orders it finished, so the timeout
@@ -201,8 +203,8 @@ impl FunctionInstance {
     fn on_function_timeout(&mut self, context: &mut Context<'_>) {
         if self.invocation.is_some() {
             let limit = context.settings().limit;
-            context
-                .rule("timeout", || format!("stops the function because it exceeded its timeout of {limit}"));
+            let reason = || format!("stops the function because it exceeded its timeout of {limit}");
+            context.rule("timeout", reason);
             let counts = context.settings().timeout_uses_attempt();
             let result = if counts { InvocationResult::FunctionFailed } else { InvocationResult::TimedOut };
             self.finish_invocation(result, context);
@@ -210,7 +212,7 @@ impl FunctionInstance {
     }
 
     fn finish_invocation(&mut self, outcome: InvocationResult, context: &mut Context<'_>) {
-        let computed = self.invocation.take().map_or(Span::ZERO, |work| work.cpu_time);
+        let computed = self.invocation.take().map_or(Span::ZERO, |work| work.cpu_used);
         context.cancel_timer(Timer::FunctionTimeout);
         self.set_state(InstanceState::IdleAndWarm, context);
         context.send(PLATFORM_NODE, Message::Return { number: self.last_invocation_id, outcome, computed });

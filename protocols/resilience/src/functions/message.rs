@@ -15,18 +15,20 @@ pub struct Order {
     pub word: OrderPayload,
 }
 
-/// The prefix that marks a payload as malformed.
+/// An order whose item name starts with this text is malformed: it fails every time that a function processes it.
 pub const MALFORMED_PAYLOAD_PREFIX: &str = "bad";
 
-/// Returns true if the payload is valid, so that a function can process it.
+/// Returns true if a function can process an order for this item name, which holds unless the name starts with
+/// [`MALFORMED_PAYLOAD_PREFIX`].
 pub fn is_payload_well_formed(payload: &str) -> bool {
     !payload.starts_with(MALFORMED_PAYLOAD_PREFIX)
 }
 
-/// The work that an invocation asks for.
+/// The work that the platform gives a function instance in one call: only to start up, to look up an order, or to store
+/// a batch of orders.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum InvocationTask {
-    /// A warm-up: the autoscaler only wants the instance started.
+    /// Only starts the instance, without running the function. The autoscaler uses it to add capacity.
     #[says("start")]
     #[named("start")]
     WarmUp,
@@ -59,7 +61,7 @@ fn batch_label(orders: &[Order]) -> String {
     if let [one] = orders { one.word.to_string() } else { format!("{} orders", orders.len()) }
 }
 
-/// The result of an invocation.
+/// What an instance reports to the platform when it finishes a warm-up, a lookup or a batch of orders.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum InvocationResult {
     #[says("ready")]
@@ -70,7 +72,8 @@ pub enum InvocationResult {
     /// All orders in the batch were processed, except those in `failed`.
     #[says("{}", match failed.len() { 0 => "done".to_owned(), some => format!("{some} failed") })]
     Done { failed: Arc<[OrderId]> },
-    /// The whole invocation failed.
+    /// The function returned an error, or timed out when timeouts count as failures. A lookup gets an error response,
+    /// and every order in a batch uses up an attempt.
     #[says("error")]
     #[named("error")]
     FunctionFailed,
@@ -83,7 +86,7 @@ fn lookup_result_label(payload: &Option<OrderPayload>) -> &str {
     payload.as_deref().unwrap_or("not found")
 }
 
-/// A database query.
+/// What an instance or a client asks the database to do: store an order, look one up, or count them all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum DatabaseQuery {
     #[says("add {word}")]

@@ -96,7 +96,7 @@ pub enum Timer {
     Again(u64),
     /// A client reaches the deadline of the request with this ID, and stops retrying it.
     GiveUp(u64),
-    /// Queued orders are due for delivery.
+    /// The platform sends the queued orders whose delivery time has come to function instances.
     #[named("poll")]
     PollQueue,
     /// The autoscaler measures the load and recomputes how many instances to run.
@@ -106,11 +106,11 @@ pub enum Timer {
     Idle(u16),
     /// The platform stops waiting for the result of the invocation with this ID.
     Silence(u64),
-    /// The cold start completes.
+    /// A new instance has finished booting (its cold start), and can run the invocation that started it.
     #[shown]
     #[named("start")]
     ColdStartDone,
-    /// The function exceeds its timeout.
+    /// The running function reaches its time limit, so the instance aborts it and reports that to the platform.
     #[named("limit")]
     FunctionTimeout,
     /// The database finishes the query with this ID.

@@ -49,7 +49,7 @@ impl Monitor {
     fn on_dead_letter(&mut self, node: ActorId, order: OrderId, payload: &str, report: &mut MonitorReport) {
         let was_attempted = self.attempted_orders.remove(&order);
         report.violation_if(!was_attempted, Invariant::TriedBeforeDeadLetter, || {
-            let payload = super::fact::describe_payload(payload);
+            let payload = super::fact::item_display_name(payload);
             format!("{node} dead-lettered order {order} ({payload}), which no function had ever attempted")
         });
         let is_valid = is_payload_well_formed(payload);

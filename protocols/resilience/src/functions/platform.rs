@@ -9,6 +9,7 @@ use super::settings::instance_node;
 use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
 use super::{Context, Event, Fact, Timer};
 use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
+use InvocationResult::Done;
 use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -16,6 +17,8 @@ use std::collections::VecDeque;
 /// The first delay before redelivering an order that was throttled or whose instance stopped responding. It doubles up
 /// to `MAX_ORDER_RETRY_BACKOFF`. AWS uses one second to five minutes.
 const INITIAL_ORDER_RETRY_BACKOFF: Span = Span::millis(50);
+/// The longest delay before redelivering an order that was throttled (found no free instance). It is also how long the
+/// platform leaves an unresponsive instance's slot unused.
 const MAX_ORDER_RETRY_BACKOFF: Span = Span::secs(5);
 
 /// What the platform believes about one instance slot, which is a node that can run one function instance.
@@ -31,11 +34,13 @@ pub enum InstanceSlotState {
     Unresponsive,
 }
 
+type PostponementCount = u32;
+
 #[derive(Clone, Debug, Serialize)]
 struct DispatchedInvocation {
     slot_index: u16,
     task: InvocationTask,
-    /// When the instance was invoked.
+    /// When the platform invoked the instance. With SQS, a failed order's redelivery is timed from this moment.
     invoked_at: Time,
 }
 
@@ -43,19 +48,21 @@ struct DispatchedInvocation {
 pub struct FaasPlatform {
     order_store: BufferedOrderStore,
     instance_slots: Vec<InstanceSlotState>,
-    running_invocations: SortedMap<u64, DispatchedInvocation>,
-    /// The orders awaiting delivery, keyed by when they are due. Each value counts the order's consecutive
-    /// postponements, which set its backoff.
-    delivery_schedule: SortedMap<(Time, OrderId), u32>,
-    /// When newly accepted orders become due. Orders that arrive before then are delivered together.
-    batch_window_closes_at: Time,
+    invocations_by_id: SortedMap<u64, DispatchedInvocation>,
+    /// The orders awaiting delivery to a function, keyed by when they are due. Each value counts how many times in a
+    /// row the order was put off without a failed attempt; each time doubles the next delay.
+    delivery_schedule: SortedMap<(Time, OrderId), PostponementCount>,
+    /// When the batch that is being collected is due for delivery. Orders accepted before then join it, so that one
+    /// invocation can serve several.
+    next_batch_due_at: Time,
     /// After a batch finds no free instance, the platform delivers no orders until this time.
     order_delivery_paused_until: Time,
-    /// Tasks waiting for an instance, with their arrival times. Used only with an autoscaler.
+    /// The lookups and order batches that found no free instance, oldest first, each with the time it began waiting. It
+    /// stays empty without an autoscaler, because such work is then rejected.
     tasks_awaiting_instance: VecDeque<(Time, InvocationTask)>,
     next_invocation_id: u64,
     autoscaler: Autoscaler,
-    reported_instance_count: u32,
+    last_traced_instance_count: u32,
 }
 
 impl FaasPlatform {
@@ -78,8 +85,8 @@ impl FaasPlatform {
             context.broadcast(context.settings().instance_nodes(), &stop);
         }
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        platform.scale_to_desired(context);
-        platform.dispatch_pending_work(context);
+        platform.match_desired_instance_count(context);
+        platform.dispatch_tasks_and_due_orders(context);
         platform
     }
 
@@ -87,21 +94,23 @@ impl FaasPlatform {
         &self.order_store.store
     }
 
-    /// The platform's view of every instance slot.
+    /// What the platform believes about each node that can run a function instance, in node order. The belief can be
+    /// out of date, as after an instance crashes.
     pub fn instance_slots(&self) -> &[InstanceSlotState] {
         &self.instance_slots
     }
 
-    /// The task of the invocation that is outstanding in this slot, if any.
-    pub fn task_in_slot(&self, slot: InstanceSlotState) -> Option<&InvocationTask> {
-        let Called(number) = slot else { return None };
-        self.running_invocations.get(&number).map(|running| &running.task)
+    /// Returns the work that an instance in the state `slot_state` was sent and has not reported on, or `None` unless the
+    /// state is [`InstanceSlotState::Called`].
+    pub fn task_in_slot(&self, slot_state: InstanceSlotState) -> Option<&InvocationTask> {
+        let Called(number) = slot_state else { return None };
+        self.invocations_by_id.get(&number).map(|running| &running.task)
     }
 
     /// The instance that is processing `order`, if any.
     pub fn instance_handling(&self, order: OrderId) -> Option<ActorId> {
         let has = |running: &&DispatchedInvocation| running.task.orders().iter().any(|one| one.id == order);
-        self.running_invocations.values().find(has).map(|running| instance_node(running.slot_index))
+        self.invocations_by_id.values().find(has).map(|running| instance_node(running.slot_index))
     }
 
     /// The number of instances that the platform believes are running.
@@ -109,7 +118,8 @@ impl FaasPlatform {
         saturating_u32(self.instance_slots.iter().filter(|slot| matches!(slot, Called(_) | Idle)).count())
     }
 
-    /// The number of tasks that are waiting for an instance.
+    /// The number of lookups and order batches that are waiting for a free instance. It is 0 without an autoscaler,
+    /// because the platform then rejects such work instead of queuing it.
     pub fn waiting_task_count(&self) -> u32 {
         saturating_u32(self.tasks_awaiting_instance.len())
     }
@@ -130,38 +140,38 @@ impl FaasPlatform {
                 }
             }
             Event::Timer(Timer::Silence(number)) => self.on_instance_unresponsive(number, context),
-            Event::Timer(Timer::TakeAutoscalerSample) => self.run_autoscaler(context),
+            Event::Timer(Timer::TakeAutoscalerSample) => self.sample_load_and_rescale(context),
             Event::Synced(sync) => return self.order_store.on_synced(sync),
             _ => {}
         }
-        self.dispatch_pending_work(context);
+        self.dispatch_tasks_and_due_orders(context);
     }
 
-    fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
+    fn on_message(&mut self, sender: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
             Message::Order { request, order, word } => {
                 if !self.order_store().queue.contains_key(&order) {
                     context.report_fact(Fact::Accepts { order, word: word.clone() });
                     self.order_store.write(OrderStoreDiskWrite::Accepts(order, word), context);
                     let now = context.monotonic_time();
-                    if self.batch_window_closes_at <= now {
-                        self.batch_window_closes_at = now + context.settings().gather;
+                    if self.next_batch_due_at <= now {
+                        self.next_batch_due_at = now + context.settings().gather;
                     }
-                    self.delivery_schedule.insert((self.batch_window_closes_at, order), 0);
+                    self.delivery_schedule.insert((self.next_batch_due_at, order), 0);
                     context.rule("accept", || {
-                        let wait = self.batch_window_closes_at.since(now).rounded();
+                        let wait = self.next_batch_due_at.since(now).rounded();
                         format!("queues order {order}, whose batching window closes in {wait}")
                     });
                 }
                 // Acknowledge duplicates too, because the first acknowledgement may have been lost.
-                self.order_store.send_when_durable(from, Message::Accepted { request }, context);
+                self.order_store.send_when_durable(sender, Message::Accepted { request }, context);
             }
             Message::Find { request, order } => {
                 let known = self.order_store().queue.get(&order).map(|queued| queued.word.clone());
-                let task = Find { client: from, request, order, known };
+                let task = Find { client: sender, request, order, known };
                 if !self.try_invoke_or_enqueue(task, context) {
                     context.report_fact(Fact::Throttled { orders: 0 });
-                    context.send(from, Message::Refused { request, full: true });
+                    context.send(sender, Message::Refused { request, full: true });
                 }
             }
             Message::Return { number, outcome, computed } => {
@@ -191,21 +201,22 @@ impl FaasPlatform {
         scaled
     }
 
-    /// Invokes an idle instance or, without an autoscaler, starts a new one. Returns false if no instance is available.
+    /// Sends `task` to an idle instance or, if there is none and no autoscaler, starts an instance for it. Returns
+    /// false if it can do neither.
     fn try_invoke_instance(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
         let may_start = !context.settings().uses_autoscaler();
-        let unused = || self.find_slot_in_state(NotRunning).filter(|_| may_start);
-        let Some(slot) = self.find_slot_in_state(Idle).or_else(unused) else { return false };
+        let unused = || self.first_slot_index_in(NotRunning).filter(|_| may_start);
+        let Some(slot) = self.first_slot_index_in(Idle).or_else(unused) else { return false };
         self.invoke_instance_in_slot(slot, task.clone(), context);
         true
     }
 
-    fn find_slot_in_state(&self, state: InstanceSlotState) -> Option<u16> {
+    fn first_slot_index_in(&self, state: InstanceSlotState) -> Option<u16> {
         (0..).zip(&self.instance_slots).find(|(_, slot)| **slot == state).map(|(at, _)| at)
     }
 
-    fn set_slot(&mut self, index: u16, state: InstanceSlotState) {
-        if let Some(slot) = self.instance_slots.get_mut(usize::from(index)) {
+    fn set_slot_state(&mut self, slot_index: u16, state: InstanceSlotState) {
+        if let Some(slot) = self.instance_slots.get_mut(usize::from(slot_index)) {
             *slot = state;
         }
     }
@@ -220,46 +231,47 @@ impl FaasPlatform {
         });
         let number = self.next_invocation_id;
         self.next_invocation_id += 1;
-        self.set_slot(slot, Called(number));
+        self.set_slot_state(slot, Called(number));
         context.cancel_timer(Timer::Idle(slot));
         context.set_timer(Timer::Silence(number), context.settings().invocation_result_timeout());
         let invoked_at = context.monotonic_time();
         let invocation = DispatchedInvocation { slot_index: slot, task: task.clone(), invoked_at };
-        self.running_invocations.insert(number, invocation);
+        self.invocations_by_id.insert(number, invocation);
         self.order_store.send_when_durable(instance_node(slot), Message::Call { number, task }, context);
     }
 
-    /// Stops an instance and frees its slot.
-    fn stop_instance(&mut self, slot: u16, context: &mut Context<'_>) {
-        self.set_slot(slot, NotRunning);
-        context.cancel_timer(Timer::Idle(slot));
-        context.send(instance_node(slot), Message::Stop { before: self.next_invocation_id });
+    /// Tells the instance in the slot with this index to stop, and marks the slot as free for a new instance.
+    fn stop_instance(&mut self, slot_index: u16, context: &mut Context<'_>) {
+        self.set_slot_state(slot_index, NotRunning);
+        context.cancel_timer(Timer::Idle(slot_index));
+        context.send(instance_node(slot_index), Message::Stop { before: self.next_invocation_id });
     }
 
-    /// Starts instances, or stops idle ones, to match the autoscaler's desired count.
-    fn scale_to_desired(&mut self, context: &mut Context<'_>) {
+    /// Starts instances, or stops idle ones, to match the autoscaler's desired count. Does nothing without an
+    /// autoscaler.
+    fn match_desired_instance_count(&mut self, context: &mut Context<'_>) {
         if !context.settings().uses_autoscaler() {
             return;
         }
         while self.running_instance_count() < self.autoscaler.wanted
-            && let Some(slot) = self.find_slot_in_state(NotRunning)
+            && let Some(slot) = self.first_slot_index_in(NotRunning)
         {
             self.invoke_instance_in_slot(slot, WarmUp, context);
         }
         while self.running_instance_count() > self.autoscaler.wanted
-            && let Some(slot) = self.find_slot_in_state(Idle)
+            && let Some(slot) = self.first_slot_index_in(Idle)
         {
             self.stop_instance(slot, context);
         }
     }
 
-    fn starting_instance_count(&self) -> usize {
-        self.running_invocations.values().filter(|running| running.task == WarmUp).count()
+    fn warming_up_instance_count(&self) -> usize {
+        self.invocations_by_id.values().filter(|running| running.task == WarmUp).count()
     }
 
-    fn run_autoscaler(&mut self, context: &mut Context<'_>) {
+    fn sample_load_and_rescale(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        let (starting, now) = (saturating_u32(self.starting_instance_count()), context.monotonic_time());
+        let (starting, now) = (saturating_u32(self.warming_up_instance_count()), context.monotonic_time());
         let ready = self.running_instance_count() - starting;
         let scales = self.autoscaler.take_sample(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
@@ -267,16 +279,16 @@ impl FaasPlatform {
             context.rule("autoscale", || {
                 let metric = if potholes.scale_on_cpu { "CPU time alone" } else { "concurrent requests" };
                 let counts = if potholes.count_starting { "counting" } else { "ignoring" };
-                let need = pluralize(self.autoscaler.latest_desired_count().into(), "instance");
+                let need = pluralize(self.autoscaler.latest_desired_instances().into(), "instance");
                 format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", self.autoscaler.wanted)
             });
             context.report_fact(scales);
-            self.scale_to_desired(context);
+            self.match_desired_instance_count(context);
         }
     }
 
     fn on_result(&mut self, id: u64, outcome: InvocationResult, cpu_time: Span, context: &mut Context<'_>) {
-        let Some(invocation) = self.running_invocations.remove(&id) else {
+        let Some(invocation) = self.invocations_by_id.remove(&id) else {
             return context.rule("result", || {
                 format!("ignores a late result from invocation {}", sim::kit::strip_incarnation(id))
             });
@@ -284,7 +296,7 @@ impl FaasPlatform {
         let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;
         context.cancel_timer(Timer::Silence(id));
         self.autoscaler.add_cpu_time(cpu_time);
-        self.set_slot(slot, Idle);
+        self.set_slot_state(slot, Idle);
         context.set_timer(Timer::Idle(slot), context.settings().idle);
         match (task, outcome) {
             (WarmUp, _) => {}
@@ -295,9 +307,7 @@ impl FaasPlatform {
             (Orders(orders), outcome) => {
                 for &Order { id, .. } in orders.iter() {
                     match &outcome {
-                        InvocationResult::Done { failed } if !failed.contains(&id) => {
-                            self.delete_order(id, context)
-                        }
+                        Done { failed } if !failed.contains(&id) => self.dequeue_order(id, context),
                         InvocationResult::TimedOut => {
                             context.rule("result", || {
                                 format!("will retry order {id} without counting the timeout as a failure")
@@ -310,12 +320,12 @@ impl FaasPlatform {
                 }
             }
         }
-        self.scale_to_desired(context);
+        self.match_desired_instance_count(context);
     }
 
     /// Handles an invocation that has had no result for longer than a function may run: marks its instance as unresponsive.
     fn on_instance_unresponsive(&mut self, invocation_id: u64, context: &mut Context<'_>) {
-        let Some(invocation) = self.running_invocations.remove(&invocation_id) else { return };
+        let Some(invocation) = self.invocations_by_id.remove(&invocation_id) else { return };
         let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;
         let silence = context.settings().invocation_result_timeout();
         context.rule("silence", || {
@@ -324,7 +334,7 @@ impl FaasPlatform {
         });
         context.report_fact(Fact::Silent { instance: instance_node(slot) });
         context.set_timer(Timer::Idle(slot), MAX_ORDER_RETRY_BACKOFF);
-        self.set_slot(slot, Unresponsive);
+        self.set_slot_state(slot, Unresponsive);
         match task {
             WarmUp => {}
             Find { client, request, .. } => context.send(client, Message::Refused { request, full: false }),
@@ -333,12 +343,12 @@ impl FaasPlatform {
             }
             Orders(orders) => orders.iter().for_each(|it| self.postpone_order(it.id, 0, context)),
         }
-        self.scale_to_desired(context);
+        self.match_desired_instance_count(context);
     }
 
     // --- orders ---
 
-    fn delete_order(&mut self, order: OrderId, context: &mut Context<'_>) {
+    fn dequeue_order(&mut self, order: OrderId, context: &mut Context<'_>) {
         context.rule("result", || {
             format!("deletes order {order} because the function did not report it as failed")
         });
@@ -370,15 +380,15 @@ impl FaasPlatform {
         self.delivery_schedule.insert((due, order), 0);
     }
 
-    /// Schedules an order's redelivery without using up an attempt. The delay doubles with each of the `earlier`
-    /// postponements.
-    fn postpone_order(&mut self, order: OrderId, earlier: u32, context: &mut Context<'_>) {
-        let wait = (INITIAL_ORDER_RETRY_BACKOFF * (1 << earlier.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
-        self.delivery_schedule.insert((context.monotonic_time() + wait, order), earlier + 1);
+    /// Schedules an order's redelivery without counting a failed attempt. `postponements` is how many times in a row it
+    /// was already put off; each doubles the delay, up to `MAX_ORDER_RETRY_BACKOFF`.
+    fn postpone_order(&mut self, order: OrderId, postponements: u32, context: &mut Context<'_>) {
+        let wait = (INITIAL_ORDER_RETRY_BACKOFF * (1 << postponements.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
+        self.delivery_schedule.insert((context.monotonic_time() + wait, order), postponements + 1);
     }
 
-    /// Sends the queued orders that are due to instances, in batches, until a batch is throttled. Then sets the timer
-    /// for the next delivery.
+    /// Sends the queued orders whose delivery time has come to instances, in batches, until a batch is rejected because
+    /// no instance is free. Then sets the timer for the next delivery.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let is_due = |orders: &SortedMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
@@ -415,9 +425,10 @@ impl FaasPlatform {
         }
     }
 
-    /// Gives free instances the waiting tasks and then the due orders, and records the resulting load. A lookup that
-    /// has waited longer than the function timeout is refused with a 429 error.
-    fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
+    /// Gives free instances the waiting tasks and then the orders whose delivery time has come, and tells the
+    /// autoscaler the resulting load. A lookup that has waited longer than the function timeout is refused with HTTP
+    /// 429 (too many requests).
+    fn dispatch_tasks_and_due_orders(&mut self, context: &mut Context<'_>) {
         let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {
@@ -430,11 +441,11 @@ impl FaasPlatform {
             self.tasks_awaiting_instance.pop_front();
         }
         self.deliver_due_orders(context);
-        let at_work = self.running_invocations.len() - self.starting_instance_count();
+        let at_work = self.invocations_by_id.len() - self.warming_up_instance_count();
         self.autoscaler.record_concurrency((at_work + self.tasks_awaiting_instance.len()) as u64, now);
         let instances = self.running_instance_count();
-        if self.reported_instance_count != instances {
-            self.reported_instance_count = instances;
+        if self.last_traced_instance_count != instances {
+            self.last_traced_instance_count = instances;
             context.report_fact(Fact::Instances { instances });
         }
     }

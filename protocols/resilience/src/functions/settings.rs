@@ -148,7 +148,7 @@ pub struct Potholes {
 /// The platform node, which receives requests and starts instances.
 pub const PLATFORM_NODE: ActorId = ActorId::node(1);
 pub const DATABASE_NODE: ActorId = ActorId::node(2);
-/// The node number of the first instance.
+/// The node number of the first function instance. The nodes before it are the platform and the database.
 const FIRST_INSTANCE_NODE_NUMBER: u16 = 3;
 /// The number of connections that each instance opens under the `pool_per_instance` pothole. Ten is a common default in
 /// connection pool libraries.
@@ -162,7 +162,7 @@ pub fn instance_node(slot_index: u16) -> ActorId {
 }
 
 impl Settings {
-    /// The node IDs of all instance slots.
+    /// The IDs of all nodes that can run a function instance, whether or not one is running there.
     pub fn instance_nodes(&self) -> impl Iterator<Item = ActorId> + use<> {
         (0..self.instances).map(instance_node)
     }
@@ -201,15 +201,16 @@ impl Settings {
     }
 
     /// An upper estimate of the time to process one order, including the wait for a pooled connection.
-    fn max_time_per_order(&self) -> Span {
+    fn max_order_processing_time(&self) -> Span {
         let pool_wait = self.query * u64::from(u32::from(self.instances).div_ceil(self.pool));
         self.compute + pool_wait + self.latency_max * 2 + self.sync_max
     }
 
-    /// Returns true if the function timeout allows for a full batch, and the connection pool can handle a surge.
+    /// Returns true if the function timeout is at least twice the time that a full batch needs, and the shared database
+    /// connections stay at most 80 % busy when every client sends at `CHAOS_SURGE_FACTOR` times its normal rate.
     pub fn has_enough_capacity(&self) -> bool {
         let asked = CHAOS_SURGE_FACTOR * u64::from(self.clients) * self.query.0;
-        self.limit >= self.max_time_per_order() * (2 * u64::from(self.batch))
+        self.limit >= self.max_order_processing_time() * (2 * u64::from(self.batch))
             && asked * 5 <= self.period.0 * 4 * u64::from(self.pool)
     }
 

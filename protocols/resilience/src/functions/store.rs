@@ -35,9 +35,9 @@ pub struct DurableOrderStore {
 pub enum OrderStoreDiskWrite {
     /// The platform adds the order to its queue.
     Accepts(OrderId, OrderPayload),
-    /// An attempt to process the order failed.
+    /// Adds one to the queued order's count of failed attempts.
     Failed(OrderId),
-    /// The order moves to the dead-letter queue.
+    /// Marks the order as dead-lettered: it has failed too often, so the platform keeps it but never retries it.
     SetsAside(OrderId),
     /// The platform deletes the order from its queue, because the function did not report it as failed.
     Handled(OrderId),
@@ -69,7 +69,7 @@ pub struct BufferedOrderStore {
 }
 
 impl BufferedOrderStore {
-    /// Starts from the state recovered from disk.
+    /// Returns an in-memory copy of `store`, the state recovered from disk, with no writes waiting for a sync.
     pub fn new(store: &DurableOrderStore) -> Self {
         Self { store: store.clone(), unsynced_writes: UnsyncedWrites::default() }
     }

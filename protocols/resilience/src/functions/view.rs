@@ -12,7 +12,7 @@ use sim::kit::inspector::*;
 use sim::view::Bar;
 
 /// The maximum number of orders that the “Queue” table lists.
-const MAX_LISTED_ORDERS: usize = 12;
+const MAX_QUEUE_TABLE_ROWS: usize = 12;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableOrderStore, view: &mut ActorView) {
     match state {
@@ -76,7 +76,7 @@ fn fill_database_view(database: &Database, view: &mut ActorView) {
 // --- state panels ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, ServerlessLab>) -> Vec<StatePanel> {
-    vec![connection_gauges(cluster), instances_table(cluster), order_queue_table(cluster)]
+    vec![database_connection_gauges(cluster), instance_states_table(cluster), order_queue_table(cluster)]
 }
 
 pub(super) fn platform_if_up<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Option<&'a FaasPlatform> {
@@ -87,15 +87,15 @@ pub(super) fn database_if_up<'a>(cluster: &'a Cluster<'_, ServerlessLab>) -> Opt
     cluster.actor_state(DATABASE_NODE).and_then(Actor::database)
 }
 
-fn instance_state(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> Option<InstanceState> {
+fn instance_state_if_up(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> Option<InstanceState> {
     cluster.actor_state(node).and_then(Actor::instance).map(FunctionInstance::state)
 }
 
 /// Bars of the database connections that each instance and the other clients hold, and of those still free.
-fn connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
+fn database_connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let (database, slots) = (database_if_up(cluster), cluster.settings.slots);
     let instances = cluster.settings.instance_nodes().map(|node| {
-        let state = instance_state(cluster, node);
+        let state = instance_state_if_up(cluster, node);
         let held = database.map_or(0, |database| database.connections_held_by(node));
         let tone = if state == Some(InstanceState::Busy) { Emphasis::Plain } else { Emphasis::Faint };
         let status = state.map_or("down", InstanceState::label);
@@ -114,7 +114,7 @@ fn connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 }
 
 /// A table of the platform's view of each instance beside its real state.
-fn instances_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
+fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
         let platform = platform_if_up(cluster)?;
         let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
@@ -127,7 +127,7 @@ fn instances_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
         })
     };
     let row = |(at, node): (usize, ActorId)| {
-        let is = instance_state(cluster, node);
+        let is = instance_state_if_up(cluster, node);
         let tone = match is {
             Some(InstanceState::ColdStarting) => Emphasis::InTransition,
             Some(InstanceState::Busy) => Emphasis::Plain,
@@ -159,7 +159,7 @@ fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
         TableRow::with_label(Some(order.client), order, [item, place, attempts, stored])
     };
     let orders = platform_if_up(cluster).map(|platform| platform.order_store().queue.iter());
-    let hidden = orders.as_ref().map_or(0, |orders| orders.len().saturating_sub(MAX_LISTED_ORDERS));
+    let hidden = orders.as_ref().map_or(0, |orders| orders.len().saturating_sub(MAX_QUEUE_TABLE_ROWS));
     let rows = orders.into_iter().flatten().skip(hidden).map(row);
     let legend = "Queued and dead-lettered orders, with their failed attempts and whether the database has stored them.";
     StatePanel::table("Queue", legend, ["order", "status", "failed attempts", "stored"], rows)

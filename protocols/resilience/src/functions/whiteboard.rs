@@ -1,7 +1,7 @@
 //! The lab's picture: connections climbing to the database's limit (or instances following the load), who holds those
 //! connections, and where the orders are.
 
-use super::fact::{Fact, InstanceState, describe_payload};
+use super::fact::{Fact, InstanceState, item_display_name};
 use super::message::{InvocationTask, is_payload_well_formed};
 use super::monitor::describe_scaling_error;
 use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
@@ -13,8 +13,9 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// The maximum number of instances that get a bar of their own in the panel of connection holders.
-const MAX_INSTANCE_ROWS: usize = 8;
+/// The maximum number of instances that get their own bar in the whiteboard panel of database connections held. A note
+/// counts the rest.
+const MAX_INSTANCE_CONNECTION_BARS: usize = 8;
 /// The maximum number of orders drawn for each status (waiting, running and so on) in the “Orders” panel.
 const MAX_ORDERS_PER_ROW: usize = 3;
 
@@ -23,18 +24,18 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let (facts, settings) = (recent.facts::<Fact>(), cluster.settings);
     let has_autoscaler = settings.uses_autoscaler();
     let shows_connections = !has_autoscaler || settings.potholes.pool_per_instance;
-    let mut panels = Vec::from_iter(shows_connections.then(|| connections_panel(cluster, &recent, &facts)));
-    panels.extend(has_autoscaler.then(|| autoscaler_panel(cluster, &recent, &facts)));
-    panels.extend([connection_holders_panel(cluster, &facts), orders_panel(cluster, &facts)]);
+    let mut panels = Vec::from_iter(shows_connections.then(|| connections_chart(cluster, &recent, &facts)));
+    panels.extend(has_autoscaler.then(|| scaling_chart_panel(cluster, &recent, &facts)));
+    panels.extend([connection_holders_panel(cluster, &facts), orders_by_status_panel(cluster, &facts)]);
     Whiteboard { panels }
 }
 
-/// Returns a legend entry for a chart's curve. `colour` is an index into the palette of series colours.
-fn curve_label(name: &str, colour: u8) -> DiagramItem {
-    DiagramItem::new(name, ItemStyle::SeriesColour(colour))
+/// Returns the legend entry for a chart's curve, in the series colour with this index.
+fn legend_entry(name: &str, palette_index: u8) -> DiagramItem {
+    DiagramItem::new(name, ItemStyle::SeriesColour(palette_index))
 }
 
-fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
+fn connections_chart(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let limit = cluster.settings.slots;
     let (functions, others) = database_if_up(cluster).map_or((0, 0), Database::connection_counts);
     let (mut used, mut instances, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
@@ -56,8 +57,8 @@ fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
     let running = platform_if_up(cluster).map_or(0, |platform| platform.running_instance_count());
     let (used, instances) =
         (recent.gauge_curve(&used, functions + others), recent.gauge_curve(&instances, running));
-    chart.add_curve(curve_label("connections", 0), SeriesStyle::Staircase, used);
-    chart.add_curve(curve_label("instances", 1), SeriesStyle::Staircase, instances);
+    chart.add_curve(legend_entry("connections", 0), SeriesStyle::Staircase, used);
+    chart.add_curve(legend_entry("instances", 1), SeriesStyle::Staircase, instances);
     let style = error_style_if(is_exhausted, ItemStyle::Plain);
     chart.limit_lines.push((limit.into(), DiagramItem::new(&format!("max_connections = {limit}"), style)));
     recent.shade_outages(&mut chart, DATABASE_NODE);
@@ -71,7 +72,7 @@ fn connections_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts:
         .with_violation_note(is_exhausted.then_some(note))
 }
 
-fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
+fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (mut instances, mut loads, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     let mut worst: Option<(u64, String)> = None;
     for &(at, _, fact) in facts {
@@ -93,8 +94,8 @@ fn autoscaler_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         (chart.y_axis.log, chart.y_axis.range) = (true, Some((0.5, peak * 1.5)));
         loads.iter_mut().for_each(|point| point.1 = point.1.max(0.5));
     }
-    chart.add_curve(curve_label("concurrent requests", 0), SeriesStyle::Line, loads);
-    chart.add_curve(curve_label("instances", 1), SeriesStyle::Staircase, instances);
+    chart.add_curve(legend_entry("concurrent requests", 0), SeriesStyle::Line, loads);
+    chart.add_curve(legend_entry("instances", 1), SeriesStyle::Staircase, instances);
     let style = error_style_if(worst.is_some(), ItemStyle::Plain);
     chart.add_curve(DiagramItem::new("", style), SeriesStyle::Dots, errors);
     let limit = DiagramItem::new("concurrency limit", ItemStyle::Plain);
@@ -133,7 +134,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
         if held == 0 && life == Some(InstanceState::NotRunning) {
             continue;
         }
-        if meters.len() > MAX_INSTANCE_ROWS {
+        if meters.len() > MAX_INSTANCE_CONNECTION_BARS {
             unlisted += 1;
             continue;
         }
@@ -163,21 +164,20 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
     panel.with_note(&key, error_style_if(is_full, ItemStyle::Faint))
 }
 
-/// An order in the picture: its ID, its payload and its style.
+/// One cell of the whiteboard's “Orders” grid: the order's ID, the name of the item ordered, and how to draw it.
 type OrderCell<'a> = (OrderId, &'a str, ItemStyle);
 
-/// Returns one row of the “Orders” panel: `heading` with the total `count`, then a cell for each of the last few
-/// `orders`.
-fn order_status_row(heading: &str, count: usize, orders: &[OrderCell<'_>]) -> GridRow {
+/// Returns one row of the “Orders” panel: `heading` and `total_orders`, then a cell for each of the last few `orders`.
+fn order_status_row(heading: &str, total_orders: usize, orders: &[OrderCell<'_>]) -> GridRow {
     let cell = |(id, word, style): &OrderCell<'_>| {
-        Some(DiagramItem::new(&format!("{}\n{id}", describe_payload(word)), *style))
+        Some(DiagramItem::new(&format!("{}\n{id}", item_display_name(word)), *style))
     };
     let cells = orders[orders.len().saturating_sub(MAX_ORDERS_PER_ROW)..].iter().map(cell).collect();
-    let heading = format!("{heading}\n{}", pluralize(count as u64, "order"));
+    let heading = format!("{heading}\n{}", pluralize(total_orders as u64, "order"));
     GridRow { cells, ..GridRow::new(DiagramItem::new(&heading, ItemStyle::Plain)) }
 }
 
-fn orders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
+fn orders_by_status_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let empty = DurableOrderStore::default();
     let [accepted, stored] = [PLATFORM_NODE, DATABASE_NODE]
         .map(|node| cluster.memory_or_disk(node, Actor::store).unwrap_or(&empty));
