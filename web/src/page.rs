@@ -16,7 +16,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 
 use crate::accessibility::{AccessibilityPlugin, SharedAccessibilityState};
-use crate::full_url::{CopiedLinkPrefixPlugin, SharedManualCopyText};
+use crate::full_url::{LinkUrlPrefixingPlugin, SharedManualCopyText};
 use crate::shell::{self, WebShell};
 use crate::workbench::PotholesApp;
 use crate::{json_responses, workbench};
@@ -193,7 +193,7 @@ pub fn wants_reading() -> bool {
 pub fn deliver_reading(file: String) -> bool {
     downloads::receive_text_download(file);
     repaint();
-    downloads::are_texts_available()
+    downloads::are_downloaded_texts_ready()
 }
 
 /// The ID of a lab whose source code the page should download.
