@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 type PendingRequest = OpenRequest<ClientRequest>;
 
-/// The client's behaviour. It has no state besides its current request.
+/// The client's behaviour: it asks the parameter server to train for more steps, or how many steps are saved.
 #[derive(Clone, Debug, Serialize)]
 pub struct TrainingClient;
 

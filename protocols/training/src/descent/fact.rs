@@ -25,7 +25,7 @@ pub enum Fact {
     #[says("{me} removes worker {node}, because it has timed out or restarted")]
     #[matters]
     Misses { node: ActorId },
-    /// The server quarantined a worker whose gradient failed its checksum.
+    /// The server has excluded worker `node` from training for a while (quarantine), because its gradient was corrupt.
     #[says("{me} quarantines worker {node}, because it sent a corrupt gradient")]
     #[matters]
     ShutsOut { node: ActorId },
@@ -51,7 +51,8 @@ pub enum Fact {
     #[says("{me} computes its gradient for step {} from {}{}", step + 1, describe_sample_count(share.count_ones()), describe_weight_staleness(*step, *seen))]
     #[values(step + 1, share.count_ones(), step - seen)]
     Computes { step: u64, generation: u32, share: u64, seen: u64 },
-    /// A worker has applied the update of a step. `off` is the resulting loss.
+    /// A worker has updated its model, and has now finished `step` training steps. `off` is the model's loss: how far
+    /// off its predictions are ([`Model::loss`]).
     #[says("{me} finishes step {step} with a loss of {off}")]
     Learns { step: u64, off: u64 },
     #[says("{me} is still waiting for {node} in step {}", step + 1)]

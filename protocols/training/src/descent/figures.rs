@@ -6,7 +6,7 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 /// The name of the figure's curve: the largest learning rate at which training converges.
-const RATE_CURVE_NAME: &str = "the largest that learns";
+const MAX_LEARNING_RATE_LABEL: &str = "the largest that learns";
 
 sim::figures! {
     /// A stale gradient points downhill from where the model used to be. If the loss has the same curvature
@@ -19,14 +19,15 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("staleness", "steps"),
         y: Axis::linear("learning rate", ""),
-        published: &[ReferenceCurve { name: RATE_CURVE_NAME, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
-        ours: FigureMethod::Computed { names: &[RATE_CURVE_NAME], parts: 4, part: find_max_stable_rate },
+        published: &[ReferenceCurve { name: MAX_LEARNING_RATE_LABEL, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
+        ours: FigureMethod::Computed { names: &[MAX_LEARNING_RATE_LABEL], parts: 4, part: find_max_stable_learning_rate },
         tolerance: "within 0.03",
     }
 }
 
-/// Finds the largest learning rate that converges at this staleness, by binary search, and returns it as one point.
-fn find_max_stable_rate(staleness: u32) -> Vec<CurvePoint> {
+/// Finds by binary search the largest learning rate at which training converges when gradients are `staleness` steps
+/// old. Returns one point of the figure, as (curve index, staleness, learning rate).
+fn find_max_stable_learning_rate(staleness: u32) -> Vec<CurvePoint> {
     let (mut learns, mut explodes) = (10, 300);
     while explodes - learns > 1 {
         let rate = u32::midpoint(learns, explodes);
@@ -55,7 +56,7 @@ mod tests {
         for (part, (late, published)) in
             testkit::every_nth_unless_deep((0..4).zip(FIGURES[0].published[0].points), 4)
         {
-            let [(_, at, ours)] = find_max_stable_rate(part)[..] else { panic!("no point") };
+            let [(_, at, ours)] = find_max_stable_learning_rate(part)[..] else { panic!("no point") };
             assert_eq!(at, *late);
             assert!(
                 (ours - published).abs() <= 0.03,

@@ -4,8 +4,8 @@ use super::model::{MAX_WEIGHT_MAGNITUDE, gradient};
 use super::{Model, Settings, Weights};
 
 impl Model {
-    /// The weights from which the gradient for `step` is computed, which lack the last `staleness` updates. Returns `None` if
-    /// they are not available.
+    /// Returns the weights from which the gradient of training step `step` is computed: those of `settings.staleness`
+    /// steps earlier. Returns `None` if the model has not reached them yet, or no longer keeps them.
     pub fn weights_for_step(&self, step: u64, settings: &Settings) -> Option<&Weights> {
         let back = self.step.checked_sub(step.saturating_sub(settings.staleness))?;
         let index = self.weights_of_recent_steps.len().checked_sub(usize::try_from(back).ok()? + 1)?;
@@ -18,7 +18,7 @@ impl Model {
         let (divisor, rate) = (100 * i64::from(settings.batch), i64::from(settings.rate));
         let mut weights = *self.weights();
         for (weight, sum) in weights.iter_mut().zip(sum) {
-            let change = div_round(sum * rate, divisor);
+            let change = divide_and_round(sum * rate, divisor);
             *weight = (*weight - change).clamp(-MAX_WEIGHT_MAGNITUDE, MAX_WEIGHT_MAGNITUDE);
         }
         let recent = &mut self.weights_of_recent_steps;
@@ -35,9 +35,9 @@ impl Model {
     }
 }
 
-/// Divides and rounds to the nearest integer.
-fn div_round(sum: i64, divisor: i64) -> i64 {
-    (sum + sum.signum() * divisor / 2) / divisor
+/// Returns `dividend / divisor`, rounded to the nearest integer, with halves rounded away from zero.
+fn divide_and_round(dividend: i64, divisor: i64) -> i64 {
+    (dividend + dividend.signum() * divisor / 2) / divisor
 }
 
 crate::deprecated::aliases!(descent::learning);

@@ -8,7 +8,7 @@ use sim::{Trace, count_facts};
 sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_successes(trace, end);
-    let (saved, loss) = last_saved_step_and_loss(trace).unwrap_or((0.0, f64::NAN));
+    let (saved, loss) = last_checkpoint_step_and_loss(trace).unwrap_or((0.0, f64::NAN));
 
     /// Training steps saved per second.
     steps in "1/s" = saved / end.seconds();
@@ -27,7 +27,7 @@ sim::measures! {
 }
 
 /// Returns the (step, loss) of the run's last checkpoint, or `None` if none was saved.
-fn last_saved_step_and_loss(trace: &Trace) -> Option<(f64, f64)> {
+fn last_checkpoint_step_and_loss(trace: &Trace) -> Option<(f64, f64)> {
     let saved = trace.facts_of_type().filter_map(|(.., fact)| match fact {
         Fact::Saves { model } => Some(model),
         _ => None,

@@ -4,7 +4,7 @@ use super::{GradientSum, Model};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A client's request.
+/// What a client asks of the parameter server: to train for more steps, or to report how many steps are saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ClientRequest {
     #[says("train {steps}")]
@@ -82,13 +82,14 @@ pub enum Message {
     #[asks]
     Goal { generation: u32, goal: u64 },
 
-    /// A chunk of a gradient sum, sent to the next worker in the ring. `hop` numbers the sender's chunks in `step` from
-    /// 0.
+    /// One slice (chunk) of the gradient sum of training step `step`, sent to the next worker in the ring. `hop`
+    /// numbers the sender's chunks in that step from 0, and `generation` identifies the set of workers.
     #[says("step {}", step + 1)]
     #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]
     Part { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
-    /// Asks the previous worker in the ring to resend the chunk for this hop.
+    /// Asks the previous worker in the ring to resend a gradient chunk of training step `step`. `hop` is the chunk's
+    /// position in that worker's order of sending, from 0.
     #[says("resend step {}", step + 1)]
     #[detail("request to resend the gradient chunk for step {}, hop {}", step + 1, hop + 1)]
     #[asks]
@@ -103,13 +104,14 @@ pub enum Message {
     #[detail("the sum of all workers' gradients for step {}", step + 1)]
     #[bytes(wire_size_bytes(sum))]
     Total { generation: u32, step: u64, sum: Arc<GradientSum> },
-    /// Reports that a gradient from `node` failed its checksum.
+    /// Tells the server that a gradient from worker `node` failed its checksum, so that it quarantines that worker.
     #[says("bad gradient: {node}")]
     #[detail("reports that a gradient from {node} failed its checksum")]
     #[asks]
     Wrong { generation: u32, node: ActorId },
 
-    /// Asks the server to checkpoint this model.
+    /// Asks the server to write `model` to disk as a checkpoint. It is ignored unless `generation` is the number of the
+    /// current set of workers.
     #[says("save {}", model.step)]
     #[detail("request to save a checkpoint after {}", format_step_count(model.step))]
     #[asks]

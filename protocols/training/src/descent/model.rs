@@ -8,52 +8,56 @@ use std::collections::VecDeque;
 
 /// The number of weights: the base price, and one for each other feature.
 pub const WEIGHT_COUNT: usize = 8;
-/// The name of each weight's feature.
+/// The label of each weight, in order: the base price of a flat, then the features that raise or lower its price.
 pub const NAMES: [&str; WEIGHT_COUNT] =
     ["base", "lift", "balcony", "noise", "garden", "view", "attic", "new"];
-/// The true weights from which the samples are generated, in thousands.
+/// The weights that generate the training data, and that training should find: a flat's base price, then what each
+/// feature adds to it. They are prices in thousands of an unnamed currency (300 means 300,000), not fixed-point.
 pub const GROUND_TRUTH_WEIGHTS: [i64; WEIGHT_COUNT] = [300, 45, 30, -25, 20, 12, -15, 6];
-/// The factor by which weights and prices are multiplied to store them as integers. A stored value of this size stands
-/// for a price of one thousand.
+/// The factor by which weights and flat prices are multiplied to store them as integers, so that sums are exact. A
+/// stored value of this size stands for a price of 1,000 in an unnamed currency.
 pub const FIXED_POINT_SCALE: i64 = 1 << 16;
 /// The magnitude to which weights are clamped, so that sums do not overflow when training diverges.
 pub(super) const MAX_WEIGHT_MAGNITUDE: i64 = 1 << 40;
 
+/// One fixed-point number per weight of the model. The type also holds a gradient, or a sample's unscaled features.
 pub type Weights = [i64; WEIGHT_COUNT];
 
-/// The training sample with this number: a flat's features, each +1 or −1, and its price.
+/// Returns the training sample with this index: a flat's features, each +1 or −1, and its price.
 ///
 /// Any eight consecutive samples have mutually orthogonal features, so the features are uncorrelated and all weights converge at
 /// the same rate.
-pub(super) fn sample_features_and_label(number: u64) -> (Weights, i64) {
-    let kind = usize::try_from(number % 8).unwrap_or_default();
+pub(super) fn sample_features_and_price(sample_index: u64) -> (Weights, i64) {
+    let kind = usize::try_from(sample_index % 8).unwrap_or_default();
     let sign = |index: usize| if (index & kind).count_ones() % 2 == 1 { -1 } else { 1 };
     let features: Weights = std::array::from_fn(sign);
     let price: i64 = features.iter().zip(GROUND_TRUTH_WEIGHTS).map(|(feature, right)| feature * right).sum();
-    // Noise of up to 8 thousand in either direction.
-    let noise = number.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;
+    // Noise of up to 7,500 in the price, in either direction.
+    let noise = sample_index.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 60;
     (features, (price * 2 + i64::try_from(noise).unwrap_or_default() * 2 - 15) * FIXED_POINT_SCALE / 2)
 }
 
-/// The predicted price minus the actual price for one sample.
+/// Returns the price that `weights` predict for a flat with these features, minus its actual `price`, in fixed point.
 fn prediction_error(weights: &Weights, features: &Weights, price: i64) -> i64 {
     weights.iter().zip(features).map(|(weight, feature)| weight * feature).sum::<i64>() - price
 }
 
-/// The gradient of half the squared error, summed over these samples.
+/// Returns the gradient of half the squared prediction error at `weights`, summed (not averaged) over the training
+/// samples whose numbers are in `samples`.
 pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weights {
     let mut sum = [0; WEIGHT_COUNT];
-    for (features, price) in samples.map(sample_features_and_label) {
+    for (features, price) in samples.map(sample_features_and_price) {
         let error = prediction_error(weights, &features, price);
         sum.iter_mut().zip(features).for_each(|(sum, feature)| *sum += error * feature);
     }
     sum
 }
 
-/// The root mean square error of the prices that these weights predict for the first 64 samples, in thousands.
+/// Returns how far the flat prices that `weights` predict are from the actual ones: the root mean square error over the
+/// first 64 samples, divided by 1,000. A loss of 5 means that a typical prediction is off by 5,000.
 pub(super) fn loss(weights: &Weights) -> u64 {
     const SAMPLES_PER_LOSS_EVALUATION: u64 = 64;
-    let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_label);
+    let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_price);
     let errors = samples.map(|(features, price)| prediction_error(weights, &features, price) as f64);
     let squares = errors.map(|error| error / FIXED_POINT_SCALE as f64).map(|error| error * error);
     (squares.sum::<f64>() / SAMPLES_PER_LOSS_EVALUATION as f64).sqrt().round() as u64
@@ -64,7 +68,8 @@ pub(super) fn loss(weights: &Weights) -> u64 {
 pub struct Model {
     /// How many training steps have updated the weights, which is also the number of the next step, counting from 0.
     pub step: u64,
-    /// The weights after each of the last `staleness + 1` steps, newest last.
+    /// The current weights, last, preceded by up to `Settings::staleness` earlier versions, one per training step. The
+    /// earlier ones are kept because stale gradients are computed from them.
     pub(super) weights_of_recent_steps: VecDeque<Weights>,
 }
 
@@ -79,7 +84,8 @@ impl Model {
         self.weights_of_recent_steps.back().unwrap_or(&[0; WEIGHT_COUNT])
     }
 
-    /// The loss of the current weights: the root mean square error, in thousands.
+    /// Returns the root mean square error of the flat prices that the model predicts, divided by 1,000. A loss of 5
+    /// means that a typical prediction is off by 5,000.
     pub fn loss(&self) -> u64 {
         loss(self.weights())
     }

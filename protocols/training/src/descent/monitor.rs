@@ -8,10 +8,10 @@ use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 
 /// For how many recent training steps the monitor remembers which worker used which samples, to bound its memory.
-const MAX_TRACKED_TRAINING_STEPS: usize = 16;
+const MAX_STEPS_WITH_SAMPLE_MASKS: usize = 16;
 
 /// Identifies one attempt at a training step, as (generation of workers, step). A later generation may redo a step.
-type StepKey = (u32, u64);
+type AttemptId = (u32, u64);
 
 #[derive(Clone, Debug)]
 pub struct Monitor {
@@ -23,8 +23,8 @@ pub struct Monitor {
     stale_reference_trainer: Option<ReferenceTrainer>,
     /// How many training steps the checkpoint that the server last saved or restarted from includes.
     newest_checkpoint_step: u64,
-    /// The samples that each worker used, as a bit mask, by generation and step.
-    sample_masks_by_step: SortedMap<StepKey, SortedMap<ActorId, u64>>,
+    /// Which samples each worker used in each recent attempt at a training step. Bit i stands for the batch's sample i.
+    sample_masks_by_step: SortedMap<AttemptId, SortedMap<ActorId, u64>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
     /// The highest training step that any worker has finished since the set of workers last changed. If the next set
@@ -51,7 +51,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
         match fact {
             Fact::Opens { step } => {
                 self.newest_checkpoint_step = *step;
-                self.check_acked_steps_saved(report);
+                self.check_acknowledged_steps_saved(report);
             }
             Fact::Begins { step, .. } => {
                 report.goal_reached_if(self.max_finished_step > *step, Invariant::RedoneStepsObserved);
@@ -65,7 +65,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             Fact::Answered { step, answer, .. } => {
                 self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
                 // The reply may have been in flight while the server restarted.
-                self.check_acked_steps_saved(report);
+                self.check_acknowledged_steps_saved(report);
                 let is_rejection = **answer == ServerResponse::TooManyPendingSteps.stable_trace_text();
                 report.goal_reached_if(is_rejection, Invariant::TrainRejectionObserved);
             }
@@ -75,9 +75,9 @@ impl sim::Monitor<DistributedTraining> for Monitor {
 }
 
 impl Monitor {
-    /// Records the samples that worker `id` used in step `key`, one bit of `mask` each, and reports a violation if
-    /// another worker used any of them.
-    fn check_samples_disjoint(&mut self, id: ActorId, key: StepKey, mask: u64, report: &mut MonitorReport) {
+    /// Records the samples that worker `id` used in one attempt at a training step, and reports a violation if another
+    /// worker used any of them. Bit i of `mask` stands for the batch's sample i.
+    fn check_samples_disjoint(&mut self, id: ActorId, key: AttemptId, mask: u64, report: &mut MonitorReport) {
         report.goal_reached_if(mask == 0, Invariant::EmptyBatchShareObserved);
         let shares = self.sample_masks_by_step.entry(key).or_default();
         // A restarted worker may compute the same share again.
@@ -87,10 +87,10 @@ impl Monitor {
             let sentence = format!("{id} and {other} processed the same samples in step {}", key.1 + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
         }
-        keep_highest_keys(&mut self.sample_masks_by_step, MAX_TRACKED_TRAINING_STEPS);
+        keep_highest_keys(&mut self.sample_masks_by_step, MAX_STEPS_WITH_SAMPLE_MASKS);
     }
 
-    fn check_acked_steps_saved(&self, report: &mut MonitorReport) {
+    fn check_acknowledged_steps_saved(&self, report: &mut MonitorReport) {
         let (told, saved) = (self.max_acknowledged_step, self.newest_checkpoint_step);
         report.violation_if(saved < told, Invariant::CheckpointSurvivesCrash, || {
             let saved = format_step_count(saved);
@@ -114,7 +114,8 @@ impl Monitor {
     }
 }
 
-/// Describes how a model differs from the weights that the reference called `name` has after the same number of steps.
+/// Returns a sentence that compares the loss of `model` with that of `expected`, the weights that it should have.
+/// `name` says where those were trained, such as “a single machine”.
 fn describe_weight_mismatch(model: &Model, expected: &Weights, name: &str) -> String {
     let (steps, actual, expected) = (format_step_count(model.step), model.loss(), loss(expected));
     if actual == expected {

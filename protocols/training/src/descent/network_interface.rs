@@ -23,13 +23,14 @@ pub(super) struct NetworkInterface {
     incoming_transfers: VecDeque<GradientTransfer>,
     /// The number of the worker set (generation) that the node trains with. Gradients of any other bypass the queues.
     membership_generation: u32,
-    /// The number of workers in the current generation, which is also the number of chunks per gradient in a ring.
+    /// The number of workers that train together. A ring splits a gradient into this many chunks, so each chunk takes
+    /// that fraction of the gradient's transmission time.
     worker_count: u64,
 }
 
 /// Identifies a gradient message by (generation, training step, ring hop), with hop 0 for one to or from the server.
 /// Returns `None` if the message carries no gradient.
-fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
+fn gradient_message_id(message: &Message) -> Option<(u32, u64, u16)> {
     use Message::{Part, Push, Total};
     match *message {
         Part { generation, step, hop, .. } => Some((generation, step, hop)),
@@ -42,7 +43,7 @@ fn generation_step_and_hop(message: &Message) -> Option<(u32, u64, u16)> {
 /// must start the transfer.
 fn enqueue_unless_duplicate(queue: &mut VecDeque<GradientTransfer>, transfer: GradientTransfer) -> bool {
     let was_idle = queue.is_empty();
-    let key = |transfer: &GradientTransfer| (transfer.peer, generation_step_and_hop(&transfer.message));
+    let key = |transfer: &GradientTransfer| (transfer.peer, gradient_message_id(&transfer.message));
     if queue.iter().all(|queued| key(queued) != key(&transfer)) {
         queue.push_back(transfer);
     }
@@ -50,33 +51,34 @@ fn enqueue_unless_duplicate(queue: &mut VecDeque<GradientTransfer>, transfer: Gr
 }
 
 impl NetworkInterface {
-    /// Switches to a new generation of `workers` workers, dropping all queued transfers and cancelling their timers.
+    /// Drops all queued transfers and cancels their timers, because training restarts with a new set of workers.
+    /// `generation` is the number of that set, and `workers` is its size.
     pub(super) fn reset_for_generation(&mut self, generation: u32, workers: u64, context: &mut Context<'_>) {
         *self = Self { membership_generation: generation, worker_count: workers, ..Self::default() };
         context.cancel_timer(Timer::GradientSendFinished);
         context.cancel_timer(Timer::GradientReceiveFinished);
     }
 
-    /// How long it takes to send or receive a message. Returns `None` if it need not queue, because it carries no
-    /// gradient of the current generation or takes no time.
+    /// Returns how long a message occupies the interface. Returns `None` if it need not queue: it carries no gradient
+    /// of the current set of workers, or takes no time.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
-        generation_step_and_hop(message).filter(|key| key.0 == self.membership_generation)?;
+        gradient_message_id(message).filter(|key| key.0 == self.membership_generation)?;
         let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
         let time = Span(context.settings().gradient_transmission_time().0 / parts);
         (time > Span::ZERO).then_some(time)
     }
 
-    pub(super) fn send(&mut self, to: ActorId, message: Message, context: &mut Context<'_>) {
+    pub(super) fn send(&mut self, receiver: ActorId, message: Message, context: &mut Context<'_>) {
         let Some(transmission_time) = self.transmission_time(&message, context) else {
-            return context.send(to, message);
+            return context.send(receiver, message);
         };
-        let transfer = GradientTransfer { peer: to, message, transmission_time };
+        let transfer = GradientTransfer { peer: receiver, message, transmission_time };
         if enqueue_unless_duplicate(&mut self.outgoing_transfers, transfer) {
-            self.start_next_send(context);
+            self.send_next_queued_gradient(context);
         }
     }
 
-    fn start_next_send(&self, context: &mut Context<'_>) {
+    fn send_next_queued_gradient(&self, context: &mut Context<'_>) {
         let Some(transfer) = self.outgoing_transfers.front() else { return };
         context.send(transfer.peer, transfer.message.clone());
         context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
@@ -84,7 +86,7 @@ impl NetworkInterface {
 
     /// Delays incoming gradients by their transmission time. Returns the event that the node should handle now: a fully
     /// received gradient, or any unrelated event. Returns `None` if the interface consumed the event.
-    pub(super) fn intercept_event(&mut self, event: Event, context: &mut Context<'_>) -> Option<Event> {
+    pub(super) fn delay_for_bandwidth(&mut self, event: Event, context: &mut Context<'_>) -> Option<Event> {
         match event {
             Event::Message { from, message } => {
                 let Some(transmission_time) = self.transmission_time(&message, context) else {
@@ -97,7 +99,7 @@ impl NetworkInterface {
             }
             Event::Timer(Timer::GradientSendFinished) => {
                 self.outgoing_transfers.pop_front();
-                self.start_next_send(context);
+                self.send_next_queued_gradient(context);
             }
             Event::Timer(Timer::GradientReceiveFinished) => {
                 let GradientTransfer { peer, message, .. } = self.incoming_transfers.pop_front()?;

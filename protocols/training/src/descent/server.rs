@@ -12,17 +12,17 @@ use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The time and incarnation number of a worker's latest heartbeat.
+/// When the server last heard a worker's heartbeat, and how many times that worker had started (its incarnation).
 #[derive(Clone, Copy, Debug, Serialize)]
-struct LastHeartbeat {
+struct WorkerHeartbeat {
     received_at: Time,
     incarnation: u32,
 }
 
-/// The partial sum of one step's gradients, and the workers that have contributed to it.
+/// The server's running total of the workers' gradients for one training step, and which workers it includes so far.
 #[derive(Clone, Debug, Serialize)]
 struct PartialGradientSum {
-    contributors: SortedSet<ActorId>,
+    included_workers: SortedSet<ActorId>,
     sum: Arc<GradientSum>,
 }
 
@@ -32,19 +32,20 @@ pub struct ParameterServer {
     stored_state: ServerDurableState,
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
-    last_heartbeat_by_worker: SortedMap<ActorId, LastHeartbeat>,
-    /// The workers in the current generation, with their incarnation numbers.
+    last_heartbeat_by_worker: SortedMap<ActorId, WorkerHeartbeat>,
+    /// The workers that are training now, each with how many times it had started when it was admitted (its
+    /// incarnation). A heartbeat with a higher count reveals a restart.
     active_incarnations: SortedMap<ActorId, u32>,
     /// The checkpoint from which the current set of workers (generation) started. All of them must get this one, even
     /// if a newer checkpoint is saved first.
-    generation_start_model: Arc<Model>,
+    starting_checkpoint: Arc<Model>,
     /// The workers that are quarantined for corrupt gradients, and when each quarantine ends.
     quarantine_end_by_worker: SortedMap<ActorId, Time>,
-    /// The checkpoint being written, and the number of its pieces written so far.
+    /// The model being saved to disk, and how many of its [`PARTS_PER_CHECKPOINT`] parts are written so far.
     checkpoint_in_progress: Option<(Arc<Model>, u8)>,
     /// A newer model to save once the checkpoint in progress is written. A later request replaces it.
     queued_checkpoint: Option<Arc<Model>>,
-    /// The clients that are waiting for their steps to be saved.
+    /// The clients that get their response only once a checkpoint includes the training steps that they requested.
     clients_awaiting_response: SortedSet<ActorId>,
     partial_sums_by_step: SortedMap<u64, PartialGradientSum>,
     network_interface: NetworkInterface,
@@ -65,14 +66,14 @@ impl ParameterServer {
         self.active_incarnations.keys().copied()
     }
 
-    /// The step of the checkpoint that is being written, if any.
+    /// Returns how many training steps the checkpoint being written includes, or `None` if none is being written.
     pub fn pending_checkpoint_step(&self) -> Option<u64> {
         self.checkpoint_in_progress.as_ref().map(|(model, _)| model.step)
     }
 
-    fn persist(&mut self, write: ServerDiskRecord, context: &mut Context<'_>) {
-        self.stored_state.apply(&write);
-        self.unsynced_writes.write_and_sync(write, context);
+    fn persist(&mut self, record: ServerDiskRecord, context: &mut Context<'_>) {
+        self.stored_state.apply(&record);
+        self.unsynced_writes.write_and_sync(record, context);
     }
 
     /// Sends a message once everything written so far is durable.
@@ -81,13 +82,13 @@ impl ParameterServer {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.intercept_event(event, context) else { return };
+        let Some(event) = self.network_interface.delay_for_bandwidth(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Timer(Timer::CheckWorkerLiveness) => {
                 context.set_timer(Timer::CheckWorkerLiveness, context.settings().beat);
-                self.update_active_workers(false, context);
+                self.restart_on_membership_change(false, context);
             }
             Event::Timer(Timer::WriteNextCheckpointPart) => self.write_next_checkpoint_part(context),
             _ => {}
@@ -99,7 +100,7 @@ impl ParameterServer {
         use Message::{Here, Push, Request, Save, Wrong};
         let current = self.stored_state.generation;
         match message {
-            Request { number, ask: ReadTrainingProgress } => self.reply_with_progress(from, number, context),
+            Request { number, ask: ReadTrainingProgress } => self.send_saved_progress(from, number, context),
             Request { number, ask: Train { steps } } => self.on_train_request(from, number, steps, context),
             Here { life: incarnation, generation, goal, .. } => {
                 // Ignore a delayed heartbeat from before the worker's restart.
@@ -107,12 +108,12 @@ impl ParameterServer {
                 {
                     return;
                 }
-                let heartbeat = LastHeartbeat { received_at: context.monotonic_time(), incarnation };
+                let heartbeat = WorkerHeartbeat { received_at: context.monotonic_time(), incarnation };
                 self.last_heartbeat_by_worker.insert(from, heartbeat);
                 if self.active_incarnations.get(&from) != Some(&incarnation) {
-                    self.update_active_workers(false, context);
+                    self.restart_on_membership_change(false, context);
                 } else if generation < current {
-                    self.send_generation_start(from, context);
+                    self.send_starting_model(from, context);
                 } else if goal < self.stored_state.goal {
                     let goal = Message::Goal { generation: current, goal: self.stored_state.goal };
                     self.send_after_sync(from, goal, context);
@@ -120,7 +121,7 @@ impl ParameterServer {
             }
             Push { generation, .. } | Wrong { generation, .. } | Save { generation, .. }
                 if generation != current => {}
-            Push { step, sum, .. } => self.on_gradient(from, step, &sum, context),
+            Push { step, sum, .. } => self.add_gradient(from, step, &sum, context),
             Wrong { node, .. } => self.quarantine_worker(node, context),
             Save { model, .. } => self.on_checkpoint_request(from, model, context),
             _ => {}
@@ -129,10 +130,10 @@ impl ParameterServer {
 
     // --- clients ---
 
-    fn reply_with_progress(&self, client: ActorId, number: u64, context: &mut Context<'_>) {
+    fn send_saved_progress(&self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
         let store = &self.stored_state;
         let answer = ServerResponse::Saved { step: store.checkpoint_step(), off: store.checkpoint_loss() };
-        self.send_after_sync(client, Message::Reply { number, answer }, context);
+        self.send_after_sync(client, Message::Reply { number: request_id, answer }, context);
     }
 
     fn on_train_request(&mut self, client: ActorId, number: u64, steps: u64, context: &mut Context<'_>) {
@@ -156,7 +157,7 @@ impl ParameterServer {
             }
         }
         match self.stored_state.asked.get(&client).filter(|(newest, _)| *newest == number) {
-            Some((_, Some(until))) if *until <= saved => self.reply_with_progress(client, number, context),
+            Some((_, Some(until))) if *until <= saved => self.send_saved_progress(client, number, context),
             Some((_, Some(_))) => drop(self.clients_awaiting_response.insert(client)),
             Some((_, None)) => {
                 let answer = ServerResponse::TooManyPendingSteps;
@@ -168,9 +169,11 @@ impl ParameterServer {
 
     // --- membership ---
 
-    /// Starts a new generation of workers if one has timed out, restarted or been quarantined. Otherwise, new workers
-    /// are admitted only while training is idle or if `just_checkpointed`, so that little work is lost.
-    fn update_active_workers(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
+    /// Restarts training from the last checkpoint with the live workers if a worker has timed out, restarted or been
+    /// quarantined. A restart loses unsaved steps, so merely adding a worker waits until all requested steps are saved
+    /// or `just_checkpointed` is true. The first start waits for all workers, or for the worker timeout. Does nothing
+    /// if no worker is alive.
+    fn restart_on_membership_change(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
         let (now, patience) = (context.monotonic_time(), context.settings().patience);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
         let heartbeats = self.last_heartbeat_by_worker.iter();
@@ -196,13 +199,15 @@ impl ParameterServer {
             !lost.is_empty() || alive.len() > self.active_incarnations.len() && (is_idle || just_checkpointed)
         };
         if begins {
-            self.start_membership_generation(alive, context);
+            self.restart_with_workers(alive, context);
         }
     }
 
-    fn start_membership_generation(&mut self, members: SortedMap<ActorId, u32>, context: &mut Context<'_>) {
+    /// Makes the given workers train together from the last checkpoint, under a new generation number so that messages
+    /// of the previous set are ignored. `members` maps each worker to how many times it has started.
+    fn restart_with_workers(&mut self, members: SortedMap<ActorId, u32>, context: &mut Context<'_>) {
         self.active_incarnations = members;
-        self.generation_start_model = self.stored_state.saved.clone().unwrap_or_default();
+        self.starting_checkpoint = self.stored_state.saved.clone().unwrap_or_default();
         self.partial_sums_by_step.clear();
         let generation = self.stored_state.generation + 1;
         self.persist(ServerDiskRecord::Generation(generation), context);
@@ -213,12 +218,12 @@ impl ParameterServer {
             let workers = join_and(self.active_workers());
             format!("starts generation {generation} with {workers}, from the checkpoint at step {step}")
         });
-        self.active_workers().for_each(|worker| self.send_generation_start(worker, context));
+        self.active_workers().for_each(|worker| self.send_starting_model(worker, context));
     }
 
-    fn send_generation_start(&self, worker: ActorId, context: &mut Context<'_>) {
+    fn send_starting_model(&self, worker: ActorId, context: &mut Context<'_>) {
         let (generation, goal) = (self.stored_state.generation, self.stored_state.goal);
-        let (workers, model) = (self.active_workers().collect(), Arc::clone(&self.generation_start_model));
+        let (workers, model) = (self.active_workers().collect(), Arc::clone(&self.starting_checkpoint));
         self.send_after_sync(worker, Message::Begin { generation, workers, model, goal }, context);
     }
 
@@ -231,24 +236,24 @@ impl ParameterServer {
                 format!("excludes {node} for {QUARANTINE_DURATION}, because its gradient failed the checksum")
             });
             self.quarantine_end_by_worker.insert(node, context.monotonic_time() + QUARANTINE_DURATION);
-            self.update_active_workers(false, context);
+            self.restart_on_membership_change(false, context);
         }
     }
 
     // --- checkpoints ---
 
-    fn on_checkpoint_request(&mut self, from: ActorId, model: Arc<Model>, context: &mut Context<'_>) {
+    fn on_checkpoint_request(&mut self, worker: ActorId, model: Arc<Model>, context: &mut Context<'_>) {
         let saved = self.stored_state.checkpoint_step();
         if model.step <= saved {
-            self.send_after_sync(from, Message::Saved { step: saved }, context);
+            self.send_after_sync(worker, Message::Saved { step: saved }, context);
         } else if self.checkpoint_in_progress.is_none() {
-            self.begin_checkpoint(model, context);
+            self.start_writing_checkpoint(model, context);
         } else if self.pending_checkpoint_step().is_some_and(|step| step < model.step) {
             self.queued_checkpoint = Some(model);
         }
     }
 
-    fn begin_checkpoint(&mut self, model: Arc<Model>, context: &mut Context<'_>) {
+    fn start_writing_checkpoint(&mut self, model: Arc<Model>, context: &mut Context<'_>) {
         context.report_fact(Fact::Writes { step: model.step });
         let over = context.settings().potholes.overwrite_checkpoint;
         context.rule("checkpoint", || {
@@ -277,21 +282,21 @@ impl ParameterServer {
         }
         for client in std::mem::take(&mut self.clients_awaiting_response) {
             match self.stored_state.asked.get(&client) {
-                Some(&(id, Some(until))) if until <= step => self.reply_with_progress(client, id, context),
+                Some(&(id, Some(until))) if until <= step => self.send_saved_progress(client, id, context),
                 _ => drop(self.clients_awaiting_response.insert(client)),
             }
         }
         if let Some(next) = self.queued_checkpoint.take() {
-            self.begin_checkpoint(next, context);
+            self.start_writing_checkpoint(next, context);
         }
-        self.update_active_workers(true, context);
+        self.restart_on_membership_change(true, context);
     }
 
     // --- summing gradients ---
 
     /// Adds a worker's gradient to its step's sum, and sends the sum to all workers once each has contributed. If the
     /// gradient is found to be corrupt, its sender is quarantined instead.
-    fn on_gradient(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
+    fn add_gradient(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
         if reject_corrupt(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
@@ -299,13 +304,13 @@ impl ParameterServer {
             return;
         }
         let (members, generation) = (self.active_incarnations.len(), self.stored_state.generation);
-        let new = || PartialGradientSum { contributors: SortedSet::new(), sum: Arc::clone(sum) };
+        let new = || PartialGradientSum { included_workers: SortedSet::new(), sum: Arc::clone(sum) };
         let adding = self.partial_sums_by_step.entry(step).or_insert_with(new);
-        let is_new = adding.contributors.insert(from);
-        if is_new && adding.contributors.len() > 1 {
+        let is_new = adding.included_workers.insert(from);
+        if is_new && adding.included_workers.len() > 1 {
             Arc::make_mut(&mut adding.sum).add(sum);
         }
-        let count = adding.contributors.len();
+        let count = adding.included_workers.len();
         context.rule("aggregate", || {
             let next = if count < members { "waits" } else { "sends the sum" };
             format!("has {count} of {members} gradients for step {}, so it {next}", step + 1)

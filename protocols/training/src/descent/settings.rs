@@ -118,7 +118,7 @@ pub struct Potholes {
 /// The most training steps that a client may request at once. The server also rejects requests while at least this many
 /// requested steps are unsaved.
 pub const MAX_STEPS_PER_REQUEST: u64 = 5;
-/// How long a worker is quarantined after it has sent a corrupt gradient.
+/// How long the server excludes a worker from training after that worker has sent a corrupt gradient.
 pub const QUARANTINE_DURATION: Span = Span::secs(1);
 
 impl Settings {
@@ -129,7 +129,8 @@ impl Settings {
         (2..2 + self.workers).map(ActorId::node)
     }
 
-    /// The sample numbers in a step's batch. The last batch of an epoch may be smaller.
+    /// Returns the indices of the training samples in the batch of step `step`, counting from 0. Batches cycle through
+    /// the training set, and the last one of each pass (epoch) may be smaller.
     pub fn sample_range_for_step(&self, step: u64) -> std::ops::Range<u64> {
         let batch = u64::from(self.batch);
         let first = step % self.samples.div_ceil(batch) * batch;

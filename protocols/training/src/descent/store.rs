@@ -23,14 +23,14 @@ pub enum ServerDiskRecord {
 pub struct ServerDurableState {
     /// The number of the latest set of workers (generation). It rises whenever the server starts a new set.
     pub generation: u32,
-    /// The latest complete checkpoint.
+    /// The model in the latest completely written checkpoint, or `None` if there is none.
     pub saved: Option<Arc<Model>>,
-    /// The step of the incomplete checkpoint, and the number of its pieces stored.
-    partial_checkpoint: Option<(u64, u8)>,
+    /// The checkpoint that is only partly written, as (training steps that it includes, parts stored so far).
+    partial_step_and_part_count: Option<(u64, u8)>,
     /// Each client's latest training request, as (request number, step that must be saved before the response). The
     /// step is `None` if the request was rejected.
     pub asked: SortedMap<ActorId, (u64, Option<u64>)>,
-    /// The highest target step that any client has requested.
+    /// The total number of training steps that the workers must finish to satisfy every accepted client request.
     pub goal: u64,
 }
 
@@ -40,7 +40,8 @@ impl ServerDurableState {
         self.saved.as_ref().map_or(0, |model| model.step)
     }
 
-    /// The loss of the latest checkpoint, or of the initial model if there is none.
+    /// Returns the prediction error ([`Model::loss`]) of the latest checkpoint, or of the untrained model if there is
+    /// none.
     pub fn checkpoint_loss(&self) -> u64 {
         self.saved.as_ref().map_or_else(|| Model::default().loss(), |model| model.loss())
     }
@@ -56,11 +57,11 @@ impl ServerDurableState {
                 if *over {
                     self.saved = None;
                 }
-                let continues = *piece == 0 || self.partial_checkpoint == Some((model.step, *piece));
-                self.partial_checkpoint = continues.then_some((model.step, piece + 1));
-                if self.partial_checkpoint == Some((model.step, PARTS_PER_CHECKPOINT)) {
+                let continues = *piece == 0 || self.partial_step_and_part_count == Some((model.step, *piece));
+                self.partial_step_and_part_count = continues.then_some((model.step, piece + 1));
+                if self.partial_step_and_part_count == Some((model.step, PARTS_PER_CHECKPOINT)) {
                     self.saved = Some(Arc::clone(model));
-                    self.partial_checkpoint = None;
+                    self.partial_step_and_part_count = None;
                 }
             }
         }

@@ -9,14 +9,14 @@ use sim::kit::inspector::*;
 
 pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, _: &Disk, view: &mut ActorView) {
     match state {
-        Some(Actor::Server(server)) => describe_server(server, view),
-        Some(Actor::Worker(worker)) => describe_worker(me, worker, view),
+        Some(Actor::Server(server)) => fill_server_view(server, view),
+        Some(Actor::Worker(worker)) => fill_worker_view(me, worker, view),
         Some(Actor::Client(client)) => client.fill_view(view, |ask| ask.label()),
         None => {}
     }
 }
 
-fn describe_server(server: &ParameterServer, view: &mut ActorView) {
+fn fill_server_view(server: &ParameterServer, view: &mut ActorView) {
     let store = server.stored_state();
     let saved = store.checkpoint_step();
     view.role = Some(fact::SERVER_ROLE);
@@ -34,7 +34,7 @@ fn describe_server(server: &ParameterServer, view: &mut ActorView) {
     view.add_field("generation", "generation", store.generation, "begins");
 }
 
-fn describe_worker(me: ActorId, worker: &Worker, view: &mut ActorView) {
+fn fill_worker_view(me: ActorId, worker: &Worker, view: &mut ActorView) {
     let (step, has_joined) = (worker.model.step, worker.has_joined_generation());
     view.role = Some(if has_joined { fact::WORKER_ROLE } else { fact::JOINING_WORKER_ROLE });
     view.headline = match (has_joined, worker.is_idle()) {

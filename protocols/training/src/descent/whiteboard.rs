@@ -8,13 +8,13 @@ use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
 /// The loss after each of several steps, as (step, loss).
-type LossCurve = Vec<(u64, u64)>;
+type StepLossPairs = Vec<(u64, u64)>;
 
-/// How many steps the loss curve shows.
-const LOSS_CURVE_STEP_COUNT: u64 = 120;
+/// How many of the latest training steps the chart of the loss covers.
+const MAX_PLOTTED_STEPS: u64 = 120;
 
 /// What the whiteboard needs to draw one worker.
-struct WorkerDrawing<'a> {
+struct WorkerSnapshot<'a> {
     id: ActorId,
     /// The worker's state, or `None` while it is down.
     state_if_running: Option<&'a Worker>,
@@ -24,15 +24,15 @@ struct WorkerDrawing<'a> {
 }
 
 /// What the whiteboard needs to draw how the workers sum their gradients in one training step.
-struct GradientExchangeDrawing<'a> {
+struct ExchangeSnapshot<'a> {
     /// The training step being drawn, counting from 0.
     step_number: u64,
     /// The workers that take part, in ring order.
-    ring_workers: Vec<WorkerDrawing<'a>>,
+    ring_workers: Vec<WorkerSnapshot<'a>>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let round = GradientExchangeDrawing::from_cluster(cluster);
+    let round = ExchangeSnapshot::from_cluster(cluster);
     let is_ring = cluster.settings.exchange == GradientExchange::RingAllReduce;
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
@@ -40,13 +40,13 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     let server = format!("server {}{state}", Settings::SERVER_NODE);
     let saved = store.map_or(0, ServerDurableState::checkpoint_step);
     let mut exchange =
-        if is_ring { round.ring_panel(past) } else { round.server_panel(past, &server, saved) };
+        if is_ring { round.ring_panel(past) } else { round.server_exchange_panel(past, &server, saved) };
     let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
         exchange.add_note(&format!("Not taking part: {}.", join_and(outside)), InTransition);
     }
     exchange.notes.extend(round.describe_exchange_problem(past).map(|it| DiagramItem::new(&it, Violation)));
-    let mut panels = vec![loss_panel(cluster.settings, past), exchange];
+    let mut panels = vec![loss_chart_panel(cluster.settings, past), exchange];
     if is_ring {
         let checkpoint = format!("Parameter {server} has a checkpoint of step {saved}.");
         panels.push(round.chunk_contributors_panel().with_note(&checkpoint, Plain));
@@ -54,15 +54,15 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     Whiteboard { panels }
 }
 
-/// Returns the workers' recent (step, loss) points, newest first, and a checkpoint from which to compute a single
-/// machine's curve. The checkpoint is `None` if none is old enough, or if stale gradients or a violation mean that it
-/// may differ from a single machine's model.
-fn losses_and_checkpoint<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve, Option<&'a Model>) {
-    let mut curve = LossCurve::new();
+/// Returns the data for the loss chart: the workers' recent (step, loss) points, newest first, and a checkpoint from
+/// before them, from which the single-machine curve can be computed cheaply. The checkpoint is `None` if none is old
+/// enough, or if stale gradients or a violation may have made it differ from a single machine's model.
+fn loss_chart_data<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (StepLossPairs, Option<&'a Model>) {
+    let mut curve = StepLossPairs::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
     // Reading backwards skips the steps that were undone by a return to a checkpoint.
     for (.., fact) in past.facts::<Fact>((Time::ZERO, past.now())).rev() {
-        let first = curve.first().map(|(last, _)| last.saturating_sub(LOSS_CURVE_STEP_COUNT));
+        let first = curve.first().map(|(last, _)| last.saturating_sub(MAX_PLOTTED_STEPS));
         match fact {
             Fact::Learns { step, .. } if !is_exact && first.is_some_and(|first| *step < first) => break,
             Fact::Learns { step, off } if Some(*step) >= first => {
@@ -79,11 +79,11 @@ fn losses_and_checkpoint<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (Los
 }
 
 /// Draws a chart of the workers' loss after each recent step, beside the loss that a single machine would have.
-fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
+fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let (violation, initial) = (past.violation(), Model::default().loss());
-    let (mut curve, checkpoint) = losses_and_checkpoint(settings, past);
+    let (mut curve, checkpoint) = loss_chart_data(settings, past);
     let (last, actual) = curve.first().copied().unwrap_or((0, initial));
-    let first = last.saturating_sub(LOSS_CURVE_STEP_COUNT);
+    let first = last.saturating_sub(MAX_PLOTTED_STEPS);
     curve.extend((first == 0).then_some((0, initial)));
     curve.reverse();
     let expected = baseline::single_machine_losses(first..=last.max(10), checkpoint, settings);
@@ -93,7 +93,7 @@ fn loss_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
         0 => it.id == Invariant::WeightsMatchSingleMachine.name() || alone != actual,
         _ => it.id == Invariant::WeightsMatchDelayedSgd.name() || actual > alone.max(initial),
     });
-    let points = |curve: &LossCurve| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
+    let points = |curve: &StepLossPairs| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
     let mut chart = Chart::new("training step", "loss");
     chart.y_axis.log = true;
     let highest = curve.iter().chain(&expected).fold(initial, |highest, (_, loss)| highest.max(*loss));
@@ -141,7 +141,7 @@ fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     None
 }
 
-impl<'a> GradientExchangeDrawing<'a> {
+impl<'a> ExchangeSnapshot<'a> {
     /// Collects the newest generation's workers and the step to draw: their oldest unfinished step, or their last step
     /// while they are idle.
     fn from_cluster(cluster: &'a Cluster<'_, DistributedTraining>) -> Self {
@@ -159,25 +159,25 @@ impl<'a> GradientExchangeDrawing<'a> {
         let member = |id: &ActorId| {
             let exchange = current(*id).and_then(|it| it.steps.get(&step_number));
             let sum_progress = exchange.filter(|it| !it.parts.is_empty());
-            WorkerDrawing { id: *id, state_if_running: worker(*id), sum_progress }
+            WorkerSnapshot { id: *id, state_if_running: worker(*id), sum_progress }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
     }
 
-    fn worker_card(member: &WorkerDrawing<'_>, past: &TraceSoFar<'_>) -> GraphCard {
-        let (state, style) = match (member.state_if_running, member.sum_progress) {
+    fn worker_card(worker: &WorkerSnapshot<'_>, past: &TraceSoFar<'_>) -> GraphCard {
+        let (state, style) = match (worker.state_if_running, worker.sum_progress) {
             (None, _) => ("down", Down),
-            _ if past.is_paused(member.id) => ("paused", Down),
+            _ if past.is_paused(worker.id) => ("paused", Down),
             (_, Some(step)) if step.complete_sum.is_some() => ("has the sum", Plain),
             (_, Some(_)) => ("exchanging", InTransition),
             _ => ("no gradient", Faint),
         };
-        let id = member.id;
+        let id = worker.id;
         GraphCard::new(DiagramItem::new(&format!("worker {id}\n{state}"), style).selecting(id))
     }
 
     /// Each worker, paired with the next worker in the ring.
-    fn ring_links(&self) -> impl Iterator<Item = (&WorkerDrawing<'a>, &WorkerDrawing<'a>)> {
+    fn ring_links(&self) -> impl Iterator<Item = (&WorkerSnapshot<'a>, &WorkerSnapshot<'a>)> {
         self.ring_workers.iter().zip(self.ring_workers.iter().cycle().skip(1))
     }
 
@@ -204,7 +204,7 @@ impl<'a> GradientExchangeDrawing<'a> {
 
     /// Draws the workers around the parameter server, each pushing its gradient or holding the sum. `server` is the
     /// server's label, and `saved_step` is the step of its checkpoint.
-    fn server_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
+    fn server_exchange_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
         const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
         let head = DiagramItem::new(&format!("parameter {server}\ncheckpoint of step {saved_step}"), Leader);
@@ -226,7 +226,7 @@ impl<'a> GradientExchangeDrawing<'a> {
     fn chunk_contributors_panel(&self) -> Panel {
         let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for &WorkerDrawing { id, sum_progress, .. } in &self.ring_workers {
+        for &WorkerSnapshot { id, sum_progress, .. } in &self.ring_workers {
             let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
             for (chunk, sum) in (0..).zip(sum_progress.iter().flat_map(|step| &step.parts).take(count)) {
                 let text = format!("{}/{count}", sum.of);
@@ -271,8 +271,9 @@ impl<'a> GradientExchangeDrawing<'a> {
     }
 }
 
-/// Whether a chunk that was intact at `sender` was corrupt when `receiver` forwarded it.
-fn is_corrupting_link(sender: &WorkerDrawing<'_>, receiver: &WorkerDrawing<'_>) -> bool {
+/// Returns true if a gradient chunk was intact when `sender` sent it, but failed its checksum when `receiver`, the next
+/// worker in the ring, forwarded it.
+fn is_corrupting_link(sender: &WorkerSnapshot<'_>, receiver: &WorkerSnapshot<'_>) -> bool {
     let (Some(sender), Some(receiver)) = (sender.sum_progress, receiver.sum_progress) else { return false };
     let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())

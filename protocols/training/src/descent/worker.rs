@@ -13,6 +13,7 @@ use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// A partial sum of gradients that messages and a worker's state can share without copying it.
 type SharedSum = Arc<GradientSum>;
 
 /// A worker's progress in summing one training step's gradient with those of the other workers.
@@ -24,9 +25,11 @@ pub struct StepExchangeState {
     /// How many of this step's chunks the worker has processed, and so the number of the ring transfer (hop) that it
     /// needs next. A step with n workers has 2(n − 1) hops, numbered from 0.
     pub(super) next_hop_to_receive: u16,
-    /// Chunks that arrived out of order or before the worker had computed its own gradient, by hop number.
-    buffered_chunks_by_hop: SortedMap<u16, Arc<GradientSum>>,
-    /// The chunks sent to the next worker in the ring, indexed by hop and kept in case it asks for one again.
+    /// Gradient chunks that cannot be merged yet, because an earlier one or this worker's own gradient is missing. The
+    /// key is the hop number: the chunk's position in the order of sending.
+    unmerged_chunks_by_hop: SortedMap<u16, Arc<GradientSum>>,
+    /// The gradient chunks sent to the next worker in the ring, kept in case it asks for one again. A chunk's index is
+    /// its hop number: its position in the order of sending.
     pub(super) sent_chunks: Vec<Arc<GradientSum>>,
     /// The sum of all workers' gradients for this step, or `None` until the exchange has finished.
     pub(super) complete_sum: Option<Arc<GradientSum>>,
@@ -35,10 +38,11 @@ pub struct StepExchangeState {
 /// What a worker is waiting for. If a field is the same at two resend timeouts in a row, the worker asks again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 struct AwaitedMessages {
-    /// The training step whose gradient sum is awaited, and the next ring hop to receive in it.
-    step_and_hop: Option<(u64, u16)>,
-    /// The step of the checkpoint that the server has yet to acknowledge.
-    checkpoint_step: Option<u64>,
+    /// The training step whose gradient sum is awaited, and the number of the next chunk transfer (ring hop) to receive
+    /// in it. `None` if the worker has no gradient for the step that it must apply next.
+    step_and_ring_hop: Option<(u64, u16)>,
+    /// How many training steps the checkpoint that the server has yet to acknowledge includes. `None` if there is none.
+    unacked_checkpoint_step: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -52,15 +56,15 @@ pub struct Worker {
     pub(super) ring_members: Arc<[ActorId]>,
     pub model: Model,
     /// The total number of steps that the server has told the workers to finish.
-    target_step: u64,
+    target_step_count: u64,
     /// The next step whose gradient the worker will compute.
     next_step_to_compute: u64,
     /// The state of the gradient exchange, by training step. Recently finished steps are kept for retransmission.
     pub steps: SortedMap<u64, StepExchangeState>,
-    /// A checkpoint that the server has not acknowledged yet.
+    /// The model that this worker has asked the server to save, kept to repeat the request until it is acknowledged.
     unacked_checkpoint: Option<Arc<Model>>,
     /// What the worker was waiting for at its last resend timeout, so that the next one can detect a lack of progress.
-    awaited_at_last_resend: AwaitedMessages,
+    awaited_at_last_timeout: AwaitedMessages,
     network_interface: NetworkInterface,
 }
 
@@ -78,7 +82,7 @@ impl Worker {
     }
 
     pub fn is_idle(&self) -> bool {
-        self.model.step >= self.target_step
+        self.model.step >= self.target_step_count
     }
 
     /// Returns true if steps remain to be trained, or a checkpoint to be acknowledged.
@@ -86,9 +90,9 @@ impl Worker {
         !self.is_idle() || self.unacked_checkpoint.is_some()
     }
 
-    /// The worker that is `offset` positions after `me` in the ring.
-    fn ring_member_after(&self, me: ActorId, offset: usize) -> ActorId {
-        let index = self.ring_index(me) + offset;
+    /// Returns the worker reached by moving `positions` forward from `me` in the ring, or `me` if the ring is empty.
+    fn ring_member_after(&self, me: ActorId, positions: usize) -> ActorId {
+        let index = self.position_in_ring(me) + positions;
         self.ring_members.get(index % self.ring_members.len().max(1)).copied().unwrap_or(me)
     }
 
@@ -97,23 +101,23 @@ impl Worker {
         self.ring_member_after(me, self.ring_members.len().saturating_sub(1))
     }
 
-    fn ring_index(&self, me: ActorId) -> usize {
+    fn position_in_ring(&self, me: ActorId) -> usize {
         self.ring_members.iter().position(|node| *node == me).unwrap_or_default()
     }
 
     fn send_heartbeat(&self, context: &mut Context<'_>) {
-        let (life, generation, goal) = (self.incarnation, self.membership_generation, self.target_step);
+        let (life, generation, goal) = (self.incarnation, self.membership_generation, self.target_step_count);
         context.send(Settings::SERVER_NODE, Message::Here { life, generation, step: self.model.step, goal });
         context.set_timer(Timer::Heartbeat, context.settings().beat);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.intercept_event(event, context) else { return };
+        let Some(event) = self.network_interface.delay_for_bandwidth(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::ResendTimeout) => self.on_resend_timeout(context),
-            Event::Timer(Timer::StartNextStep) => self.compute_ready_gradients(context),
+            Event::Timer(Timer::StartNextStep) => self.compute_and_send_gradients(context),
             _ => {}
         }
     }
@@ -125,15 +129,15 @@ impl Worker {
                 context.report_fact(Fact::Joins { step: model.step, generation });
                 self.network_interface.reset_for_generation(generation, workers.len() as u64, context);
                 (self.membership_generation, self.ring_members) = (generation, workers);
-                self.target_step = goal;
+                self.target_step_count = goal;
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                (self.unacked_checkpoint, self.awaited_at_last_resend) = (None, AwaitedMessages::default());
-                self.compute_ready_gradients(context);
+                (self.unacked_checkpoint, self.awaited_at_last_timeout) = (None, AwaitedMessages::default());
+                self.compute_and_send_gradients(context);
             }
             Message::Goal { generation, goal } if generation == current => {
-                self.target_step = self.target_step.max(goal);
-                self.compute_ready_gradients(context);
+                self.target_step_count = self.target_step_count.max(goal);
+                self.compute_and_send_gradients(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
                 self.on_chunk(from, step, hop, sum, context);
@@ -145,7 +149,7 @@ impl Worker {
             }
             Message::Total { generation, step, sum } if generation == current && step >= self.model.step => {
                 self.steps.entry(step).or_default().complete_sum = Some(sum);
-                self.apply_completed_sums(context);
+                self.apply_summed_gradients(context);
             }
             Message::Saved { step } => drop(self.unacked_checkpoint.take_if(|model| model.step <= step)),
             _ => {}
@@ -154,14 +158,15 @@ impl Worker {
 
     // --- a step ---
 
-    /// Computes and sends the gradient of each requested step that is at most `staleness` steps ahead of the model, and
-    /// arms the resend timer if work remains. A sole worker takes only one step per call.
-    fn compute_ready_gradients(&mut self, context: &mut Context<'_>) {
-        while self.next_step_to_compute < self.target_step
+    /// Computes and sends the gradient of each requested training step that is at most `Settings::staleness` steps
+    /// ahead of the model, and arms the resend timer if work remains. A worker that trains alone takes one step per
+    /// call, so that it can still send heartbeats.
+    fn compute_and_send_gradients(&mut self, context: &mut Context<'_>) {
+        while self.next_step_to_compute < self.target_step_count
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
         {
             self.next_step_to_compute += 1;
-            self.compute_gradient(self.next_step_to_compute - 1, context);
+            self.compute_and_send_gradient(self.next_step_to_compute - 1, context);
             // A sole worker never waits, so yield between steps to let its heartbeats and incoming messages through.
             if self.ring_members.len() == 1 {
                 context.set_timer(Timer::StartNextStep, Span::micros(1));
@@ -173,10 +178,12 @@ impl Worker {
         }
     }
 
-    fn compute_gradient(&mut self, step: u64, context: &mut Context<'_>) {
+    /// Computes the gradient of this worker's share of the batch of training step `step`, and starts summing it with
+    /// the other workers' gradients, in the ring or at the server.
+    fn compute_and_send_gradient(&mut self, step: u64, context: &mut Context<'_>) {
         let settings = context.settings().clone();
         let (potholes, workers) = (settings.potholes, self.ring_members.len() as u64);
-        let index = if potholes.same_seed { 0 } else { self.ring_index(context.me()) as u64 };
+        let index = if potholes.same_seed { 0 } else { self.position_in_ring(context.me()) as u64 };
         let all = settings.sample_range_for_step(step);
         let (first, count) = (all.start, all.end - all.start);
         let own = all.filter(|sample| (sample - first) % workers == index);
@@ -203,23 +210,25 @@ impl Worker {
         if settings.exchange == GradientExchange::ParameterServer && workers > 1 {
             let sum = Arc::new(GradientSum::new(&own));
             self.steps.entry(step).or_default().parts = vec![Arc::clone(&sum)];
-            return self.push_gradient(step, sum, context);
+            return self.send_gradient_to_server(step, sum, context);
         }
         // A sole worker has nothing to exchange, so it is treated as a ring of one.
         let parts = self.ring_members.len();
         let chunks = (0..parts).map(|it| Arc::new(GradientSum::new(&own[weight_range_of_chunk(it, parts)])));
         self.steps.entry(step).or_default().parts = chunks.collect();
-        self.send_gradient_chunk(step, self.ring_index(context.me()), context);
-        self.merge_buffered_chunks(step, context);
+        self.send_gradient_chunk(step, self.position_in_ring(context.me()), context);
+        self.merge_and_forward_chunks(step, context);
     }
 
-    fn push_gradient(&mut self, step: u64, sum: Arc<GradientSum>, context: &mut Context<'_>) {
+    fn send_gradient_to_server(&mut self, step: u64, sum: Arc<GradientSum>, context: &mut Context<'_>) {
         let push = Message::Push { generation: self.membership_generation, step, sum };
         self.network_interface.send(Settings::SERVER_NODE, push, context);
     }
 
     // --- the ring ---
 
+    /// Buffers a gradient chunk from the previous worker in the ring, and merges it once all earlier ones are merged.
+    /// `hop` numbers the sender's chunks in `step` from 0. A chunk found corrupt is reported to the server instead.
     fn on_chunk(&mut self, from: ActorId, step: u64, hop: u16, sum: SharedSum, context: &mut Context<'_>) {
         if step < self.model.step || usize::from(hop) >= 2 * self.ring_members.len() {
             return;
@@ -230,32 +239,33 @@ impl Worker {
         }
         let known = self.steps.entry(step).or_default();
         if hop >= known.next_hop_to_receive {
-            known.buffered_chunks_by_hop.insert(hop, sum);
-            self.merge_buffered_chunks(step, context);
+            known.unmerged_chunks_by_hop.insert(hop, sum);
+            self.merge_and_forward_chunks(step, context);
         }
     }
 
-    /// Merges the buffered chunks of training step `number` in hop order and forwards them, until one is missing. After
-    /// the last hop, it applies the complete sum to the model.
-    fn merge_buffered_chunks(&mut self, number: u64, context: &mut Context<'_>) {
-        let (me, workers) = (self.ring_index(context.me()), self.ring_members.len());
-        while let Some(step) = self.steps.get_mut(&number).filter(|step| !step.parts.is_empty()) {
+    /// Merges the gradient chunks received for training step `step_number` into this worker's sum, in the order in
+    /// which they were sent, and forwards the results round the ring. It stops at the first missing chunk. After the
+    /// last chunk, it applies the complete sum to the model.
+    fn merge_and_forward_chunks(&mut self, step_number: u64, context: &mut Context<'_>) {
+        let (me, workers) = (self.position_in_ring(context.me()), self.ring_members.len());
+        while let Some(step) = self.steps.get_mut(&step_number).filter(|step| !step.parts.is_empty()) {
             let hop = usize::from(step.next_hop_to_receive);
             if hop == 2 * (workers - 1) {
                 if step.complete_sum.is_none() {
                     let values: Vec<i64> = step.parts.iter().flat_map(|it| &it.values).copied().collect();
                     let sum = GradientSum { of: workers as u16, ..GradientSum::new(&values) };
                     step.complete_sum = Some(Arc::new(sum));
-                    self.apply_completed_sums(context);
+                    self.apply_summed_gradients(context);
                 }
                 return;
             }
-            let Some(got) = step.buffered_chunks_by_hop.remove(&step.next_hop_to_receive) else { return };
+            let Some(got) = step.unmerged_chunks_by_hop.remove(&step.next_hop_to_receive) else { return };
             step.next_hop_to_receive += 1;
             // Each hop brings the preceding chunk, which is added to during reduce-scatter and stored during all-gather.
             let index = (me + 2 * workers - hop - 1) % workers;
             let Some(part) = step.parts.get_mut(index) else { return };
-            let chunk = || format!("chunk {} of step {}", index + 1, number + 1);
+            let chunk = || format!("chunk {} of step {}", index + 1, step_number + 1);
             if hop < workers - 1 {
                 Arc::make_mut(part).add(&got);
                 context.rule("reduce", || {
@@ -267,17 +277,17 @@ impl Worker {
                 context.rule("gather", || format!("replaces {} with the finished sum", chunk()));
             }
             if hop + 1 < 2 * (workers - 1) {
-                self.send_gradient_chunk(number, index, context);
+                self.send_gradient_chunk(step_number, index, context);
             }
         }
     }
 
-    /// Sends chunk `index` of this step's sum to the next worker in the ring, and keeps it for retransmission. A sole
-    /// worker sends nothing.
-    fn send_gradient_chunk(&mut self, step_number: u64, index: usize, context: &mut Context<'_>) {
+    /// Sends one chunk of the gradient sum of training step `step_number` to the next worker in the ring, and keeps it
+    /// for retransmission. A worker that trains alone sends nothing.
+    fn send_gradient_chunk(&mut self, step_number: u64, chunk_index: usize, context: &mut Context<'_>) {
         let to = self.ring_member_after(context.me(), 1);
         let Some(step) = self.steps.get_mut(&step_number).filter(|_| to != context.me()) else { return };
-        let Some(sum) = step.parts.get(index).cloned() else { return };
+        let Some(sum) = step.parts.get(chunk_index).cloned() else { return };
         let hop = step.sent_chunks.len() as u16;
         step.sent_chunks.push(Arc::clone(&sum));
         let chunk = Message::Part { generation: self.membership_generation, step: step_number, hop, sum };
@@ -288,7 +298,7 @@ impl Worker {
 
     /// Updates the model with each complete gradient sum, in step order. The first worker in the ring also requests a
     /// checkpoint when one is due.
-    fn apply_completed_sums(&mut self, context: &mut Context<'_>) {
+    fn apply_summed_gradients(&mut self, context: &mut Context<'_>) {
         while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();
             let (staleness, every) = (settings.staleness, settings.checkpoint);
@@ -298,20 +308,20 @@ impl Worker {
             context.rule("update", || {
                 format!("applies the summed gradient of step {step}, which gives a loss of {off}")
             });
-            let is_due = step % every == 0 || step == self.target_step;
+            let is_due = step % every == 0 || step == self.target_step_count;
             if is_due && self.ring_members.first() == Some(&context.me()) {
                 self.unacked_checkpoint = Some(Arc::new(self.model.clone()));
-                self.request_checkpoint(context);
+                self.ask_server_to_checkpoint(context);
             }
             // Keep recent steps, because the next worker in the ring may still ask for their chunks.
             self.steps.retain(|number, _| number + staleness + 2 >= step);
         }
         if self.ring_members.len() > 1 {
-            self.compute_ready_gradients(context);
+            self.compute_and_send_gradients(context);
         }
     }
 
-    fn request_checkpoint(&self, context: &mut Context<'_>) {
+    fn ask_server_to_checkpoint(&self, context: &mut Context<'_>) {
         let Some(model) = self.unacked_checkpoint.clone() else { return };
         context.send(Settings::SERVER_NODE, Message::Save { generation: self.membership_generation, model });
     }
@@ -322,21 +332,21 @@ impl Worker {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
         let awaits = AwaitedMessages {
-            step_and_hop: step.map(|step| (number, step.next_hop_to_receive)),
-            checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
+            step_and_ring_hop: step.map(|step| (number, step.next_hop_to_receive)),
+            unacked_checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
-        let before = std::mem::replace(&mut self.awaited_at_last_resend, awaits);
-        if awaits.checkpoint_step == before.checkpoint_step {
-            self.request_checkpoint(context);
+        let before = std::mem::replace(&mut self.awaited_at_last_timeout, awaits);
+        if awaits.unacked_checkpoint_step == before.unacked_checkpoint_step {
+            self.ask_server_to_checkpoint(context);
         }
-        if let Some(step) = step.filter(|_| awaits.step_and_hop == before.step_and_hop) {
+        if let Some(step) = step.filter(|_| awaits.step_and_ring_hop == before.step_and_ring_hop) {
             let is_ring = context.settings().exchange == GradientExchange::RingAllReduce;
             let node = if is_ring { self.previous_in_ring(me) } else { Settings::SERVER_NODE };
             if is_ring {
                 let (generation, hop) = (self.membership_generation, step.next_hop_to_receive);
                 context.send(node, Message::Missing { generation, step: number, hop });
             } else if let Some(sum) = step.parts.first() {
-                self.push_gradient(number, Arc::clone(sum), context);
+                self.send_gradient_to_server(number, Arc::clone(sum), context);
             }
             context.report_fact(Fact::Waits { node, step: number });
             context.rule("resend", || {
@@ -356,8 +366,8 @@ impl Worker {
     }
 }
 
-/// Returns true, and reports a fact, if a received gradient fails its checksum and so must be discarded. With the
-/// `no_checksum` pothole it always returns false.
+/// Verifies the checksum of a gradient that `from` sent for training step `step`. Returns true, and reports the
+/// mismatch, if the caller must discard it. The `no_checksum` pothole (an injected bug) makes it always return false.
 pub(super) fn reject_corrupt(sum: &GradientSum, from: ActorId, step: u64, context: &mut Context<'_>) -> bool {
     if sum.has_valid_checksum() {
         return false;
