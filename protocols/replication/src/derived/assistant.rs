@@ -1,27 +1,33 @@
 //! The AI assistant. It finds the document that matches a question by vector search, quotes it, and caches the answer.
 
 use super::document::{DocumentId, VersionedRow, subject_embedding};
+use super::lab::UPGRADE_MODEL_COMMAND;
 use super::store::{DiskRecord, DurableState};
-use super::{Context, Event, Fact, Message, SearchIndex, ServiceKind, Timer, lab};
+use super::{Context, Event, Fact, Message, SearchIndex, ServiceKind, Timer};
 use sim::prelude::*;
 
-/// A vector index: each document's embedding under one model.
+/// The search vectors (embeddings) in which the AI assistant looks for the document that matches a question. They all
+/// come from one version of the embedding model, the function that turns text into a vector.
 #[derive(Clone, Debug, Serialize)]
 pub struct EmbeddingIndex {
-    /// The version of the embedding model, counted from 1.
+    /// The version of the embedding model (the function that turns text into a search vector) that produced this
+    /// index's vectors. It starts at 1, and each `upgrade` command builds an index with the next version.
     pub model: u64,
-    /// The embedding of each document under `model`. A toy embedding is one number, which stands for a vector's
-    /// direction.
+    /// Each document's search vector (embedding), simplified to one number. A document matches a question if their
+    /// numbers are equal.
     pub of: SortedMap<DocumentId, u8>,
 }
 
-/// A cached answer. It is reused only for the same tenant, model and query embedding.
+/// An answer that the AI assistant keeps so that it need not generate it again. It is reused only if the tenant, the
+/// question, the version of the embedding model and the version of the quoted document are all the same.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CachedAnswer {
     /// The index of the tenant that asked.
     pub customer: u8,
+    /// The version of the embedding model (the text-to-vector function) that computed `query_embedding`.
     pub model: u64,
-    /// The toy embedding of the question that was answered. Questions with equal embeddings count as the same question.
+    /// The search vector (embedding) of the answered question, simplified to one number. Questions with equal numbers
+    /// count as the same question.
     query_embedding: u8,
     /// The document that the answer quotes.
     pub source: DocumentId,
@@ -30,12 +36,15 @@ pub struct CachedAnswer {
     pub said: VersionedRow,
 }
 
+/// The AI assistant node. It answers a question by quoting the document whose search vector equals the question's.
 #[derive(Clone, Debug, Serialize)]
 pub struct RetrievalAugmentedAssistant {
+    /// The assistant's tenant_vectors copy of every document, from which it quotes.
     pub index: SearchIndex,
     /// The vector index that the assistant currently searches to find the document that matches a question.
     pub vectors: EmbeddingIndex,
-    /// The vector index being built with a newer model, during an upgrade.
+    /// The replacement for `vectors` that is being built with the next version of the embedding model, which turns text
+    /// into search vectors. `None` unless an upgrade is in progress.
     pub next: Option<EmbeddingIndex>,
     /// The answers that the assistant has cached for reuse, at most one per tenant and query embedding.
     pub given: Vec<CachedAnswer>,
@@ -56,11 +65,11 @@ impl RetrievalAugmentedAssistant {
                     context.send(from, Message::Found { number, source, row });
                 }
             }
-            Event::Verb { verb, .. } if &*verb == lab::UPGRADE_MODEL_COMMAND => self.start_upgrade(context),
+            Event::Verb { verb, .. } if &*verb == UPGRADE_MODEL_COMMAND => self.start_reembedding(context),
             Event::Timer(Timer::EmbedNextDocument) => self.reembed_next_document(context),
             event => {
                 self.index.handle(event, context);
-                // Embed new documents with the current model immediately. An upgrade in progress reaches them later.
+                // Embed new documents with the current embedding model now. An upgrade in progress reaches them later.
                 let EmbeddingIndex { model, of } = &mut self.vectors;
                 for document in self.index.document_ids() {
                     of.entry(document).or_insert_with(|| subject_embedding(*model, document.subject));
@@ -69,7 +78,7 @@ impl RetrievalAugmentedAssistant {
         }
     }
 
-    fn start_upgrade(&mut self, context: &mut Context<'_>) {
+    fn start_reembedding(&mut self, context: &mut Context<'_>) {
         if let Some(next) = &self.next {
             let reason = format!("the upgrade to model {} is still in progress", next.model);
             return context.report_fact(Fact::RedundantCommandIgnored(reason.into()));
@@ -81,7 +90,9 @@ impl RetrievalAugmentedAssistant {
         context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
     }
 
-    /// Embeds one more document with the new model. When none is left, switches queries and vectors to that model together.
+    /// Computes one more document's search vector with the upgraded embedding model (the text-to-vector function). When
+    /// no document is left, switches questions and documents to the new version together, because vectors from
+    /// different versions are not comparable.
     fn reembed_next_document(&mut self, context: &mut Context<'_>) {
         let Some(next) = &mut self.next else { return };
         if let Some(document) = self.index.document_ids().find(|document| !next.of.contains_key(document)) {
@@ -99,8 +110,8 @@ impl RetrievalAugmentedAssistant {
         }
     }
 
-    /// Answers a question about the subject of `asked`, from the answer cache or by vector search. Returns the quoted document
-    /// and its contents.
+    /// Answers `client`'s question about the document `asked`, from the answer cache or by vector search. Returns the
+    /// ID and contents of the document that it quotes, or `asked` and an empty row if no document matches.
     fn answer_question(
         &mut self,
         client: ActorId,
@@ -121,8 +132,8 @@ impl RetrievalAugmentedAssistant {
             return (source, said);
         }
         context.simulate_processing_time(context.settings().compose);
-        let mut own = self.vectors.of.iter().filter(|(document, _)| document.customer == customer);
-        let Some((&source, _)) = own.find(|(_, direction)| **direction == query_embedding) else {
+        let mut tenant_vectors = self.vectors.of.iter().filter(|(document, _)| document.customer == customer);
+        let Some((&source, _)) = tenant_vectors.find(|(_, direction)| **direction == query_embedding) else {
             context.rule("answer", || format!("finds no document that matches {client}'s question"));
             return (asked, VersionedRow::default());
         };

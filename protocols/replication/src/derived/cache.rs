@@ -10,13 +10,14 @@ use sim::prelude::*;
 pub struct Cache {
     pub follower: ChangeLogFollower,
     cached_row_by_document: SortedMap<DocumentId, VersionedRow>,
-    /// For each document that a client may fetch and put in the cache: the lease's ID, and when it was granted on the
-    /// cache's clock.
+    /// For each missing document that a client is fetching: the ID of its lease (the permission to cache the result),
+    /// and when the lease was granted, on the cache's clock.
     fill_leases: SortedMap<DocumentId, (u64, Time)>,
     /// The ID of the most recently granted lease. IDs are unique across restarts, so a fill from before a crash matches
     /// no new lease.
     last_lease_id: u64,
-    /// The newest version seen for each document. The `drop_if_older` pothole checks fills against it instead of using leases.
+    /// The highest version of each document that the store has announced. With the injected bug `drop_if_older`, the
+    /// cache accepts any fetched row that is at least this new, instead of checking the client's lease.
     newest_version_by_document: SortedMap<DocumentId, u64>,
 }
 
@@ -32,7 +33,8 @@ impl Cache {
         self.cached_row_by_document.get(&document)
     }
 
-    /// Returns true if a client holds a lease to fetch `document`.
+    /// Returns true if a client was granted a lease (the permission to fetch `document` and cache it) that has been
+    /// neither used nor revoked. An expired lease still counts.
     pub fn has_outstanding_lease(&self, document: DocumentId) -> bool {
         self.fill_leases.contains_key(&document)
     }
@@ -41,7 +43,7 @@ impl Cache {
         match event {
             Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
-                Message::Look { number, document } => self.on_lookup(from, number, document, context),
+                Message::Look { number, document } => self.on_read(from, number, document, context),
                 Message::Keep { document, row, lease } => self.try_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
                 Message::Changes { asked, after, upto, rows }
@@ -55,22 +57,23 @@ impl Cache {
         }
     }
 
-    fn on_lookup(&mut self, client: ActorId, number: u64, document: DocumentId, context: &mut Context<'_>) {
-        if !self.follower.admit_read(client, number, context) {
+    fn on_read(&mut self, client: ActorId, request_id: u64, document: DocumentId, context: &mut Context<'_>) {
+        if !self.follower.admit_read(client, request_id, context) {
             return;
         }
         if let Some(row) = self.cached_row(document).cloned() {
             let version = row.version;
             context.rule("lookup", || format!("serves {client} the cached version {version} of {document}"));
-            return context.send(client, Message::Found { number, source: document, row });
+            return context.send(client, Message::Found { number: request_id, source: document, row });
         }
         let (now, settings) = (context.monotonic_time(), context.settings());
-        let held = self.fill_leases.get(&document).filter(|(_, since)| now.since(*since) < settings.lease);
+        let held =
+            self.fill_leases.get(&document).filter(|(_, granted)| now.since(*granted) < settings.lease);
         if held.is_some() && !settings.potholes.no_lease {
             context.rule("lookup", || {
                 format!("tells {client} to wait, because a lease on {document} is still outstanding")
             });
-            return context.send(client, Message::Wait { number });
+            return context.send(client, Message::Wait { number: request_id });
         }
         self.last_lease_id += 1;
         self.fill_leases.insert(document, (self.last_lease_id, now));
@@ -79,10 +82,11 @@ impl Cache {
             let lease = strip_incarnation(self.last_lease_id);
             format!("gives {client} lease {lease} to fetch {document}, which is not cached")
         });
-        context.send(client, Message::Missing { number, lease: self.last_lease_id });
+        context.send(client, Message::Missing { number: request_id, lease: self.last_lease_id });
     }
 
-    /// Caches the `row` that a client fetched, unless its `lease` has been revoked or replaced, as the row may be stale.
+    /// Caches the `row` that a client fetched from the store, if `lease` still identifies its permission to do so. A
+    /// change to the document revokes that lease, because the fetched row may then be stale.
     fn try_fill(&mut self, document: DocumentId, row: VersionedRow, lease: u64, context: &mut Context<'_>) {
         if self.cached_row(document) == Some(&row) {
             return context.rule("fill", || format!("already has this version of document {document}"));

@@ -20,7 +20,7 @@ const DELETION_VALUE_PREFIX: &str = "deleted";
 /// A client actor: its unanswered request, if any, and its [`ClientState`].
 type ClientActor = Client<ClientState>;
 /// A request that the client has issued and that is still waiting for its response.
-type Pending = OpenRequest<DocumentRequest>;
+type PendingOp = OpenRequest<DocumentRequest>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum ClientOperation {
@@ -49,8 +49,8 @@ impl DocumentRequest {
         }
     }
 
-    /// Returns `short_label` in the wording that users see. The two are separate because `short_label` goes into facts,
-    /// so rewording it would change the trace hash.
+    /// Returns the request's label as users see it, such as `search for menu`. It differs from `short_label`, whose
+    /// wording is recorded in traces and therefore cannot change.
     pub(super) fn display_label(&self) -> String {
         sim::names::DisplayNames::new(super::names::DISPLAY_NAMES)
             .current_wording(&self.short_label())
@@ -58,7 +58,8 @@ impl DocumentRequest {
     }
 }
 
-/// Where the client is sending its current read.
+/// Where the client sends its current read: first to a derived copy (cache, search index or assistant), then to the
+/// primary store if the copy cannot serve it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 enum ReadTarget {
     #[default]
@@ -71,7 +72,8 @@ enum ReadTarget {
 /// The client's session: its progress with the pending request, and the versions that it has seen.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
-    /// The number of requests issued so far.
+    /// How many requests this client has issued, not counting retries. It makes the text of each generated write
+    /// unique.
     issued_request_count: u64,
     /// The text that the pending request writes.
     pending_write_text: Arc<str>,
@@ -79,8 +81,9 @@ pub struct ClientState {
     /// How many times the cache has told the pending read to wait for another client's fill. Above
     /// `MAX_LOOKUP_RETRIES`, the client reads from the store.
     cache_wait_response_count: u32,
-    /// The result of the first of the two store reads that fill the cache under the `drop_if_older` pothole. The client
-    /// pairs its text with the second read's version, which is the bug. `None` at other times.
+    /// With the injected bug `drop_if_older`, a client reads the store twice after a cache miss, and caches the first
+    /// read's text under the second read's version. This holds the first result between the two reads, and is otherwise
+    /// `None`.
     earlier_store_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
     newest_seen_versions: SortedMap<DocumentId, u64>,
@@ -145,9 +148,9 @@ impl Requests for ClientState {
 
     /// Picks a random request. Every write has a unique text, which makes histories easy to check.
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<DocumentRequest> {
-        let (mut draw, settings) = (context.new_rng(), context.settings());
-        let subject_index = draw.random_range(0..settings.documents.max(1));
-        let operation = match (draw.random_range(0..100) < settings.reads_share, draw.random_range(0..4)) {
+        let (mut rng, settings) = (context.new_rng(), context.settings());
+        let subject_index = rng.random_range(0..settings.documents.max(1));
+        let operation = match (rng.random_range(0..100) < settings.reads_share, rng.random_range(0..4)) {
             (true, 0) => Read(SearchIndex),
             (true, 1) => Read(Assistant),
             (true, _) => Read(Cache),
@@ -181,7 +184,7 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. After a timeout, the retry always goes to the store.
-    fn send(&mut self, pending: &mut Pending, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, pending: &mut PendingOp, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
             (self.read_target, self.earlier_store_read) = (ReadTarget::PrimaryStore, None);
@@ -204,7 +207,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &Pending, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &PendingOp, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.short_label().into() });
     }
 
@@ -229,12 +232,12 @@ impl Requests for ClientState {
             }
             Message::Found { source, row, .. } => on_read_response(client, from, source, row, context),
             _ if !waits_for_copy => {}
-            Message::Behind { .. } => read_from_store(client, None, DerivedCopyTooStale, context),
-            Message::Missing { lease, .. } => read_from_store(client, Some(lease), CacheMiss, context),
+            Message::Behind { .. } => fall_back_to_store(client, None, DerivedCopyTooStale, context),
+            Message::Missing { lease, .. } => fall_back_to_store(client, Some(lease), CacheMiss, context),
             Message::Wait { .. } => {
                 client.memory.cache_wait_response_count += 1;
                 if client.memory.cache_wait_response_count > MAX_LOOKUP_RETRIES {
-                    read_from_store(client, None, FillWaitTimedOut, context);
+                    fall_back_to_store(client, None, FillWaitTimedOut, context);
                 } else {
                     context.set_timer(Timer::RetryCacheLookup, CACHE_RETRY_INTERVAL);
                 }
@@ -244,18 +247,19 @@ impl Requests for ClientState {
     }
 }
 
-/// Retries the cache lookup, since the lease holder may have filled the cache by now.
+/// Asks the cache for the document again, because the client that was fetching it may have cached it by now. Does
+/// nothing if the read has already moved on to the store.
 pub(super) fn retry_cache_lookup(client: &mut ClientActor, context: &mut Context<'_>) {
     if client.memory.read_target == ReadTarget::DerivedCopy {
         client.send_open_request(false, context);
     }
 }
 
-/// Resends the client's pending read to the primary store, and reports `why`. With a `lease` ID, the client later puts
+/// Resends the client's pending read to the primary store, and reports `why`. With a `lease_id`, the client later puts
 /// the result in the cache.
-fn read_from_store(
+fn fall_back_to_store(
     client: &mut ClientActor,
-    lease: Option<u64>,
+    lease_id: Option<u64>,
     why: StoreReadReason,
     context: &mut Context<'_>,
 ) {
@@ -263,27 +267,28 @@ fn read_from_store(
     let document = requested_document(&open.request, context);
     context.report_fact(Fact::Fetches { document, why });
     context.rule("read", || format!("reads {document} from the store, because {}", why.explanation()));
-    client.memory.read_target = lease.map_or(ReadTarget::PrimaryStore, ReadTarget::StoreWithLease);
+    client.memory.read_target = lease_id.map_or(ReadTarget::PrimaryStore, ReadTarget::StoreWithLease);
     client.send_open_request(false, context);
 }
 
-/// Completes the pending read with `row`, and first fills the cache if the client holds a lease. With session
-/// freshness, a copy's row that is older than one already seen is discarded, and the client reads from the store.
+/// Completes the pending read with `row`, and first sends it to the cache if the client was fetching it after a cache
+/// miss. With `freshness=session`, if a derived copy returns an older version than the client has seen, the client
+/// reads from the store instead.
 fn on_read_response(
     client: &mut ClientActor,
-    from: ActorId,
-    source: DocumentId,
+    responder: ActorId,
+    returned_document: DocumentId,
     mut row: VersionedRow,
     context: &mut Context<'_>,
 ) {
     let Some(open) = client.open_request() else { return };
     let document = requested_document(&open.request, context);
-    let (fresh, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
-    let (is_store, read_target) = (from == node_id_of(PrimaryStore), client.memory.read_target);
-    let known = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
-    if !is_store && fresh == Freshness::BoundedWithSession && row.version < known {
+    let (freshness, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
+    let (is_store, read_target) = (responder == node_id_of(PrimaryStore), client.memory.read_target);
+    let seen_version = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
+    if !is_store && freshness == Freshness::BoundedWithSession && row.version < seen_version {
         if read_target == ReadTarget::DerivedCopy {
-            read_from_store(client, None, CopyOlderThanSeen, context);
+            fall_back_to_store(client, None, CopyOlderThanSeen, context);
         }
         return;
     }
@@ -301,7 +306,7 @@ fn on_read_response(
         });
         context.send(node_id_of(Cache), Message::Keep { document, row: row.clone(), lease });
     }
-    complete_request(client, from, source, row, context);
+    complete_request(client, responder, returned_document, row, context);
 }
 
 fn complete_request(
@@ -313,15 +318,15 @@ fn complete_request(
 ) {
     let Some(pending) = client.take_open_request() else { return };
     let document = requested_document(&pending.request, context);
-    let reads = matches!(pending.request.operation, Read(_));
+    let is_read = matches!(pending.request.operation, Read(_));
     if source == document {
         client.memory.record_seen_version(document, row.version);
     }
     client.memory.told = Some((document, source));
-    let answer = if reads { row.to_string() } else { "ok".to_owned() }.into();
+    let answer = if is_read { row.to_string() } else { "ok".to_owned() }.into();
     let text = pending.request.short_label().into();
     context.report_fact(Fact::Answered { text, answer, node: from, document, source });
-    client.complete_request(pending.id, OperationOutcome::Ok, reads.then(|| row.to_value()), from, context);
+    client.complete_request(pending.id, OperationOutcome::Ok, is_read.then(|| row.to_value()), from, context);
 }
 
 /// Returns the command that a user would type to issue the same operation.

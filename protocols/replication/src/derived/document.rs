@@ -6,7 +6,7 @@ use sim::timeline_data::ToValue;
 use std::fmt;
 use std::sync::Arc;
 
-/// Tenant names. No tenant may see another tenant's documents.
+/// The names of the tenants, the organisations that share the store, indexed by [`DocumentId::customer`].
 const TENANT_NAMES: [&str; 4] = ["cafe", "club", "shop", "zoo"];
 /// The names of the documents that each tenant can have. A name is also the subject that the assistant is asked about.
 pub const SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"];
@@ -22,19 +22,26 @@ pub struct DocumentId {
 }
 
 impl DocumentId {
+    /// Returns the name of the tenant that owns the document, such as `cafe`, or `nobody` if there is no such tenant.
     pub fn tenant_name(self) -> &'static str {
         TENANT_NAMES.get(usize::from(self.customer)).copied().unwrap_or("nobody")
     }
 
+    /// Returns the document's name without its tenant: `menu` for `cafe/menu`.
     pub fn subject_name(self) -> &'static str {
         subject_name(self.subject)
     }
 }
 
+/// Returns the document name, such as `menu`, at index `subject` of [`SUBJECT_NAMES`], or `nothing` if the index is out
+/// of range.
 pub fn subject_name(subject: u8) -> &'static str {
     SUBJECT_NAMES.get(usize::from(subject)).copied().unwrap_or("nothing")
 }
 
+/// Looks up a document name that the user typed, such as `offer`, and returns its position in [`SUBJECT_NAMES`],
+/// counted from 0, for use as [`DocumentId::subject`]. For any other name, returns an error message that lists the
+/// valid ones.
 pub fn parse_subject_index(name: &str) -> Result<u8, String> {
     let index = SUBJECT_NAMES.iter().position(|subject| *subject == name);
     index.and_then(|index| u8::try_from(index).ok()).ok_or_else(|| {
@@ -43,8 +50,9 @@ pub fn parse_subject_index(name: &str) -> Result<u8, String> {
     })
 }
 
-/// A toy embedding: returns the direction of `subject`'s vector under `model`. All models use the same directions in a different
-/// order, so vectors from different models can be compared but the result is meaningless.
+/// Returns a number from 0 to 3 that stands for the search vector (embedding) of the document name at index `subject`.
+/// `model` is the version of the embedding model, which turns text into vectors. Each upgrade rotates the numbers, so
+/// comparing vectors from two consecutive versions matches the wrong document.
 pub fn subject_embedding(model: u64, subject: u8) -> u8 {
     let turn = model % SUBJECT_NAMES.len() as u64;
     ((u64::from(subject) + turn) % SUBJECT_NAMES.len() as u64) as u8

@@ -30,6 +30,7 @@ impl ServiceKind {
     pub const ALL: [ServiceKind; 4] = [Self::PrimaryStore, Self::Cache, Self::SearchIndex, Self::Assistant];
     pub(super) const DERIVED_COPIES: [ServiceKind; 3] = [Self::Cache, Self::SearchIndex, Self::Assistant];
 
+    /// Returns the service that `node` runs, or `None` for a client.
     pub fn of_node(node: ActorId) -> Option<ServiceKind> {
         Self::ALL.into_iter().find(|kind| node_id_of(*kind) == node)
     }
@@ -59,7 +60,7 @@ pub enum Fact {
 
     /// The primary store wrote or deleted `document` at change log position `version`. For a deletion, `text` is
     /// `deleted`.
-    #[says("{me} stores {} for document {document} as change {version}", describe_row_text(text))]
+    #[says("{me} stores {} for document {document} as change {version}", row_text_as_phrase(text))]
     Writes { document: DocumentId, text: Arc<str>, version: u64 },
 
     /// A derived copy got its first poll response since it started, up to change log position `place`, and may now
@@ -67,7 +68,7 @@ pub enum Fact {
     #[says("{me} has caught up with the store's change log, up to position {place}")]
     #[matters]
     CaughtUp { place: u64 },
-    #[says("{me} applies change {version} and stores {} for document {document}", describe_row_text(text))]
+    #[says("{me} applies change {version} and stores {} for document {document}", row_text_as_phrase(text))]
     Takes { document: DocumentId, text: Arc<str>, version: u64 },
     #[says("{me} ignores a late update of document {document} ({text}), because it has a newer version")]
     #[matters]
@@ -86,11 +87,11 @@ pub enum Fact {
     Drops { document: DocumentId },
     #[says("{me} has no cache entry for document {document} and gives {client} a lease to fetch it")]
     Leases { document: DocumentId, client: ActorId },
-    #[says("{me} caches {} for document {document}", describe_row_text(text))]
+    #[says("{me} caches {} for document {document}", row_text_as_phrase(text))]
     Keeps { document: DocumentId, text: Arc<str> },
     #[says(
         "{me} refuses to cache {} for document {document}, because the client's lease is no longer valid",
-        describe_row_text(text)
+        row_text_as_phrase(text)
     )]
     #[matters]
     Refuses { document: DocumentId, text: Arc<str> },
@@ -106,23 +107,19 @@ pub enum Fact {
     #[matters]
     Switches { model: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", expand_request_label(text))]
+    #[says("{me} sends the request “{}” to {node}", request_as_phrase(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", expand_request_label(text))]
+    #[says("{me} resends the request “{}” to {node}", request_as_phrase(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
     #[values(document, why.to_string())]
     Fetches { document: DocumentId, why: StoreReadReason },
     /// A client received a response. `source` is the document that was actually returned.
-    #[says(
-        "{me} receives {} from {node} in response to “{}”",
-        quote_result(answer),
-        expand_request_label(text)
-    )]
+    #[says("{me} receives {} from {node} in response to “{}”", quote_result(answer), request_as_phrase(text))]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, document: DocumentId, source: DocumentId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", expand_request_label(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", request_as_phrase(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     /// A command asked for what was already the case. It changes nothing, so it adds nothing to the trace hash.
@@ -140,13 +137,14 @@ pub enum StoreReadReason {
     /// The document was not cached, so the cache gave the client a lease to fetch it and fill the entry.
     #[display("the cache has not got it")]
     CacheMiss,
-    /// The copy rejected the read as too stale.
+    /// The cache, search index or assistant rejected the read, because it has not synced with the store recently
+    /// enough.
     #[display("the copy may be too old")]
     DerivedCopyTooStale,
     /// The derived copy returned an older version of the document than the client has already seen.
     #[display("it knows something newer than the copy")]
     CopyOlderThanSeen,
-    /// The lease holder is taking too long to fill the cache.
+    /// The client has used up its cache retries while waiting for another client to fetch and cache the document.
     #[display("it has waited long enough for the cache")]
     FillWaitTimedOut,
 }
@@ -170,7 +168,7 @@ fn describe_node_start(me: ActorId, kind: ServiceKind) -> String {
 
 /// Turns a row's displayed text into a phrase for a sentence: `a tombstone` for `deleted`, `an empty result` for
 /// `nothing`, and otherwise the text in quotes.
-fn describe_row_text(text: &str) -> String {
+fn row_text_as_phrase(text: &str) -> String {
     match text {
         "deleted" => "a tombstone".to_owned(),
         "nothing" => "an empty result".to_owned(),
@@ -180,7 +178,7 @@ fn describe_row_text(text: &str) -> String {
 
 /// Turns a request's short label into a phrase for a sentence: `find menu` becomes `search for menu`, and `menu=milk`
 /// becomes `write menu=milk`.
-fn expand_request_label(label: &str) -> String {
+fn request_as_phrase(label: &str) -> String {
     match label.split_once(' ') {
         None => format!("write {label}"),
         Some(("ask", subject)) => format!("ask about {subject}"),
@@ -189,7 +187,8 @@ fn expand_request_label(label: &str) -> String {
     }
 }
 
-/// Returns the ID of the node with the given role.
+/// Returns the ID of the node that runs the service: n1 for the store, n2 for the cache, n3 for the search index and n4
+/// for the assistant.
 pub fn node_id_of(kind: ServiceKind) -> ActorId {
     ActorId::node(kind as u16 + 1)
 }

@@ -5,9 +5,10 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::{Span, count_facts};
 
-const CURVES: &[&str] = &["without leases", "with leases"];
+const CURVE_NAMES: &[&str] = &["without leases", "with leases"];
 const LEASE_SETTING_BY_CURVE: [&str; 2] = ["no_lease=on", "no_lease=off"];
-/// The x values: how many other clients request the document while the first client fetches it.
+/// The x values of the thundering herd figure: how many other clients request a document while the first client is
+/// fetching it from the store.
 const EXTRA_READER_COUNTS: [u32; 5] = [0, 3, 6, 9, 12];
 
 sim::figures! {
@@ -22,12 +23,12 @@ sim::figures! {
         y: Axis::linear("load on the store", "queries"),
         published: &[
             ReferenceCurve {
-                name: CURVES[0],
+                name: CURVE_NAMES[0],
                 points: &[(0.0, 1.0), (3.0, 4.0), (6.0, 7.0), (9.0, 10.0), (12.0, 13.0)],
             },
-            ReferenceCurve { name: CURVES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
+            ReferenceCurve { name: CURVE_NAMES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
         ],
-        ours: FigureMethod::Computed { names: CURVES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
+        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
         tolerance: "exactly equal",
     }
 }
@@ -36,7 +37,7 @@ sim::figures! {
 /// whether leases are on. Returns one point: the curve's index, the number of additional readers and the number of
 /// store queries.
 fn measure_thundering_herd(point_index: u32) -> Vec<CurvePoint> {
-    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % CURVES.len();
+    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % CURVE_NAMES.len();
     let others = EXTRA_READER_COUNTS[point_index as usize % EXTRA_READER_COUNTS.len()];
     let trace = Experiment::new(&super::LAB)
         .set("load=off customers=1 latency_min=10ms latency_max=10ms work=0s")
@@ -58,7 +59,7 @@ mod tests {
                 panic!("no point in part {part}")
             };
             let rule = if curve == 0 { 1.0 + others } else { 1.0 };
-            assert_eq!(asked, rule, "{}, {others} others", CURVES[curve]);
+            assert_eq!(asked, rule, "{}, {others} others", CURVE_NAMES[curve]);
             let drawn = FIGURES[0].published[curve].points.iter().find(|(at, _)| *at == others);
             assert!(drawn.is_none_or(|(_, theirs)| *theirs == rule));
         }

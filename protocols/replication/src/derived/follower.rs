@@ -5,6 +5,8 @@ use super::settings::node_id_of;
 use super::{Context, Fact, Freshness, Message, ServiceKind, Settings, Timer};
 use sim::prelude::*;
 
+/// The part of a derived copy (cache, search index or assistant) that polls the store's change log and tracks how stale
+/// the copy may be.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct ChangeLogFollower {
     /// The copy has applied every change up to this log position.
@@ -29,7 +31,8 @@ impl ChangeLogFollower {
         self.applied_change_log_position
     }
 
-    /// Returns the copy's estimate of its staleness at local time `now`, or `None` if it has never synced.
+    /// Returns the time from when the latest answered poll was sent until `now`, on this node's clock, or `None` if no
+    /// poll has been answered. The injected bug `silence_is_fresh` makes that time zero.
     pub fn estimated_staleness(self, now: Time, settings: &Settings) -> Option<Span> {
         let synced_at = self.last_answered_poll_sent_at?;
         Some(if settings.potholes.silence_is_fresh { Span::ZERO } else { now.since(synced_at) })
@@ -41,10 +44,10 @@ impl ChangeLogFollower {
         context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
     }
 
-    /// Advances the copy's log position to at least `upto`, given the response to the poll sent at `asked`, which holds
-    /// the changes after position `after`. Returns true if the caller should apply them. Returns false and changes
-    /// nothing if the copy has not reached `after`, since it would miss changes.
-    pub fn try_advance(&mut self, asked: Time, after: u64, upto: u64, context: &mut Context<'_>) -> bool {
+    /// Handles the response to the poll sent at `polled_at`, which holds the changes after log position `after`, up
+    /// to `upto`. Advances this copy's position to at least `upto`, and returns true if the caller should apply the
+    /// changes. Returns false and changes nothing if the copy has not reached `after`, since it would miss changes.
+    pub fn try_advance(&mut self, polled_at: Time, after: u64, upto: u64, context: &mut Context<'_>) -> bool {
         let applied = self.applied_change_log_position;
         if after > applied {
             context.rule("follow", || {
@@ -62,23 +65,24 @@ impl ChangeLogFollower {
         }
         self.applied_change_log_position = applied.max(upto);
         // Responses can be reordered.
-        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(asked));
+        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(polled_at));
         true
     }
 
-    /// Returns true if the copy is fresh enough to serve a read. Otherwise sends the client a staleness error.
+    /// Returns true if this derived copy has synced with the store recently enough to serve `client`'s read. Otherwise
+    /// rejects the request with `Message::Behind`, so that the client reads from the store, and returns false.
     pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);
         let bound = (settings.fresh != Freshness::UnboundedStaleness).then_some(settings.max_age);
         let is_fresh = age.is_some_and(|age| bound.is_none_or(|bound| age <= bound));
-        let assumes = settings.potholes.silence_is_fresh;
+        let assumes_fresh = settings.potholes.silence_is_fresh;
         context.rule("freshness", || {
             let decision = if is_fresh { "accepts" } else { "rejects" };
             let reason = match (age.map(Span::rounded), bound) {
                 (None, _) => "it has not synced with the store yet",
                 (_, None) => "staleness is not bounded",
-                _ if assumes => {
+                _ if assumes_fresh => {
                     "it assumes that it is up to date, without checking when it last heard from the store"
                 }
                 (Some(age), Some(bound)) => {

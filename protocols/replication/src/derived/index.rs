@@ -18,10 +18,12 @@ impl SearchIndex {
         Self { follower: ChangeLogFollower::start(kind, context), row_by_document: SortedMap::new() }
     }
 
+    /// Returns the index's version of `document`, or an empty row with version 0 if it has received none.
     pub fn row_or_default(&self, document: DocumentId) -> VersionedRow {
         self.row_by_document.get(&document).cloned().unwrap_or_default()
     }
 
+    /// Returns the ID of every document that the index has received, including deleted ones.
     pub fn document_ids(&self) -> impl Iterator<Item = DocumentId> {
         self.row_by_document.keys().copied()
     }

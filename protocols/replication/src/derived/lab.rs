@@ -22,7 +22,8 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-/// The command that upgrades the assistant to the next embedding model.
+/// The name of the command that makes the AI assistant recompute every document's search vector with the next version
+/// of its embedding model, the function that turns text into vectors.
 pub(super) const UPGRADE_MODEL_COMMAND: &str = "upgrade";
 
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[

@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub enum Message {
     /// A client asks the store to write a document, or to delete it if `gone` is set.
     #[says("{}", if *gone { "delete" } else { text })]
-    #[detail("request {number}: {}", describe_write(*document, text, *gone))]
+    #[detail("request {number}: {}", describe_write_request(*document, text, *gone))]
     #[asks]
     Put { number: u64, document: DocumentId, text: Arc<str>, gone: bool },
     /// The store acknowledges a `Put`. `version` is `None` if there was nothing to delete; `known` is the document's current
@@ -36,7 +36,8 @@ pub enum Message {
     #[says("{row}")]
     #[detail("response to request {number}: {}", describe_document_version(*source, row))]
     Found { number: u64, source: DocumentId, row: VersionedRow },
-    /// The copy rejects a read because it has not synced with the store recently enough.
+    /// A derived copy (cache, search index or assistant) rejects the read with the request ID `number`, because it has
+    /// not synced with the store recently enough. The client then reads from the store.
     #[says("too stale")]
     #[detail("response to request {number}: this copy may be too stale, so read from the store instead")]
     Behind { number: u64 },
@@ -65,7 +66,7 @@ pub enum Message {
     Since { place: u64, asked: Time },
     /// The response to a poll: the latest version of each document that changed after position `after`, up to `upto`.
     #[says("{}", summarize_document_changes(rows))]
-    #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", format_all_document_changes(rows)) })]
+    #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", list_document_changes(rows)) })]
     #[routine(rows.is_empty())]
     Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedRow)]> },
     /// Under the `dual_write` pothole, the store notifies a derived copy of one change. It is sent once, so a lost one
@@ -86,14 +87,15 @@ impl Message {
     }
 }
 
-fn describe_write(document: DocumentId, text: &str, is_deletion: bool) -> String {
+fn describe_write_request(document: DocumentId, text: &str, is_deletion: bool) -> String {
     if is_deletion {
         return format!("delete document {document}");
     }
     format!("write {text} to document {document}")
 }
 
-/// Summarises a batch of changes, as in `milk` or `milk and 2 more`.
+/// Returns a short label for a poll response: the first changed document's text and how many more changed, as in `milk
+/// and 2 more`, or `no changes`.
 fn summarize_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     match rows {
         [] => "no changes".to_owned(),
@@ -103,7 +105,7 @@ fn summarize_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
 }
 
 /// Lists every change in a batch, as in `cafe/menu = milk, club/menu = tea`.
-fn format_all_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
+fn list_document_changes(rows: &[(DocumentId, VersionedRow)]) -> String {
     join_with(rows.iter().map(|(document, row)| format!("{document} = {row}")), ", ")
 }
 

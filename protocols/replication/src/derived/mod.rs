@@ -90,7 +90,8 @@ pub enum Timer {
     /// A derived copy polls the store for changes.
     #[named("poll")]
     PollStoreForChanges,
-    /// The assistant re-embeds the next document.
+    /// During an upgrade of its embedding model (the text-to-vector function), the AI assistant computes the new search
+    /// vector of one more document.
     #[named("embed")]
     EmbedNextDocument,
     /// A client that was told to wait retries its cache lookup.

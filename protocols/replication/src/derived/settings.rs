@@ -125,7 +125,7 @@ impl Settings {
     }
 
     /// An upper bound on the time that the store needs to process simultaneous requests from all other actors.
-    fn max_queueing_delay(&self) -> Span {
+    fn max_store_queue_delay(&self) -> Span {
         self.work * (8 + 4 * u64::from(self.clients))
     }
 
@@ -133,14 +133,14 @@ impl Settings {
     /// and then query the store, where an fsync that began on a 100 times slower disk still takes its full time.
     pub fn max_recovery_time(&self) -> Span {
         let waits = (CACHE_RETRY_INTERVAL + self.latency_max * 2) * u64::from(MAX_LOOKUP_RETRIES);
-        let store = self.latency_max * 2 + self.sync_max + self.max_queueing_delay();
+        let store = self.latency_max * 2 + self.sync_max + self.max_store_queue_delay();
         self.timeout * 2 + waits + store * 2 + Span::millis(500).max(self.sync_max * 100)
     }
 
     /// Returns true if clients wait long enough for a response and the store can keep up with its load, so that progress can be
     /// claimed.
     pub fn can_guarantee_progress(&self) -> bool {
-        let store_keeps_up = self.max_queueing_delay() * 4 <= self.timeout && self.work * 100 <= self.poll;
+        let store_keeps_up = self.max_store_queue_delay() * 4 <= self.timeout && self.work * 100 <= self.poll;
         store_keeps_up && self.give_up >= self.max_recovery_time()
     }
 }

@@ -5,29 +5,34 @@ use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, VersionedRow
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// What a node keeps on disk. The primary store uses it for documents and each client's latest write, and the assistant
-/// only for `model`.
+/// What a node keeps on disk. The primary store keeps its documents and each client's latest write here. The AI
+/// assistant keeps only the version number of its embedding model, which turns text into search vectors.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableState {
-    /// The position of the latest change in the log.
+    /// The change log position of the store's latest write or deletion. Positions count from 1, so 0 means none yet.
     last_position: u64,
-    /// The latest version of each document. This doubles as the compacted change log.
+    /// The latest version of each document. A version number is also a change log position, so this map serves as the
+    /// change log, without the entries that later writes replaced.
     latest_row_by_document: SortedMap<DocumentId, VersionedRow>,
     /// For deduplicating retries: the ID of each client's latest write request, and the version that it created, if any.
     last_write_by_client: SortedMap<ActorId, (u64, Option<u64>)>,
-    /// The version of the embedding model that the assistant last switched to. It is 0 before any upgrade, which stands
-    /// for model 1.
+    /// The version of the embedding model (the function that turns text into search vectors) that the AI assistant
+    /// resumes with after a restart. It is 0 until the first upgrade finishes, and the assistant then starts with
+    /// version 1.
     pub model: u64,
 }
 
 /// A disk write of the store or of the assistant.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// Stores a new version of a document, and the request that created it.
+    /// Stores `row` as the latest version of `document`. `client` and its request ID `number` are stored with it, so
+    /// that a retry is not applied twice.
     Change { client: ActorId, number: u64, document: DocumentId, row: VersionedRow },
-    /// Records that a delete found nothing, so that a retry gets the same response.
+    /// Records that `client`'s request with the ID `number` tried to delete a document that did not exist, so that a
+    /// retry gets the same response.
     Nothing { client: ActorId, number: u64 },
-    /// Records the embedding model that the assistant has switched to.
+    /// Records that the AI assistant now computes search vectors with this version of its embedding model, so that a
+    /// restart does not undo the upgrade.
     Model(u64),
 }
 
@@ -50,6 +55,7 @@ impl DurableState {
         self.last_position
     }
 
+    /// Returns the latest version of `document`, or an empty row with version 0 if it was never written.
     pub fn row_or_default(&self, document: DocumentId) -> VersionedRow {
         self.latest_row_by_document.get(&document).cloned().unwrap_or_default()
     }
@@ -76,6 +82,7 @@ impl PrimaryStore {
         Self { working_state: stored.clone(), unsynced_writes: UnsyncedWrites::default() }
     }
 
+    /// Returns the store's in-memory state, including writes that a crash could still lose.
     pub fn working_state(&self) -> &DurableState {
         &self.working_state
     }
@@ -86,16 +93,17 @@ impl PrimaryStore {
             Event::Synced(sync) => return self.unsynced_writes.on_synced(sync),
             _ => return,
         };
-        let answer = match message {
+        let response = match message {
             Message::Put { number, document, text, gone } => {
-                let done = self.working_state.last_write_by_client.get(&from).copied().unwrap_or_default();
-                if done.0 > number {
+                let (last_id, last_version) =
+                    self.working_state.last_write_by_client.get(&from).copied().unwrap_or_default();
+                if last_id > number {
                     return context.rule("write", || {
                         format!("ignores an old request, because {from} has since sent a newer one")
                     });
                 }
-                let version = if done.0 == number {
-                    done.1
+                let version = if last_id == number {
+                    last_version
                 } else if gone && self.working_state.row_or_default(document).is_absent_or_deleted() {
                     self.apply_and_persist(DiskRecord::Nothing { client: from, number }, context);
                     None
@@ -112,8 +120,8 @@ impl PrimaryStore {
             }
             Message::Since { place, asked } => {
                 let (state, upto) = (&self.working_state, self.working_state.last_position);
-                let is_sent = context.settings().potholes.dual_write && place > 0;
-                let rows: Arc<[_]> = if is_sent { [].into() } else { state.changes_after(place) };
+                let skips_log = context.settings().potholes.dual_write && place > 0;
+                let rows: Arc<[_]> = if skips_log { [].into() } else { state.changes_after(place) };
                 context.rule("poll", || {
                     let changes = pluralize(rows.len() as u64, "change");
                     format!("sends {from} {changes} after position {place}; its log ends at position {upto}")
@@ -123,7 +131,7 @@ impl PrimaryStore {
             _ => return,
         };
         // Hold the response until the fsync, so that it never reveals state that a crash could lose.
-        self.unsynced_writes.send_after_sync(from, answer, context);
+        self.unsynced_writes.send_after_sync(from, response, context);
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
@@ -131,18 +139,19 @@ impl PrimaryStore {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    /// Writes `row` to disk as the latest version of `document`, and records `client`'s request `number` to deduplicate
-    /// retries. Under the `dual_write` pothole, it also notifies each derived copy.
+    /// Writes `row` to disk as the latest version of `document`, along with `client`'s request ID, so that a retry is
+    /// not applied twice. With the injected bug `dual_write`, it also notifies each derived copy.
     fn commit_change(
         &mut self,
-        (client, number): (ActorId, u64),
+        (client, request_id): (ActorId, u64),
         document: DocumentId,
         row: VersionedRow,
         context: &mut Context<'_>,
     ) {
         let version = row.version;
         context.report_fact(Fact::Writes { document, text: row.to_string().into(), version });
-        self.apply_and_persist(DiskRecord::Change { client, number, document, row: row.clone() }, context);
+        let record = DiskRecord::Change { client, number: request_id, document, row: row.clone() };
+        self.apply_and_persist(record, context);
         let notifies = context.settings().potholes.dual_write;
         context.rule("write", || match notifies {
             true => format!("stores {document} as version {version}, then notifies each derived copy once"),

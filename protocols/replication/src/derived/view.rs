@@ -11,7 +11,7 @@ use super::{Actor, DerivedDataLab, DurableState, Settings, node_id_of};
 use sim::kit::inspector::*;
 
 /// The state of every node and client of this lab at the displayed time.
-pub(super) type Nodes<'a> = Cluster<'a, DerivedDataLab>;
+pub(super) type LabState<'a> = Cluster<'a, DerivedDataLab>;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
     let kind = ServiceKind::of_node(view.id);
@@ -62,8 +62,9 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
     view.add_field("place", "change log position", position, "");
 }
 
-/// Returns a node's version of document `id`, or `None` if the node is a crashed copy or the document is not cached.
-pub(super) fn row_on_node(cluster: &Nodes<'_>, kind: ServiceKind, id: DocumentId) -> Option<VersionedRow> {
+/// Returns the version of document `id` on the node that runs the service `kind`. Returns `None` if that node is a
+/// crashed derived copy, or is the cache and has no entry for the document.
+pub(super) fn row_held_by(cluster: &LabState<'_>, kind: ServiceKind, id: DocumentId) -> Option<VersionedRow> {
     match cluster.actor_state(node_id_of(kind)) {
         Some(Actor::Store(store)) => Some(store.working_state().row_or_default(id)),
         Some(Actor::Cache(cache)) => cache.cached_row(id).cloned(),
@@ -74,19 +75,21 @@ pub(super) fn row_on_node(cluster: &Nodes<'_>, kind: ServiceKind, id: DocumentId
     }
 }
 
-/// Returns the primary store's version of `document`.
-pub(super) fn primary_row(cluster: &Nodes<'_>, document: DocumentId) -> VersionedRow {
-    row_on_node(cluster, PrimaryStore, document).unwrap_or_default()
+/// Returns the primary store's version of `document`, from its disk if it is down, or an empty row with version 0 if
+/// the document was never written.
+pub(super) fn row_in_store(cluster: &LabState<'_>, document: DocumentId) -> VersionedRow {
+    row_held_by(cluster, PrimaryStore, document).unwrap_or_default()
 }
 
 // --- state panels ---
 
-pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &LabState<'_>) -> Vec<StatePanel> {
     let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
-    vec![documents_table(cluster), cached_answers_table(assistant)]
+    vec![document_copies_table(cluster), cached_answers_table(assistant)]
 }
 
-/// Returns the documents to display: those in the automatic workload, plus any that were written manually.
+/// Returns the documents to display: those that the automatic workload uses, plus any other for which `written`
+/// returns true.
 pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) -> bool) -> Vec<DocumentId> {
     let of = |customer| (0..SUBJECT_NAMES.len() as u8).map(move |subject| DocumentId { customer, subject });
     let is_shown = |document: &DocumentId| document.subject < settings.documents || written(*document);
@@ -95,19 +98,19 @@ pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) 
 
 /// Builds the table of each node's version of every document, one row per node. Entries that differ from the store's
 /// are outlined.
-fn documents_table(cluster: &Nodes<'_>) -> StatePanel {
-    let all = shown_documents(cluster.settings, |document| primary_row(cluster, document).version > 0);
+fn document_copies_table(cluster: &LabState<'_>) -> StatePanel {
+    let all = shown_documents(cluster.settings, |document| row_in_store(cluster, document).version > 0);
     let row = |kind: ServiceKind| {
         let node = node_id_of(kind);
         let cache = cluster.actor_state(node).and_then(Actor::cache);
         let entry = |document: DocumentId| {
-            let Some(row) = row_on_node(cluster, kind, document) else {
+            let Some(row) = row_held_by(cluster, kind, document) else {
                 return match cache.is_some_and(|cache| cache.has_outstanding_lease(document)) {
                     true => TableEntry::new("fetching…").emphasised(Emphasis::InTransition),
                     false => TableEntry::new("–").emphasised(Emphasis::Faint),
                 };
             };
-            let tone = match row.text == primary_row(cluster, document).text {
+            let tone = match row.text == row_in_store(cluster, document).text {
                 false => Emphasis::Divergent,
                 true if row.is_absent_or_deleted() => Emphasis::Faint,
                 true => Emphasis::Plain,
@@ -116,7 +119,7 @@ fn documents_table(cluster: &Nodes<'_>) -> StatePanel {
             TableEntry::new(row.to_string()).emphasised(tone).with_tooltip(tooltip)
         };
         let mut entries: Vec<TableEntry> = all.iter().copied().map(entry).collect();
-        entries.push(TableEntry::new(staleness_label(cluster, kind)));
+        entries.push(TableEntry::new(format_staleness(cluster, kind)));
         TableRow { actor: Some(node), name: format!("{node} {}", kind.id()).into(), entries }
     };
     let columns = all.iter().map(DocumentId::to_string).chain(["estimated age".to_owned()]);
@@ -127,7 +130,7 @@ fn documents_table(cluster: &Nodes<'_>) -> StatePanel {
 
 /// Formats a derived copy's estimate of its own staleness, as in `0.2 s old`, or `not synced`. Returns `down` for a
 /// crashed node, and an empty string for a running store.
-pub(super) fn staleness_label(cluster: &Nodes<'_>, kind: ServiceKind) -> String {
+pub(super) fn format_staleness(cluster: &LabState<'_>, kind: ServiceKind) -> String {
     let node = node_id_of(kind);
     let follower = match cluster.actor_state(node) {
         Some(Actor::Cache(cache)) => cache.follower,
@@ -141,15 +144,16 @@ pub(super) fn staleness_label(cluster: &Nodes<'_>, kind: ServiceKind) -> String 
     age.map_or_else(|| "not synced".to_owned(), |age| format!("{:.1} s old", age.seconds()))
 }
 
-/// Builds the table of the assistant's cached answers.
+/// Builds a table with a row for each answer that the AI assistant has cached: the tenant, the quoted document, its
+/// text and the embedding model's version. The table is empty if `assistant` is `None` (down).
 fn cached_answers_table(assistant: Option<&RetrievalAugmentedAssistant>) -> StatePanel {
     let given = assistant.map_or(&[][..], |assistant| &assistant.given);
     let row = |given: &CachedAnswer| {
-        let says = assistant.map(|it| it.index.row_or_default(given.source)).unwrap_or_default();
-        let is_over = says.version != given.said.version;
-        let tone = if is_over { Emphasis::Faint } else { Emphasis::Plain };
+        let current_row = assistant.map(|it| it.index.row_or_default(given.source)).unwrap_or_default();
+        let is_outdated = current_row.version != given.said.version;
+        let tone = if is_outdated { Emphasis::Faint } else { Emphasis::Plain };
         let customer = DocumentId { customer: given.customer, subject: 0 }.tenant_name();
-        let answer = if is_over { "outdated".to_owned() } else { says.to_string() };
+        let answer = if is_outdated { "outdated".to_owned() } else { current_row.to_string() };
         let texts = [given.source.to_string(), answer, given.model.to_string()];
         let entries = texts.map(|text| TableEntry::new(text).emphasised(tone)).into();
         TableRow { actor: Some(node_id_of(ServiceKind::Assistant)), name: customer.into(), entries }
