@@ -11,18 +11,18 @@ use sim::client::UniqueValues;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The key of the EU-only row that the workload uses.
+/// The key of the one row in the generated workload that must stay in Europe, as its `eu/` prefix says.
 pub const EU_ONLY_KEY: &str = "eu/anna";
 /// The percentage of a European client's requests that go to the EU-only row.
 const EU_ONLY_ROW_REQUEST_PERCENT: u64 = 30;
 /// How many new requests it takes for a client to return to its nearest gateway (the node it sends requests to) after a
 /// timeout moved it to another one. The request that reaches this count goes to the nearest gateway.
-const REQUESTS_BEFORE_GATEWAY_RESET: u8 = 8;
-/// The value at which a client's gateway index wraps to 0. A request may use 7 gateway nodes, or only the 3 in Europe,
-/// so a multiple of both lets retries visit either list in order.
-const GATEWAY_INDEX_MODULUS: u8 = 21;
+const REQUESTS_BEFORE_RETURN_TO_NEAREST_NODE: u8 = 8;
+/// The value at which a client's index into its list of nodes to try wraps to 0. The list has all 7 nodes, or only the
+/// 3 in Europe for an EU-only row, so wrapping at 7 × 3 lets retries cycle through either without skipping one.
+const GATEWAY_INDEX_WRAPS_AT: u8 = 21;
 
-type InFlight = OpenRequest<ClientRequest>;
+type SentRequest = OpenRequest<ClientRequest>;
 
 /// A client's own state: which gateway (the node it sends requests to) it uses, and its source of unique values.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -30,15 +30,15 @@ pub struct ClientState {
     /// Which node the client sends requests to, as an index into its preference order, modulo that list's length. 0 is
     /// the nearest node, and a retry moves to the next.
     current_gateway_index: u8,
-    /// The number of requests left before the client returns to its nearest gateway.
-    requests_until_gateway_reset: u8,
-    value_generator: UniqueValues,
+    /// Counts down new requests after a timeout moved the client to another node. At 0, it uses its nearest node again.
+    requests_until_nearest_node: u8,
+    unique_write_values: UniqueValues,
 }
 
 impl ClientState {
-    /// Returns the node to send `ask` to. A client in Europe sends requests for EU-only rows only to nodes in Europe.
-    fn gateway_for_operation(&self, me: ActorId, ask: &ClientOperation) -> ActorId {
-        let (region, rows) = (Region::of_actor(me), RowRange::of_key(ask.key()));
+    /// Returns the node to send `operation` to. A client in Europe sends requests for EU-only rows only to nodes in Europe.
+    fn gateway_for_operation(&self, client: ActorId, operation: &ClientOperation) -> ActorId {
+        let (region, rows) = (Region::of_actor(client), RowRange::of_key(operation.key()));
         let is_compliant = |node: &ActorId| region != rows.home_region() || rows.may_be_stored_on(*node);
         let gateways: Vec<_> = region.gateway_preference_order().into_iter().filter(is_compliant).collect();
         gateways[usize::from(self.current_gateway_index) % gateways.len()]
@@ -64,7 +64,7 @@ impl Requests for ClientState {
         let ask = if kind < settings.reads_share {
             ClientOperation::Get { key }
         } else {
-            let value = client.memory.value_generator.next_value(me, settings.clients);
+            let value = client.memory.unique_write_values.next_value(me, settings.clients);
             ClientOperation::Put { key, value }
         };
         Some(ClientRequest { ask, only: None })
@@ -75,8 +75,8 @@ impl Requests for ClientState {
             ClientOperation::Get { .. } => ("read", None),
             ClientOperation::Put { value, .. } => ("write", Some(value.to_value())),
         };
-        self.requests_until_gateway_reset = self.requests_until_gateway_reset.saturating_sub(1);
-        if self.requests_until_gateway_reset == 0 {
+        self.requests_until_nearest_node = self.requests_until_nearest_node.saturating_sub(1);
+        if self.requests_until_nearest_node == 0 {
             self.current_gateway_index = 0;
         }
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
@@ -84,12 +84,12 @@ impl Requests for ClientState {
     }
 
     /// Sends the pending request. A retry goes to the next gateway, unless the request is pinned to one node.
-    fn send(&mut self, pending: &mut InFlight, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, pending: &mut SentRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
-                self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_INDEX_MODULUS;
-                self.requests_until_gateway_reset = REQUESTS_BEFORE_GATEWAY_RESET;
+                self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_INDEX_WRAPS_AT;
+                self.requests_until_nearest_node = REQUESTS_BEFORE_RETURN_TO_NEAREST_NODE;
                 pending.node = self.gateway_for_operation(context.me(), &pending.request.ask);
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
@@ -105,7 +105,7 @@ impl Requests for ClientState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &InFlight, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &SentRequest, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.ask.label().into() });
     }
 

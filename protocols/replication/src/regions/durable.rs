@@ -14,19 +14,20 @@ pub enum DiskRecord {
     Lists(Arc<str>),
 }
 
-/// An update to one range's durable state.
+/// One change to the log or the epochs that a node persists for a range (a set of rows with its own leader).
 #[derive(Clone, Debug, Serialize)]
 pub enum RangeUpdate {
-    /// Records this epoch. The replica rejects leaders of earlier epochs from now on.
+    /// Records this epoch (leadership term) as the highest that the replica has accepted, so that it rejects leaders of
+    /// earlier epochs even after a restart.
     Promise(u64),
     /// Appends these entries to the log.
     Take(Arc<[LogEntry]>),
-    /// Records that the log is a prefix of the current epoch's leader's log. Elections prefer the log for which this
-    /// was true in the highest epoch.
+    /// Records that the replica's log now agrees with the log of its current epoch's leader, although it may be
+    /// shorter. An election adopts the log for which this was recorded in the highest epoch.
     Fits,
     /// Replaces the log with a snapshot from another replica.
     Copy(Arc<WriteLog>),
-    /// Compacts the committed entries up to this log position.
+    /// Compacts the log: drops the committed entries up to this position and keeps only their result.
     Fold(u64),
 }
 

@@ -7,12 +7,12 @@ use sim::kit::quote_result;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A replica's role in its range.
+/// A replica's part in replicating its range, which is a set of rows with its own leader and log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ReplicaRole {
     Leader,
     Voter,
-    /// A non-voter, which stores a replica but takes no part in quorums.
+    /// A replica that receives the log and can serve reads, but neither votes nor counts towards a write's majority.
     NonVoter,
 }
 
@@ -30,8 +30,8 @@ impl ReplicaRole {
         }
     }
 
-    /// Returns the role that the UI shows for a node with this role in `range`. Returns `None` for the EU-only range,
-    /// so that the UI shows one leader and not one per range.
+    /// Returns the role that the UI shows for a node with this role in `range`. Returns `None` for the rows that must
+    /// stay in Europe, which have a second leader, so that the UI marks only one node as the leader.
     pub fn display_role(self, range: RowRange, epoch: u64) -> Option<Role> {
         let rank = match self {
             ReplicaRole::Leader => RoleCategory::Leader,
@@ -45,7 +45,7 @@ impl ReplicaRole {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// A replica of the range `rows` took on the role `post` in `epoch`. `last` is the last entry in its log.
-    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", role_with_article(*post), rows.display_name(), format_write_count(last.place))]
+    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", role_name_with_a_or_the(*post), rows.display_name(), format_write_count(last.place))]
     #[values(rows.to_string(), post.id(), epoch, last.place, last.config)]
     #[role(post.display_role(*rows, *epoch))]
     #[matters(*post == ReplicaRole::Leader)]
@@ -98,8 +98,9 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received a response. `wrote` identifies an acknowledged write to an unrestricted row and `wrote_bound` one to an
-    /// EU-only row. Each is 0 otherwise.
+    /// A client received `answer` from `node` for the request `text`. If that acknowledges a write, the write's ID is
+    /// in `wrote_bound` for a row that must stay in Europe, and in `wrote` for any other row. An unused ID is all
+    /// zeros.
     #[says("{me} receives {} from {node} in response to “{text}”", quote_result(&super::names::current_wording(answer)))]
     #[values(text, answer, node, wrote.place, wrote.config, wrote_bound.place, wrote_bound.config)]
     #[matters]
@@ -118,13 +119,13 @@ pub enum Fact {
 }
 
 /// Returns the range and ID of the write that a [`Fact::Answered`] acknowledges, given that fact's IDs for a row that
-/// any region may store (`wrote`) and an EU-only row (`wrote_bound`). The ID's position is 0 if the response
+/// any region may store (`non_eu_write`) and an EU-only row (`eu_write`). The ID's position is 0 if the response
 /// acknowledged no write.
-pub(super) fn acked_range_and_write_id(wrote: WriteId, wrote_bound: WriteId) -> (RowRange, WriteId) {
-    if wrote.place > 0 { (RowRange::Unrestricted, wrote) } else { (RowRange::EuOnly, wrote_bound) }
+pub(super) fn acked_range_and_write_id(non_eu_write: WriteId, eu_write: WriteId) -> (RowRange, WriteId) {
+    if non_eu_write.place > 0 { (RowRange::Unrestricted, non_eu_write) } else { (RowRange::EuOnly, eu_write) }
 }
 
-fn role_with_article(role: ReplicaRole) -> String {
+fn role_name_with_a_or_the(role: ReplicaRole) -> String {
     format!("{} {}", if role == ReplicaRole::Leader { "the" } else { "a" }, role.display_name())
 }
 

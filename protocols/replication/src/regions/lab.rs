@@ -36,7 +36,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Returns the faults that the lab tolerates and that chaos injects.
+/// Returns the faults under which the lab's guarantees must hold, and which random fault injection (chaos) may use: the
+/// simulator's standard set, with clock drift up to the `drift_limit` setting.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit * 1_000)
 }
@@ -63,7 +64,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// Places every actor in its region and sets the latencies between regions.
-pub(super) fn region_sites(settings: &Settings) -> Sites {
+pub(super) fn region_members_and_latencies(settings: &Settings) -> Sites {
     let mut sites = Sites::default();
     let everybody = [node_ids(1, NODE_COUNT), client_ids(settings.clients)].concat();
     let [east, west, europe] = Region::ALL.map(|region| {

@@ -5,76 +5,80 @@ use super::message::ClosedTimestamp;
 use super::{ClientResponse, Context, Fact, Message, Replica, RequestOrigin, RowRange};
 use crate::chain::message::ClientOperation;
 use crate::chain::write_log::{LogEntry, WriteId};
-use PendingClientReply::{ReadResponseForKey, WriteAckAtPosition};
+use PendingClientReply::{ValueOfKey, WriteAckAtPosition};
 use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The most samples of its commit position that the leader takes in each `close_after` period, which is how far
-/// follower reads trail the present. More samples make those reads fresher but use more memory.
-const SAMPLES_PER_CLOSED_TIMESTAMP_LAG: u64 = 16;
+/// How many samples of its commit position the leader takes, at most, in each `close_after` period (the setting for how
+/// far followers' reads trail the present). Followers serve reads at a sampled position, so more samples make those
+/// reads fresher but use more memory.
+const MAX_RECENT_COMMIT_POSITION_SAMPLES: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 struct FollowerProgress {
     acked_position: u64,
     /// The last log position sent to the follower. Some of those entries may have been lost.
-    sent_position: u64,
+    last_sent_position: u64,
     /// True if the follower's log is known to match the leader's up to `acked_position`.
     log_matches_leader: bool,
     /// True if the follower can reach a majority of the voters, and so could lead.
     can_reach_majority: bool,
-    /// The send time of the latest message that the follower acknowledged, on the leader's clock.
-    last_acked_send_time: Option<Time>,
+    /// When the leader sent the latest message that this follower acknowledged, on the leader's clock, or `None` before
+    /// the first acknowledgement. The leader's lease is counted from these times.
+    acked_message_sent_at: Option<Time>,
     /// The send time of the follower's latest acknowledgement, on the follower's clock.
-    last_ack_follower_time: Time,
+    ack_time_on_its_clock: Time,
 }
 
 #[derive(Clone, Debug, Serialize)]
 enum PendingClientReply {
     /// The client waits for an acknowledgement of its write, which is due once this log position is committed.
     WriteAckAtPosition(u64),
-    ReadResponseForKey(Arc<str>),
+    ValueOfKey(Arc<str>),
 }
 
-/// The commit position at a moment when the leader held its lease. Once the sample is `close_after` old, the leader
-/// sends it to followers as the position at which they may serve reads (the closed timestamp).
+/// The leader's commit position at one moment when it could serve requests. Once the sample is as old as the
+/// `close_after` setting, the leader sends it to followers as the position at which they may serve reads.
 #[derive(Clone, Debug, Serialize)]
 struct CommitPositionSample {
     taken_at: Time,
     commit_position: u64,
-    /// The send time of each follower's latest acknowledgement, on that follower's clock.
-    follower_ack_times: Vec<(ActorId, Time)>,
+    /// For each follower, when it sent its latest acknowledgement before this sample, on its own clock. The follower
+    /// later compares that time with the same clock to tell how stale the sample is.
+    follower_clock_times: Vec<(ActorId, Time)>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct LeaderState {
     elected_at: Time,
-    /// The end of the log when this leader took over. An earlier leader may have acknowledged entries up to here.
-    log_end_at_takeover: u64,
+    /// The position of the last log entry when this leader was elected. An earlier leader may have acknowledged entries
+    /// up to here, so this one replies to no client until they are committed.
+    log_end_when_elected: u64,
     followers: SortedMap<ActorId, FollowerProgress>,
     pending_replies: Vec<(RequestOrigin, PendingClientReply)>,
     commit_position_samples: VecDeque<CommitPositionSample>,
-    /// The node outside Europe that the leader also replicates to, in place of an unresponsive voter. It is `None`
-    /// unless the `repair_abroad` pothole has chosen one.
-    replacement_replica: Option<ActorId>,
+    /// The node outside Europe to which the leader also sends the EU-only rows, in place of an unresponsive voter. It
+    /// is `None` unless the `repair_abroad` pothole (an injected bug) has chosen one.
+    non_eu_replacement_node: Option<ActorId>,
 }
 
 impl Replica {
     pub(super) fn become_leader(&mut self, context: &mut Context<'_>) {
-        let (elected_at, log_end_at_takeover) = (context.monotonic_time(), self.log_end());
+        let (elected_at, log_end_when_elected) = (context.monotonic_time(), self.log_end());
         self.leader_last_heard_at = elected_at;
-        self.leader_state = Some(LeaderState { elected_at, log_end_at_takeover, ..LeaderState::default() });
-        self.report_current_role(context);
+        self.leader_state = Some(LeaderState { elected_at, log_end_when_elected, ..LeaderState::default() });
+        self.report_role_as_fact(context);
         self.replicate_to_followers(true, context);
-        self.commit_and_reply(context);
+        self.commit_and_reply_to_clients(context);
     }
 
     /// Returns when the leader's lease expires, on its own clock; no other leader can be elected before then. Returns
     /// `None` if this replica is not the leader or no majority has acknowledged it yet.
     pub(super) fn lease_expires_at(&self, context: &Context<'_>) -> Option<Time> {
         let (leading, settings) = (self.leader_state.as_ref()?, context.settings());
-        let last_acked = |voter| leading.followers.get(voter)?.last_acked_send_time;
+        let last_acked = |voter| leading.followers.get(voter)?.acked_message_sent_at;
         let mut answered: Vec<_> = settings.voter_nodes(self.range).iter().filter_map(last_acked).collect();
         answered.sort_unstable_by(|one, other| other.cmp(one));
         // The leader itself counts towards the majority.
@@ -84,7 +88,7 @@ impl Replica {
     /// Returns true if this replica leads and may reply to clients: it has committed every entry from earlier leaders,
     /// and its lease is valid. The `promote_unfenced` pothole skips the lease check.
     pub fn can_serve_requests(&self, context: &Context<'_>) -> bool {
-        self.leader_state.as_ref().is_some_and(|leading| self.commit_position >= leading.log_end_at_takeover)
+        self.leader_state.as_ref().is_some_and(|leading| self.commit_position >= leading.log_end_when_elected)
             && (context.settings().potholes.promote_unfenced
                 || self.lease_expires_at(context).is_some_and(|until| context.monotonic_time() < until))
     }
@@ -104,15 +108,15 @@ impl Replica {
         context.monotonic_time() >= over + settings.patience && !settings.potholes.promote_unfenced
     }
 
-    pub(super) fn on_leader_heartbeat(&mut self, context: &mut Context<'_>) {
+    pub(super) fn on_heartbeat_timer_as_leader(&mut self, context: &mut Context<'_>) {
         if self.should_step_down(context) {
             context.rule("heartbeat", || "steps down, because no majority has renewed its lease for an election timeout since it expired".to_owned());
             return self.step_down_to_follower(context);
         }
         self.sample_commit_position(context);
-        self.replace_silent_eu_voter_abroad(context);
+        self.add_non_eu_replica_on_voter_timeout(context);
         self.replicate_to_followers(true, context);
-        self.try_transfer_leadership_home(context);
+        self.try_transfer_leadership_to_home_region(context);
     }
 
     // --- requests ---
@@ -120,8 +124,8 @@ impl Replica {
     pub fn on_client_request(&mut self, by: RequestOrigin, ask: &ClientOperation, context: &mut Context<'_>) {
         use ClientOperation::{Get, Put};
         let RequestOrigin { client, number, .. } = by;
-        let wants = match (ask, self.log().last_write_of(client)) {
-            (Get { key }, _) => ReadResponseForKey(Arc::clone(key)),
+        let reply = match (ask, self.log().last_write_of(client)) {
+            (Get { key }, _) => ValueOfKey(Arc::clone(key)),
             (Put { .. }, Some((newest, _))) if newest > number => {
                 return context.rule("write", || {
                     format!("ignores an old request, because {client} has since sent request {newest}")
@@ -140,14 +144,14 @@ impl Replica {
         };
         let Some(leading) = &mut self.leader_state else { return };
         leading.pending_replies.retain(|(other, _)| other.client != client);
-        leading.pending_replies.push((by, wants));
+        leading.pending_replies.push((by, reply));
         if self.has_lease_expired(context) {
             context.report_fact(Fact::NoLease { rows: self.range });
             context.rule("commit", || {
                 format!("withholds its reply to {client}, because a majority has not renewed its lease")
             });
         }
-        self.commit_and_reply(context);
+        self.commit_and_reply_to_clients(context);
     }
 
     fn append_write(&mut self, entry: LogEntry, context: &mut Context<'_>) {
@@ -167,8 +171,9 @@ impl Replica {
         }
     }
 
-    /// Advances the commit position to what a quorum has stored, and replies to the requests that were waiting for it.
-    pub(super) fn commit_and_reply(&mut self, context: &mut Context<'_>) {
+    /// On the leader, advances the commit position to the last entry that a majority of the voters has on disk (or the
+    /// leader alone, if it waits for no replica). Then sends the client replies that are due and compacts the log.
+    pub(super) fn commit_and_reply_to_clients(&mut self, context: &mut Context<'_>) {
         let Some(leading) = &self.leader_state else { return };
         let settings = context.settings();
         let stored_by = |voter: &ActorId| match leading.followers.get(voter) {
@@ -184,11 +189,11 @@ impl Replica {
             positions[settings.majority_size(self.range) - 1]
         };
         self.commit_position = self.commit_position.max(position);
-        self.send_ready_replies(context);
+        self.send_due_client_replies(context);
         self.compact_log(context);
     }
 
-    fn send_ready_replies(&mut self, context: &mut Context<'_>) {
+    fn send_due_client_replies(&mut self, context: &mut Context<'_>) {
         if !self.can_serve_requests(context) {
             return;
         }
@@ -199,9 +204,7 @@ impl Replica {
         let due: Vec<_> = leading.pending_replies.extract_if(.., |(_, wants)| is_due(&*wants)).collect();
         for (origin, wants) in due {
             let answer = match wants {
-                ReadResponseForKey(key) => {
-                    ClientResponse::Found(self.log().value_as_of(&key, committed).cloned())
-                }
+                ValueOfKey(key) => ClientResponse::Found(self.log().value_as_of(&key, committed).cloned()),
                 WriteAckAtPosition(place) => {
                     context.report_fact(Fact::Confirms { rows, epoch, client: origin.client });
                     let is_alone = context.settings().acks_without_replication(rows);
@@ -233,14 +236,15 @@ impl Replica {
 
     fn replicate_to_followers(&mut self, resend_unacked: bool, context: &mut Context<'_>) {
         let (me, mut copies) = (context.me(), context.settings().replica_nodes(self.range));
-        copies.extend(self.leader_state.as_ref().and_then(|leading| leading.replacement_replica));
+        copies.extend(self.leader_state.as_ref().and_then(|leading| leading.non_eu_replacement_node));
         for follower in copies.into_iter().filter(|follower| *follower != me) {
             self.send_log_entries_to(follower, resend_unacked, context);
         }
     }
 
-    /// Sends a follower the entries not yet sent or, if `resend_unacked` is set, all unacknowledged entries. Sends a snapshot if they were
-    /// compacted, and an empty probe if the follower's position is unknown.
+    /// Sends `follower` the log entries not yet sent or, if `resend_unacked` is set, all that it has not acknowledged.
+    /// Sends a snapshot instead if those entries were compacted. A follower that has never responded gets no entries,
+    /// only a heartbeat, whose response says where its log ends.
     fn send_log_entries_to(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
         let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
@@ -248,11 +252,11 @@ impl Replica {
         let Some(leading) = &mut self.leader_state else { return };
         let oldest = leading.commit_position_samples.front().filter(|sample| sample.taken_at + lag <= sent);
         let closed = oldest.and_then(|sample| {
-            let (_, since) = sample.follower_ack_times.iter().find(|(node, _)| *node == follower)?;
+            let (_, since) = sample.follower_clock_times.iter().find(|(node, _)| *node == follower)?;
             Some(ClosedTimestamp { place: sample.commit_position, since: *since })
         });
         let known = leading.followers.get_mut(&follower).map(|known| {
-            let already_sent = std::mem::replace(&mut known.sent_position, last.place);
+            let already_sent = std::mem::replace(&mut known.last_sent_position, last.place);
             if resend_unacked { known.acked_position } else { already_sent.max(known.acked_position) }
         });
         let after = known.and_then(|position| self.log().write_id_at(position)).unwrap_or(last);
@@ -287,9 +291,9 @@ impl Replica {
         let logs_match = self.log().write_id_at(last_write.place) == Some(last_write);
         let Some(leading) = &mut self.leader_state else { return };
         let known = leading.followers.entry(from).or_default();
-        known.last_acked_send_time = known.last_acked_send_time.max(Some(echoed_sent_at));
-        if known.last_ack_follower_time <= ack_sent_at {
-            (known.last_ack_follower_time, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
+        known.acked_message_sent_at = known.acked_message_sent_at.max(Some(echoed_sent_at));
+        if known.ack_time_on_its_clock <= ack_sent_at {
+            (known.ack_time_on_its_clock, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
         }
         if logs_match {
             // A follower that requests entries has nothing beyond `last_write`, whatever it reported before: its disk may have been
@@ -306,21 +310,22 @@ impl Replica {
             });
             self.send_after_sync(from, self.build_snapshot_message(context.monotonic_time()), context);
         }
-        self.commit_and_reply(context);
+        self.commit_and_reply_to_clients(context);
     }
 
     /// Records the leader's commit position, if it may serve requests and a sample is due, so that followers can later
-    /// serve reads at that position. Of the samples that are at least `close_after` old, it keeps only the newest.
+    /// serve reads at that position. Followers only get the newest sample that is as old as the `close_after` setting,
+    /// so this drops the samples before that one.
     fn sample_commit_position(&mut self, context: &mut Context<'_>) {
         let (now, lag) = (context.monotonic_time(), context.settings().close_after);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
         let samples = &mut leading.commit_position_samples;
-        let interval = Span(lag.0 / SAMPLES_PER_CLOSED_TIMESTAMP_LAG);
+        let interval = Span(lag.0 / MAX_RECENT_COMMIT_POSITION_SAMPLES);
         if has_lease && samples.back().is_none_or(|last| last.taken_at + interval <= now) {
-            let follower_ack_times =
-                leading.followers.iter().map(|(node, known)| (*node, known.last_ack_follower_time)).collect();
-            samples.push_back(CommitPositionSample { taken_at: now, commit_position, follower_ack_times });
+            let follower_clock_times =
+                leading.followers.iter().map(|(node, known)| (*node, known.ack_time_on_its_clock)).collect();
+            samples.push_back(CommitPositionSample { taken_at: now, commit_position, follower_clock_times });
         }
         while samples.get(1).is_some_and(|next| next.taken_at + lag <= now) {
             samples.pop_front();
@@ -329,7 +334,7 @@ impl Replica {
 
     /// Transfers leadership back to the home region, to a voter that has every committed write and can reach a majority.
     /// Uncommitted writes are not required, because under load some are always in flight.
-    fn try_transfer_leadership_home(&mut self, context: &mut Context<'_>) {
+    fn try_transfer_leadership_to_home_region(&mut self, context: &mut Context<'_>) {
         let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         let Some(leading) = &self.leader_state else { return };
@@ -339,7 +344,7 @@ impl Replica {
         let is_recent = |at: Time| now.since(at) < Span(election_timeout.0 / 2);
         let is_ready = |it: &FollowerProgress| {
             let is_up_to_date = it.log_matches_leader && it.acked_position >= needed;
-            it.can_reach_majority && is_up_to_date && it.last_acked_send_time.is_some_and(is_recent)
+            it.can_reach_majority && is_up_to_date && it.acked_message_sent_at.is_some_and(is_recent)
         };
         let mut at_home = voters.iter().copied().filter(|node| self.is_in_home_region(*node));
         let Some(node) = at_home.find(|id| leading.followers.get(id).is_some_and(is_ready)) else { return };
@@ -350,9 +355,10 @@ impl Replica {
         self.step_down_to_follower(context);
     }
 
-    /// The `repair_abroad` pothole: replaces an unresponsive replica of the EU-only rows with one outside Europe. Every European
-    /// node already has a replica, so no compliant replacement exists.
-    fn replace_silent_eu_voter_abroad(&mut self, context: &mut Context<'_>) {
+    /// Injects the `repair_abroad` bug, if it is on: when a voter for the EU-only rows has not responded for an
+    /// election timeout, their leader starts replicating them to n4, in the US west region, which breaks data
+    /// residency. Every European node already has a replica, so no compliant replacement exists.
+    fn add_non_eu_replica_on_voter_timeout(&mut self, context: &mut Context<'_>) {
         let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
         if self.range != RowRange::EuOnly || !settings.potholes.repair_abroad {
@@ -360,18 +366,19 @@ impl Replica {
         }
         let Some(leading) = &mut self.leader_state else { return };
         let is_silent = |voter: &&ActorId| {
-            let answered = leading.followers.get(voter).and_then(|known| known.last_acked_send_time);
+            let answered = leading.followers.get(voter).and_then(|known| known.acked_message_sent_at);
             **voter != me && now.since(answered.unwrap_or(leading.elected_at)) > election_timeout
         };
         let missing = voters.iter().find(is_silent).copied();
-        let (Some(missing), None) = (missing, leading.replacement_replica) else { return };
-        let node = *leading.replacement_replica.insert(ActorId::node(4));
+        let (Some(missing), None) = (missing, leading.non_eu_replacement_node) else { return };
+        let node = *leading.non_eu_replacement_node.insert(ActorId::node(4));
         context.report_fact(Fact::Repairs { rows: self.range, node, missing });
         context.rule("heartbeat", || format!("picks {node} without checking its region, because {missing} has been silent for more than {election_timeout}"));
     }
 }
 
-/// Sends a response to a client, through the gateway that the client contacted.
+/// Sends `answer` to the client in `origin`: through the node that the client first contacted (its gateway) if that
+/// node forwarded the request here, and directly otherwise.
 pub(super) fn reply_via_gateway(origin: RequestOrigin, answer: ClientResponse, context: &mut Context<'_>) {
     let node = context.me();
     let to = origin.through.filter(|through| *through != node).unwrap_or(origin.client);

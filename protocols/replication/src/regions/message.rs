@@ -20,11 +20,11 @@ pub enum ClientResponse {
     ReplicaTooStale,
 }
 
-/// The origin of a request, used to route the response.
+/// Which client sent a request and through which node, so that the response can return the same way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct RequestOrigin {
     pub client: ActorId,
-    /// The client's request ID.
+    /// The request's sequence number at its client. A retry reuses it, so that the leader can detect duplicate writes.
     pub number: u64,
     /// The gateway node that the client contacted, if that node forwarded the request.
     pub through: Option<ActorId>,
@@ -51,8 +51,9 @@ pub enum Message {
     #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::current_wording(&answer.label()))]
     Reply { asker: RequestOrigin, answer: ClientResponse, node: ActorId },
 
-    /// A leader replicates `updates`, which follow the entry `after`. With no updates, it is a heartbeat. `sent` is the send time
-    /// on the leader's clock.
+    /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no
+    /// entries, it is a heartbeat. `committed` is the leader's commit position, `sent` is the send time on its clock,
+    /// and `closed` says up to which position the follower may serve reads.
     #[says("{}", summarize_values(updates))]
     #[detail("carries {} for the {} rows after log position {}; the commit position is {committed}", crate::chain::message::describe_updates(updates), rows.display_name(), after.place)]
     #[asks]
@@ -72,9 +73,10 @@ pub enum Message {
     #[asks]
     #[bytes(2_000)]
     Copy { rows: RowRange, epoch: u64, history: Arc<WriteLog>, committed: u64, sent: Time },
-    /// A follower's acknowledgement, with its `last` entry. `fits`: its log matches the leader's up to there. `wants`: it
-    /// requests the following entries. `able`: it can reach a majority. `answers` echoes the leader's send time, and `spoke` is
-    /// the send time on the follower's clock.
+    /// A follower acknowledges entries, a snapshot or a heartbeat. `last` is its last log entry, and `fits` is true if
+    /// its log matches the leader's up to there. `wants` requests the following entries, `took` says that it received
+    /// new data, and `able` that it can reach a majority. `answers` echoes the leader's send time, and `spoke` is the
+    /// send time on the follower's clock.
     #[says("ack {}", last.place)]
     #[detail("the sender's log position for the {} rows is {}{}", rows.display_name(), last.place, if *wants { "; the sender requests the writes after that position" } else { "" })]
     #[routine(!*took)]
@@ -101,7 +103,8 @@ pub enum Message {
     #[detail("the pre-vote for the {} range is {granted_or_refused}", rows.display_name(), granted_or_refused = if *free { "granted" } else { "refused, because the current leader may still hold its lease" })]
     #[routine]
     Polled { rows: RowRange, epoch: u64, asked: Time, free: bool },
-    /// A vote request. In a leadership transfer, `released` is the epoch whose leader has stepped down; otherwise it is 0.
+    /// A request for a vote to lead the range `rows` in `epoch`. `released` is 0, unless a leader is handing over: then
+    /// it is that leader's epoch, which tells the voter not to wait for its lease to expire.
     #[says("vote request")]
     #[detail("requests a vote to lead the {} range in epoch {epoch}", rows.display_name())]
     #[asks]
@@ -112,11 +115,13 @@ pub enum Message {
     #[detail("votes for the receiver to lead the {} range in epoch {epoch}; the voter's log position is {}", rows.display_name(), history.last_write_id().place)]
     #[bytes(2_000)]
     Promise { rows: RowRange, epoch: u64, fits: u64, history: Arc<WriteLog> },
-    /// Tells a leader or candidate that its epoch is out of date.
+    /// Rejects a message from a leader or candidate whose epoch is out of date. `epoch` is the sender's current epoch
+    /// for the range `rows`.
     #[says("stale epoch")]
     #[detail("rejects a message, because the {} rows are already in epoch {epoch}", rows.display_name())]
     Outdated { rows: RowRange, epoch: u64 },
-    /// Transfers leadership to a voter in the home region that has every committed write.
+    /// The leader of `epoch` steps down and asks the receiver to start an election at once. The receiver has every
+    /// committed write and is in the region where the leader of the range `rows` should be.
     #[says("take over as leader")]
     #[detail("the leader of the {} range steps down and asks the receiver to take over", rows.display_name())]
     #[asks]

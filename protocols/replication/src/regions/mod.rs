@@ -109,7 +109,7 @@ pub enum Timer {
     nodes = region::NODE_COUNT,
     roles = ["leader"],
     setting_warnings = lab::setting_warnings,
-    sites = lab::region_sites,
+    sites = lab::region_members_and_latencies,
     by_hand = crate::chain::client::to_user_command
 )]
 impl Protocol for MultiRegionLab {
@@ -128,7 +128,8 @@ impl Protocol for MultiRegionLab {
         }
     }
 
-    /// Returns the leader of the unrestricted rows in the highest epoch.
+    /// Returns the running node that leads, in the highest epoch, the rows that any region may store (keys that do not
+    /// begin with `eu/`), or `None` if no node does.
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         view::newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| id)
     }

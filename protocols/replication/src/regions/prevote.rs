@@ -10,7 +10,8 @@ use super::{Context, Message, Replica};
 use sim::{ActorId, Time};
 
 impl Replica {
-    /// Sends a pre-vote request to every other voter. The request changes no state at the receivers.
+    /// Asks every other voter whether it would vote for this replica (a pre-vote). Unlike a vote request, this changes
+    /// no state at the receivers, so a replica that cannot win does not disrupt the others.
     pub(super) fn request_pre_votes(&self, context: &mut Context<'_>) {
         let (me, rows, requested_at) = (context.me(), self.range, context.monotonic_time());
         for voter in context.settings().voter_nodes(rows).iter().filter(|voter| **voter != me) {
@@ -18,22 +19,22 @@ impl Replica {
         }
     }
 
-    pub fn on_pre_vote_request(&self, from: ActorId, requested_at: Time, context: &mut Context<'_>) {
-        let (rows, epoch, is_granted) = (self.range, self.epoch(), !self.must_honour_leader_lease(context));
-        context.send(from, Message::Polled { rows, epoch, asked: requested_at, free: is_granted });
+    pub fn on_pre_vote_request(&self, candidate: ActorId, requested_at: Time, context: &mut Context<'_>) {
+        let (rows, epoch, is_granted) = (self.range, self.epoch(), !self.may_leader_lease_be_active(context));
+        context.send(candidate, Message::Polled { rows, epoch, asked: requested_at, free: is_granted });
     }
 
     pub fn on_pre_vote_response(
         &mut self,
-        from: ActorId,
+        voter: ActorId,
         epoch: u64,
         requested_at: Time,
         is_granted: bool,
         context: &mut Context<'_>,
     ) {
         self.highest_epoch_seen = self.highest_epoch_seen.max(epoch);
-        if self.pre_votes.get(&from).is_none_or(|known| known.requested_at < requested_at) {
-            self.pre_votes.insert(from, PreVoteResponse { requested_at, is_granted });
+        if self.pre_vote_responses.get(&voter).is_none_or(|known| known.requested_at < requested_at) {
+            self.pre_vote_responses.insert(voter, PreVoteResponse { requested_at, is_granted });
         }
         let since = self.election_deadline;
         let is_fresh_grant = |it: &PreVoteResponse| it.is_granted && it.requested_at >= since;
@@ -48,9 +49,9 @@ impl Replica {
         self.has_pre_vote_majority(|response| now.since(response.requested_at) < election_timeout, context)
     }
 
-    /// Returns true if this replica and the voters whose responses satisfy `test` form a majority.
+    /// Returns true if this replica, plus the voters whose latest pre-vote response satisfies `test`, form a majority.
     fn has_pre_vote_majority(&self, test: impl Fn(&PreVoteResponse) -> bool, context: &Context<'_>) -> bool {
-        self.pre_votes.values().filter(|it| test(it)).count() + 1
+        self.pre_vote_responses.values().filter(|it| test(it)).count() + 1
             >= context.settings().majority_size(self.range)
     }
 }

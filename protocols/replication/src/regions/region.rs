@@ -3,8 +3,8 @@
 use VoterPlacement::{AcrossHomeZones, AcrossRegions, AsyncStandby};
 use sim::prelude::*;
 
-const fn node_id(number: u16) -> ActorId {
-    ActorId::node(number)
+const fn node_id(node_number: u16) -> ActorId {
+    ActorId::node(node_number)
 }
 
 /// The fixed number of database nodes: n1 to n3 in the east region, n4 in the west, and n5 to n7 in Europe.
@@ -49,8 +49,8 @@ impl Region {
         }
     }
 
-    /// Returns the gateway nodes in the order that this region's clients try them: a local node first, then one in each other
-    /// region.
+    /// Returns all nodes in the order in which this region's clients try them as their gateway (the node they send
+    /// requests to): a local node, then one in each other region, then the rest.
     pub fn gateway_preference_order(self) -> [ActorId; 7] {
         match self {
             Region::East => [1, 5, 4, 2, 6, 3, 7].map(node_id),
@@ -60,7 +60,8 @@ impl Region {
     }
 }
 
-/// A range of rows. Each range has its own voters, leader and log.
+/// One of the two sets into which rows are split by key: those that must stay in Europe, and all others. Each range is
+/// replicated separately, with its own voters, leader and log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 pub enum RowRange {
     /// The rows that any region may store: those whose keys do not begin with `eu/`.
@@ -86,7 +87,8 @@ impl RowRange {
         if key.starts_with("eu/") { RowRange::EuOnly } else { RowRange::Unrestricted }
     }
 
-    /// Returns the region where the range's leader should be.
+    /// Returns the region where the range's leader normally runs, and to which leadership returns after a failover:
+    /// Europe for the EU-only rows, and the east region for the rest.
     pub fn home_region(self) -> Region {
         match self {
             RowRange::Unrestricted => Region::East,
@@ -94,7 +96,7 @@ impl RowRange {
         }
     }
 
-    /// Returns true if data residency rules allow `node` to store this range.
+    /// Returns true if `node` may store this range: EU-only rows need a node in Europe, and other rows may be anywhere.
     pub fn may_be_stored_on(self, node: ActorId) -> bool {
         self == RowRange::Unrestricted || Region::of_actor(node) == self.home_region()
     }
@@ -110,7 +112,8 @@ impl RowRange {
         }
     }
 
-    /// Returns the non-voters that serve follower reads, one in each region that has no voter.
+    /// Returns the nodes that store this range without voting, so that each region without a voter can serve reads
+    /// locally. It is empty for the EU-only rows, and if every region has a voter.
     pub fn non_voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const REMOTE_NON_VOTERS: &[ActorId] = &[node_id(4), node_id(5)];
         if self == RowRange::Unrestricted && placement == AcrossHomeZones { REMOTE_NON_VOTERS } else { &[] }
@@ -124,7 +127,8 @@ impl RowRange {
     }
 }
 
-/// The placement of the voters for unrestricted rows.
+/// Where the voting replicas are for the rows that any region may store (keys that do not begin with `eu/`). The voters
+/// for `eu/` rows are always the three nodes in Europe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum VoterPlacement {
     /// Five voters in three regions, two of them in the home region. A write waits for three.

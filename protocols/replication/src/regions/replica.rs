@@ -16,15 +16,19 @@ use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// An entry's position in a log, counted from 1. Position 0 is before the first entry.
+pub(super) type LogPosition = u64;
+/// The number of a leadership term. Each epoch has at most one leader.
+pub(super) type Epoch = u64;
 /// A copy of a replica's whole log.
 type Snapshot = Arc<WriteLog>;
 
-/// A candidate's election in progress.
+/// The state of an election in which this replica is the candidate: the epoch that it wants to lead, and its votes.
 #[derive(Clone, Debug, Serialize)]
-struct Candidacy {
+struct ElectionInProgress {
     epoch: u64,
-    /// The votes received: each voter's history, and the latest epoch in which it matched the leader's.
-    epoch_and_log_by_voter: SortedMap<ActorId, (u64, Snapshot)>,
+    /// The votes received from other replicas so far. Each carries the voter's log, so the winner can adopt the newest.
+    epoch_and_log_by_voter: SortedMap<ActorId, (Epoch, Snapshot)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -32,22 +36,23 @@ pub struct Replica {
     pub(super) range: RowRange,
     /// True if this replica votes in elections and counts towards write quorums. A non-voter only receives the log.
     is_voter: bool,
-    /// The current log and epoch, including writes that are not yet durable.
-    pub(super) working_state: RangeDurableState,
+    /// The in-memory copy of the log and epochs that this replica persists. It is ahead of the disk until pending
+    /// fsyncs finish.
+    pub(super) in_memory_log_and_epochs: RangeDurableState,
     unsynced_writes: UnsyncedWrites,
-    /// Pending fsyncs, each with the log position that it will make durable.
-    pending_syncs: Vec<(SyncId, u64)>,
+    /// The fsyncs that have not finished, oldest first, each with the last log position that it will make durable.
+    pending_fsyncs: Vec<(SyncId, LogPosition)>,
     pub(super) durable_log_position: u64,
     /// The highest log position known to be committed.
     pub(super) commit_position: u64,
-    /// The leader that this replica follows.
+    /// The leader that this replica follows, or `None` if it knows of none. That leader may since have failed.
     known_leader: Option<ActorId>,
     /// When the replica last heard from its leader, on its own clock.
     pub(super) leader_last_heard_at: Time,
     /// When the election timeout expires, on the replica's own clock.
     pub(super) election_deadline: Time,
-    pub(super) pre_votes: SortedMap<ActorId, PreVoteResponse>,
-    candidacy: Option<Candidacy>,
+    pub(super) pre_vote_responses: SortedMap<ActorId, PreVoteResponse>,
+    own_election: Option<ElectionInProgress>,
     /// The highest epoch seen in a pre-vote response, a stale-epoch rejection or this replica's own elections. Its next
     /// election uses a higher epoch, so that voters do not reject it as stale.
     pub(super) highest_epoch_seen: u64,
@@ -67,16 +72,16 @@ impl Replica {
         let mut replica = Self {
             range,
             is_voter: context.settings().voter_nodes(range).contains(&context.me()),
-            working_state: durable.clone(),
+            in_memory_log_and_epochs: durable.clone(),
             unsynced_writes: UnsyncedWrites::default(),
-            pending_syncs: Vec::new(),
+            pending_fsyncs: Vec::new(),
             durable_log_position: durable.history.last_write_id().place,
             commit_position: durable.history.last_compacted().place,
             known_leader: None,
             leader_last_heard_at: now,
             election_deadline: now,
-            pre_votes: SortedMap::new(),
-            candidacy: None,
+            pre_vote_responses: SortedMap::new(),
+            own_election: None,
             highest_epoch_seen: 0,
             leader_state: None,
             closed_timestamp: None,
@@ -91,22 +96,22 @@ impl Replica {
             }
         }
         if replica.epoch() > 0 {
-            replica.report_current_role(context);
+            replica.report_role_as_fact(context);
         }
         replica
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.working_state.history
+        &self.in_memory_log_and_epochs.history
     }
 
     /// Returns the position of the last entry in the log, durable or not, or 0 if nothing was ever written.
     pub(super) fn log_end(&self) -> u64 {
-        self.working_state.history.last_write_id().place
+        self.in_memory_log_and_epochs.history.last_write_id().place
     }
 
     pub fn epoch(&self) -> u64 {
-        self.working_state.promised
+        self.in_memory_log_and_epochs.promised
     }
 
     pub fn commit_position(&self) -> u64 {
@@ -138,9 +143,9 @@ impl Replica {
     // --- disk and network ---
 
     pub(super) fn apply_and_persist(&mut self, change: RangeUpdate, context: &mut Context<'_>) {
-        self.working_state.apply(&change);
+        self.in_memory_log_and_epochs.apply(&change);
         self.unsynced_writes.write_and_sync(DiskRecord::Log(self.range, change), context);
-        self.pending_syncs.extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log_end())));
+        self.pending_fsyncs.extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log_end())));
     }
 
     /// Sends `message` once all earlier disk writes are durable.
@@ -150,15 +155,15 @@ impl Replica {
 
     pub fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.unsynced_writes.on_synced(sync);
-        let done = self.pending_syncs.partition_point(|(other, _)| *other <= sync);
-        let Some((_, position)) = self.pending_syncs.drain(..done).next_back() else { return };
+        let done = self.pending_fsyncs.partition_point(|(other, _)| *other <= sync);
+        let Some((_, position)) = self.pending_fsyncs.drain(..done).next_back() else { return };
         self.durable_log_position = position;
-        self.commit_and_reply(context);
+        self.commit_and_reply_to_clients(context);
     }
 
     // --- elections ---
 
-    pub(super) fn report_current_role(&self, context: &mut Context<'_>) {
+    pub(super) fn report_role_as_fact(&self, context: &mut Context<'_>) {
         let (post, last) = (self.current_role(), self.log().last_write_id());
         context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
     }
@@ -174,18 +179,18 @@ impl Replica {
         self.election_deadline = context.monotonic_time() + election_timeout + step * rank as u64 + more;
     }
 
-    /// Steps down if this replica is the leader, and resets the election deadline.
+    /// Gives up leadership, if this replica has it, and in any case restarts the election timeout.
     pub(super) fn step_down_to_follower(&mut self, context: &mut Context<'_>) {
         if self.leader_state.take().is_some() {
             self.known_leader = None;
-            self.report_current_role(context);
+            self.report_role_as_fact(context);
         }
         self.reset_election_deadline(context);
     }
 
     pub fn on_heartbeat_timer(&mut self, context: &mut Context<'_>) {
         if self.is_leader() {
-            self.on_leader_heartbeat(context);
+            self.on_heartbeat_timer_as_leader(context);
         } else if self.is_voter {
             let is_abroad = self.known_leader.is_some_and(|leader| !self.is_in_home_region(leader));
             let wants_failback = is_abroad && self.is_in_home_region(context.me());
@@ -203,9 +208,9 @@ impl Replica {
         context.rule("elect", || format!("requests votes, because it has heard from no leader for {} and a majority granted its pre-vote", silence.rounded()));
     }
 
-    /// Requests votes for the next epoch that this replica may lead, and returns that epoch. In a leadership transfer,
-    /// `released_epoch` is the epoch whose leader stepped down, so voters need not wait for its lease; otherwise it is
-    /// 0.
+    /// Asks the other voters to elect this replica for the next epoch (leadership term) that it may lead, and returns
+    /// that epoch. `released_epoch` is 0, unless a leader is handing over: then it is that leader's epoch, which tells
+    /// voters not to wait for its lease to expire.
     fn request_votes(&mut self, released_epoch: u64, context: &mut Context<'_>) -> u64 {
         let (me, rows, settings) = (context.me(), self.range, context.settings());
         let (copies, voters) = (settings.copies, settings.voter_nodes(self.range));
@@ -214,7 +219,7 @@ impl Replica {
             epoch += 1;
         }
         self.highest_epoch_seen = epoch;
-        self.candidacy = Some(Candidacy { epoch, epoch_and_log_by_voter: SortedMap::new() });
+        self.own_election = Some(ElectionInProgress { epoch, epoch_and_log_by_voter: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
             self.send_after_sync(*voter, Message::Bid { rows, epoch, released: released_epoch }, context);
@@ -222,8 +227,9 @@ impl Replica {
         epoch
     }
 
-    /// Returns true if a leader's lease may still depend on this replica, in which case it must not vote.
-    pub(super) fn must_honour_leader_lease(&self, context: &Context<'_>) -> bool {
+    /// Returns true if this replica must refuse to vote, because a leader may still be serving requests under a lease:
+    /// the replica started or heard from a leader within the last election timeout, or holds a valid lease itself.
+    pub(super) fn may_leader_lease_be_active(&self, context: &Context<'_>) -> bool {
         let now = context.monotonic_time();
         now < self.leader_last_heard_at + context.settings().patience
             || self.lease_expires_at(context).is_some_and(|until| now < until)
@@ -233,7 +239,7 @@ impl Replica {
     /// `released` is the epoch whose leader gave up its lease in a leadership transfer, or 0.
     pub fn on_vote_request(&mut self, from: ActorId, epoch: u64, released: u64, context: &mut Context<'_>) {
         let (mine, has_no_leader) = (self.epoch(), self.known_leader.is_none() && !self.is_leader());
-        let again = epoch == mine && has_no_leader && self.working_state.fits < epoch;
+        let again = epoch == mine && has_no_leader && self.in_memory_log_and_epochs.fits < epoch;
         if epoch <= mine && !again {
             context.rule("vote", || {
                 format!("refuses to vote for {from}, because epoch {epoch} is not newer than its own, {mine}")
@@ -241,7 +247,7 @@ impl Replica {
             return self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
         }
         let is_released = released > 0 && released >= mine;
-        if !again && !is_released && self.must_honour_leader_lease(context) {
+        if !again && !is_released && self.may_leader_lease_be_active(context) {
             return context.rule("vote", || {
                 format!("refuses to vote for {from}, because it has heard from the leader recently")
             });
@@ -254,33 +260,34 @@ impl Replica {
                 };
                 format!("votes for {from}, because epoch {epoch} is newer than its own, {mine}, and {reason}")
             });
-            self.candidacy = None;
+            self.own_election = None;
             self.step_down_to_follower(context);
             self.known_leader = None;
             self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
-        let (fits, history) = (self.working_state.fits, Arc::new(self.log().clone()));
+        let (fits, history) = (self.in_memory_log_and_epochs.fits, Arc::new(self.log().clone()));
         self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
     /// Counts the vote of `by` for `epoch`. With a majority, this replica adopts the most recent log and becomes the
-    /// leader. `fits` is the latest epoch in which the voter's `log` matched a leader's.
+    /// leader. `fits` is the latest epoch in which the voter's `log` matched a leader's; the highest wins, and length
+    /// breaks ties.
     pub fn on_vote(&mut self, by: ActorId, epoch: u64, fits: u64, log: Snapshot, context: &mut Context<'_>) {
         let needed = context.settings().majority_size(self.range);
-        let Some(bid) = self.candidacy.as_mut().filter(|bid| bid.epoch == epoch) else { return };
+        let Some(bid) = self.own_election.as_mut().filter(|bid| bid.epoch == epoch) else { return };
         bid.epoch_and_log_by_voter.insert(by, (fits, log));
         if bid.epoch_and_log_by_voter.len() + 1 < needed {
             return;
         }
-        let promises = self.candidacy.take().map(|bid| bid.epoch_and_log_by_voter).unwrap_or_default();
+        let promises = self.own_election.take().map(|bid| bid.epoch_and_log_by_voter).unwrap_or_default();
         context.rule("elect", || {
             let voters = join_and(promises.keys());
             format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
         });
-        let recency = |(fits, log): &(u64, Snapshot)| (*fits, log.last_write_id().place);
+        let recency = |(fits, log): &(Epoch, Snapshot)| (*fits, log.last_write_id().place);
         self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         if let Some((from, vote)) = promises.iter().max_by_key(|(_, vote)| recency(vote))
-            && recency(vote) > (self.working_state.fits, self.log_end())
+            && recency(vote) > (self.in_memory_log_and_epochs.fits, self.log_end())
         {
             self.install_snapshot(*from, Arc::clone(&vote.1), context);
         }
@@ -303,7 +310,8 @@ impl Replica {
 
     // --- following ---
 
-    /// Handles a message from the leader of `epoch`. Follows that leader and returns true, unless the epoch is stale.
+    /// Accepts `from` as the leader of `epoch`, restarts the election timeout and returns true. If this replica is
+    /// already in a later epoch, it tells `from` to step down and returns false.
     fn follow_leader_unless_stale(&mut self, from: ActorId, epoch: u64, context: &mut Context<'_>) -> bool {
         let mine = self.epoch();
         if epoch < mine {
@@ -317,17 +325,17 @@ impl Replica {
         if epoch > mine {
             self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
-        (self.leader_state, self.candidacy, self.known_leader) = (None, None, Some(from));
+        (self.leader_state, self.own_election, self.known_leader) = (None, None, Some(from));
         self.leader_last_heard_at = context.monotonic_time();
         self.reset_election_deadline(context);
         if is_new {
-            self.report_current_role(context);
+            self.report_role_as_fact(context);
         }
         true
     }
 
     fn matches_leader_log(&self) -> bool {
-        self.working_state.fits == self.epoch()
+        self.in_memory_log_and_epochs.fits == self.epoch()
     }
 
     #[expect(clippy::too_many_arguments, reason = "what the message has")]
@@ -336,7 +344,7 @@ impl Replica {
         from: ActorId,
         epoch: u64,
         previous_write: WriteId,
-        updates: &[LogEntry],
+        entries: &[LogEntry],
         commit_position: u64,
         sent_at: Time,
         closed_timestamp: Option<ClosedTimestamp>,
@@ -351,7 +359,7 @@ impl Replica {
                  to that position", previous_write.place));
             return self.send_ack(from, sent_at, true, false, context);
         }
-        let new: Arc<[_]> = updates.iter().filter(|update| update.id.place > last.place).cloned().collect();
+        let new: Arc<[_]> = entries.iter().filter(|update| update.id.place > last.place).cloned().collect();
         let has_appended = !new.is_empty();
         for LogEntry { id, key, value, .. } in new.iter().cloned() {
             context.report_fact(Fact::Takes { id, key, text: value, from: Some(from) });
@@ -374,31 +382,32 @@ impl Replica {
 
     pub fn on_snapshot(
         &mut self,
-        from: ActorId,
+        leader: ActorId,
         epoch: u64,
-        history: Snapshot,
+        snapshot: Snapshot,
         commit_position: u64,
         sent_at: Time,
         context: &mut Context<'_>,
     ) {
-        if !self.follow_leader_unless_stale(from, epoch, context) {
+        if !self.follow_leader_unless_stale(leader, epoch, context) {
             return;
         }
-        if !self.matches_leader_log() || history.last_write_id().place > self.log_end() {
-            self.install_snapshot(from, history, context);
+        if !self.matches_leader_log() || snapshot.last_write_id().place > self.log_end() {
+            self.install_snapshot(leader, snapshot, context);
             self.advance_commit(commit_position, None, context);
         }
-        self.send_ack(from, sent_at, false, true, context);
+        self.send_ack(leader, sent_at, false, true, context);
     }
 
-    /// Replaces the replica's history with a snapshot received from `from`.
-    fn install_snapshot(&mut self, from: ActorId, history: Snapshot, context: &mut Context<'_>) {
-        let (has, dropped) = (history.last_write_id().place, self.log().count_missing_from(&history));
+    /// Replaces this replica's whole log with `snapshot`, a copy of the log of `from`, and persists it. Local writes
+    /// that the copy lacks are discarded.
+    fn install_snapshot(&mut self, from: ActorId, snapshot: Snapshot, context: &mut Context<'_>) {
+        let (has, dropped) = (snapshot.last_write_id().place, self.log().count_missing_from(&snapshot));
         context.report_fact(Fact::Copied { rows: self.range, from, has, dropped });
         // Pending fsyncs belong to the old history, so they make no position of the new one durable.
-        self.pending_syncs.clear();
+        self.pending_fsyncs.clear();
         (self.commit_position, self.durable_log_position) = (self.commit_position.min(has), 0);
-        self.apply_and_persist(RangeUpdate::Copy(history), context);
+        self.apply_and_persist(RangeUpdate::Copy(snapshot), context);
     }
 
     fn advance_commit(&mut self, position: u64, closed: Option<ClosedTimestamp>, context: &mut Context<'_>) {
@@ -410,9 +419,9 @@ impl Replica {
         }
     }
 
-    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `answers` is the send time
-    /// of the leader's message, `wants` requests the entries after that end, and `took` says that the message brought
-    /// new entries or a snapshot.
+    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `answers` echoes the send
+    /// time of the leader's message, to renew its lease. `wants` requests the entries after that end, and `took` says
+    /// that the message brought new entries or a snapshot, so the UI does not treat the response as routine.
     fn send_ack(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
         let (rows, epoch, last) = (self.range, self.epoch(), self.log().last_write_id());
         let fits = self.matches_leader_log();
@@ -451,9 +460,10 @@ impl Replica {
         Some(ClientResponse::Found(self.log().value_as_of(key, place).cloned()))
     }
 
-    /// Returns true if this replica, on node `me`, complies with data residency: it is allowed there or is empty.
-    pub fn respects_residency(&self, me: ActorId) -> bool {
-        self.range.may_be_stored_on(me) || self.log_end() == 0
+    /// Returns true if this replica, on node `host_node`, obeys the rule that EU-only rows stay in Europe: its range may be
+    /// stored on that node, or its log is empty.
+    pub fn respects_residency(&self, host_node: ActorId) -> bool {
+        self.range.may_be_stored_on(host_node) || self.log_end() == 0
     }
 
     /// Returns true if `node` is in the range's home region.

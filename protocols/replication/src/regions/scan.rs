@@ -4,7 +4,8 @@
 use super::{Actor, Invariant, MultiRegionLab, RowRange::EuOnly};
 use sim::protocol::Cluster;
 
-/// Returns the invariants that the current state violates.
+/// Returns a data residency violation, with a sentence for the user, for each node outside Europe that holds an EU-only
+/// row or its key. A node that is down is judged by its disk.
 pub(super) fn find_violations(cluster: &Cluster<'_, MultiRegionLab>) -> Vec<(Invariant, String)> {
     let abroad = cluster.nodes_with_disks(Actor::node).filter(|(id, ..)| !EuOnly.may_be_stored_on(*id));
     let wrong = abroad.filter_map(|(id, node, disk)| {

@@ -140,15 +140,15 @@ impl Settings {
         drift_safe_lease_duration(self.patience, self.drift_limit)
     }
 
-    /// Returns the greatest age, on a replica's own clock, of data that it may serve in a follower read. This is
-    /// `max_age`, shortened because that clock may run slow.
+    /// Returns how old a replica's data may be, on its own clock, for it to serve a read without asking the leader.
+    /// This is the `max_age` setting, shortened because that clock may run slow.
     pub fn local_staleness_bound(&self) -> Span {
         let (whole, slow) = (1_000_000u128, u128::from(self.drift_limit.unsigned_abs()));
         Span(u64::try_from(u128::from(self.max_age.0) * (whole - slow) / whole).unwrap_or_default())
     }
 
-    /// An upper bound on a cross-region round trip, including fsyncs and processing.
-    fn max_round_trip(&self) -> Span {
+    /// Returns an upper bound on a round trip between the two most distant regions, including fsyncs and processing.
+    fn max_round_trip_time(&self) -> Span {
         let far = self.east_west.max(self.east_europe).max(self.west_europe);
         (far + self.latency_max + self.sync_max) * 2 + self.work * 20
     }
@@ -157,9 +157,9 @@ impl Settings {
     /// renew leases in time, nodes keep up with the load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
         let asked = u64::from(self.clients + NODE_COUNT) * 8;
-        self.lease_duration() >= self.beat * 3 + self.max_round_trip() * 2
+        self.lease_duration() >= self.beat * 3 + self.max_round_trip_time() * 2
             && self.work * asked <= self.beat.min(self.timeout).min(self.think * 4)
-            && self.give_up >= self.max_round_trip() * 3 + self.timeout
+            && self.give_up >= self.max_round_trip_time() * 3 + self.timeout
     }
 
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership
@@ -167,7 +167,7 @@ impl Settings {
     pub fn max_recovery_time(&self) -> Span {
         let slowest_disk = self.sync_max * 100;
         let client_retries = self.timeout * 4 + self.give_up + self.think * 2;
-        self.patience * 10 + self.max_round_trip() * 10 + client_retries + slowest_disk
+        self.patience * 10 + self.max_round_trip_time() * 10 + client_retries + slowest_disk
     }
 }
 

@@ -9,9 +9,10 @@ use crate::chain::write_log::WriteLog;
 use sim::prelude::*;
 use sim::view::{Emphasis, Gauge, StatePanel, TableEntry, TableRow};
 
+/// The state of all of this lab's nodes and clients at one moment, as the views read it.
 pub(super) type Nodes<'a> = Cluster<'a, MultiRegionLab>;
 
-pub(super) fn all_nodes() -> impl Iterator<Item = ActorId> {
+pub(super) fn all_node_ids() -> impl Iterator<Item = ActorId> {
     (1..=NODE_COUNT).map(ActorId::node)
 }
 
@@ -31,7 +32,7 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
     }
 }
 
-/// Returns true for a non-voter with an empty log, which is not shown as a replica.
+/// Returns true if `replica` does not vote and stores no writes. The node's view and the placement table hide it.
 fn is_empty_non_voter(replica: &Replica) -> bool {
     replica.current_role() == ReplicaRole::NonVoter && replica.log_end() == 0
 }
@@ -73,11 +74,7 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
 }
 
 /// Returns a node's replica of `range`, if the node is up and has one.
-pub(super) fn running_replica<'a>(
-    cluster: &'a Nodes<'_>,
-    id: ActorId,
-    range: RowRange,
-) -> Option<&'a Replica> {
+pub(super) fn live_replica<'a>(cluster: &'a Nodes<'_>, id: ActorId, range: RowRange) -> Option<&'a Replica> {
     cluster.actor_state(id)?.node()?.replicas.get(&range)
 }
 
@@ -89,7 +86,7 @@ pub(super) fn newest_leader<'a>(cluster: &'a Nodes<'_>, range: RowRange) -> Opti
 
 /// Returns how stale `replica` can be: the time, on node `id`'s clock, since the moment up to which it is known to have
 /// every write. Returns `None` if the node is down or no such moment is known yet.
-pub(super) fn closed_timestamp_age(cluster: &Nodes<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
+pub(super) fn replica_staleness(cluster: &Nodes<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
     Some(cluster.monotonic_and_wall_time(id)?.0.since(replica.closed_timestamp()?.since))
 }
 
@@ -97,7 +94,7 @@ pub(super) fn closed_timestamp_age(cluster: &Nodes<'_>, id: ActorId, replica: &R
 
 pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
-    let logs = |title, rows| StatePanel::cells(title, legend, log_view_rows(cluster, rows));
+    let logs = |title, rows| StatePanel::cells(title, legend, log_panel_rows(cluster, rows));
     let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
     vec![replica_placement_table(cluster), open, bound, data_loss_and_outage_gauges(cluster)]
 }
@@ -105,8 +102,8 @@ pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
 /// Builds two gauges for the rows that any region may store: the acknowledged writes that would be lost if the leader's
 /// region failed now (omitted if there is no leader), and the seconds since a leader last confirmed its leadership.
 fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
-    let open_replica = |id| running_replica(cluster, id, RowRange::Unrestricted);
-    let all = || all_nodes().filter_map(|id| Some((id, open_replica(id)?)));
+    let open_replica = |id| live_replica(cluster, id, RowRange::Unrestricted);
+    let all = || all_node_ids().filter_map(|id| Some((id, open_replica(id)?)));
     let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
     let leader = newest_leader(cluster, RowRange::Unrestricted);
     let mut gauges = Vec::new();
@@ -134,20 +131,20 @@ fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
 
 /// Returns node `id`'s log of `range` and the highest position known to be committed, or `None` if it has no replica.
 /// For a node that is down, these are the log on its disk and its last compacted position.
-pub(super) fn log_and_commit<'a>(
+pub(super) fn log_and_commit_position<'a>(
     cluster: &'a Nodes<'_>,
     id: ActorId,
     range: RowRange,
-) -> Option<(&'a WriteLog, u64)> {
+) -> Option<(&'a WriteLog, super::replica::LogPosition)> {
     if cluster.actor_state(id).is_some() {
-        return running_replica(cluster, id, range).map(|replica| (replica.log(), replica.commit_position()));
+        return live_replica(cluster, id, range).map(|replica| (replica.log(), replica.commit_position()));
     }
     cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
 }
 
-fn log_view_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
+fn log_panel_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
-        let (history, committed) = log_and_commit(cluster, *id, range)?;
+        let (history, committed) = log_and_commit_position(cluster, *id, range)?;
         let nothing = WriteLog::default();
         let disk = durable.logs.get(&range).map_or(&nothing, |log| &log.history);
         Some(history.to_view_row(*id, committed, disk))
@@ -157,10 +154,10 @@ fn log_view_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow>
 
 /// Returns a table entry with node `id`'s role in `range` and its last two writes. Returns `None` if the node has no
 /// replica of `range`, or is a running non-voter with an empty log.
-fn replica_role_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
-    let replica = running_replica(cluster, id, range);
+fn role_and_writes_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
+    let replica = live_replica(cluster, id, range);
     let is_shown = !replica.is_some_and(is_empty_non_voter);
-    let (history, _) = log_and_commit(cluster, id, range).filter(|_| is_shown)?;
+    let (history, _) = log_and_commit_position(cluster, id, range).filter(|_| is_shown)?;
     let role = replica.map_or("down", |replica| replica.current_role().display_name());
     let tone = match replica {
         _ if !range.may_be_stored_on(id) => Emphasis::Divergent,
@@ -181,7 +178,7 @@ fn replica_role_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Opti
 /// Returns a table entry that shows how stale node `id`'s replica of the rows that any region may store can be. Returns
 /// `None` if the node is down, has no such replica or does not know its staleness.
 fn staleness_table_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
-    let age = closed_timestamp_age(cluster, id, running_replica(cluster, id, RowRange::Unrestricted)?)?;
+    let age = replica_staleness(cluster, id, live_replica(cluster, id, RowRange::Unrestricted)?)?;
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
     let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
@@ -191,7 +188,8 @@ fn staleness_table_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry>
 fn replica_placement_table(cluster: &Nodes<'_>) -> StatePanel {
     let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.eu_keys_in_metadata.is_empty());
     let row = |id: ActorId| {
-        let [open, bound] = RowRange::ALL.map(|it| replica_role_entry(cluster, id, it).unwrap_or_default());
+        let [open, bound] =
+            RowRange::ALL.map(|it| role_and_writes_entry(cluster, id, it).unwrap_or_default());
         let mut entries = vec![open, staleness_table_entry(cluster, id).unwrap_or_default(), bound];
         if any_listed {
             let node = cluster.actor_state(id).and_then(Actor::node);
@@ -206,5 +204,5 @@ fn replica_placement_table(cluster: &Nodes<'_>) -> StatePanel {
     let mut columns = vec!["unrestricted rows", "up to date as of", "EU-only rows (eu/)"];
     columns.extend(any_listed.then_some("keys in metadata"));
     let legend = "Each entry shows a replica's role and its latest writes. Outlined entries break the data residency rule.";
-    StatePanel::table("Where copies lie", legend, columns, all_nodes().map(row))
+    StatePanel::table("Where copies lie", legend, columns, all_node_ids().map(row))
 }

@@ -1,6 +1,8 @@
 //! The lab's whiteboard: the three regions with each replica's data, next to the clients' requests and the leader changes.
 
-use super::view::{Nodes, all_nodes, closed_timestamp_age, log_and_commit, newest_leader, running_replica};
+use super::view::{
+    Nodes, all_node_ids, live_replica, log_and_commit_position, newest_leader, replica_staleness,
+};
 use super::{Actor, Fact, Region, Replica, ReplicaRole, RowRange};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
@@ -17,11 +19,11 @@ pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
             Some((read.answered_by?, RowRange::of_key(&read.key)))
         })
     });
-    let head = |part: &str, id: ActorId| format!("{part} {id}, {}", region_label(Region::of_actor(id)));
+    let head = |part: &str, id: ActorId| format!("{part} {id}, {}", short_region_name(Region::of_actor(id)));
     let lane = |id| draw_leadership_lane(past, &head("replica", id), id, requests.shown_period, "epoch");
     let is_culprit = |id| culprit.is_some_and(|(node, _)| node == id);
     let lanes =
-        all_nodes().filter_map(|id| Some(lane(id)).filter(|it| !it.bars.is_empty() || is_culprit(id)));
+        all_node_ids().filter_map(|id| Some(lane(id)).filter(|it| !it.bars.is_empty() || is_culprit(id)));
     let client_head = |id| head("client", id);
     let mut requests = requests.draw_panel(past, "Requests and failovers", lanes.collect(), &client_head);
     let mut regions = draw_regions_panel(cluster, culprit);
@@ -30,7 +32,7 @@ pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels: vec![regions, requests] }
 }
 
-fn region_label(region: Region) -> &'static str {
+fn short_region_name(region: Region) -> &'static str {
     if region == Region::Europe { "Europe" } else { region.short_id() }
 }
 
@@ -59,8 +61,8 @@ fn find_and_mark_lost_write(
     })
 }
 
-/// Draws one card per region, listing its replicas. The region that leads the rows that any region may store is in the
-/// middle, with arrows to the others. The replica `culprit`, if any, is highlighted as the cause of a violation.
+/// Draws one card per region, listing its replicas. The middle card is the region of the leader for keys outside `eu/`,
+/// with arrows to the others. `culprit` names a replica, by node and range, to highlight as the cause of a violation.
 fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
     let settings = cluster.settings;
     let order = match newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| Region::of_actor(id)) {
@@ -73,7 +75,7 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
         let title = if region == Region::Europe { "Europe" } else { &format!("US {}", region.short_id()) };
         let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, 0);
         for range in RowRange::ALL {
-            for id in all_nodes().filter(|id| Region::of_actor(*id) == region) {
+            for id in all_node_ids().filter(|id| Region::of_actor(*id) == region) {
                 add_replica_to_region_card(&mut card, cluster, id, range, culprit == Some((id, range)));
             }
         }
@@ -108,8 +110,8 @@ fn add_replica_to_region_card(
     {
         card.lines.push(DiagramItem::new(&format!("{id} metadata: {key}"), Violation).selecting(id));
     }
-    let Some((history, _)) = log_and_commit(cluster, id, range) else { return };
-    let (replica, latest) = (running_replica(cluster, id, range), history.entries().next_back());
+    let Some((history, _)) = log_and_commit_position(cluster, id, range) else { return };
+    let (replica, latest) = (live_replica(cluster, id, range), history.entries().next_back());
     if latest.is_none() && !range.may_be_stored_on(id) {
         return;
     }
@@ -129,7 +131,7 @@ fn add_replica_to_region_card(
     let is_nearest = Region::of_actor(id).gateway_preference_order()[0] == id;
     let serves_reads = range == RowRange::Unrestricted && cluster.settings.allows_follower_reads();
     let follower = replica.filter(|it| is_nearest && serves_reads && !it.is_leader());
-    if let Some(age) = follower.and_then(|it| closed_timestamp_age(cluster, id, it)) {
+    if let Some(age) = follower.and_then(|it| replica_staleness(cluster, id, it)) {
         let style = if age > cluster.settings.max_age { InTransition } else { Faint };
         card.lines.push(DiagramItem::new(&format!("{id} is up to {:.1} s stale", age.seconds()), style));
     }
