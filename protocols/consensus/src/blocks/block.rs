@@ -8,10 +8,11 @@ use std::sync::Arc;
 
 /// The initial difficulty: the work that one block represents before any adjustment.
 pub const INITIAL_DIFFICULTY: u64 = 1_000;
-/// With difficulty adjustment on, the difficulty changes after every this many blocks.
+/// The number of blocks between adjustments of the mining difficulty, if the `retarget` setting is on.
 const RETARGET_PERIOD_BLOCKS: u64 = 8;
-/// The difficulty stays within this factor of [`INITIAL_DIFFICULTY`], in both directions.
-const MAX_DIFFICULTY_FACTOR: u64 = 16;
+/// Adjustments never raise the mining difficulty above [`INITIAL_DIFFICULTY`] times this factor, or lower it below
+/// [`INITIAL_DIFFICULTY`] divided by it.
+const MAX_DIFFICULTY_RATIO: u64 = 16;
 
 /// Identifies a block by its height (from 1) and the hash of its contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -26,9 +27,11 @@ pub struct Block {
     pub parent: BlockId,
     /// The node that mined the block.
     pub miner: ActorId,
-    /// The miner's wall-clock time, raised if necessary to be later than the parent's timestamp.
+    /// The block's timestamp: the miner's wall-clock time when it mined the block, raised if necessary to be later than
+    /// the parent block's timestamp.
     pub stamp: Time,
-    /// The block's difficulty: the proof of work that it adds to its chain, starting at [`INITIAL_DIFFICULTY`].
+    /// How hard this block was to mine, which is also the proof of work that it adds to its chain's total. It is
+    /// [`INITIAL_DIFFICULTY`] unless the difficulty has been adjusted.
     pub work: u64,
     /// The total work of the chain up to and including this block.
     pub total: u64,
@@ -38,8 +41,8 @@ pub struct Block {
 /// A node's block tree: the main chain that it follows, and the blocks that it has received on other branches.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct BlockTree {
-    main: ChunkedVec<Arc<Block>>,
-    side_branches: SortedMap<BlockId, Arc<Block>>,
+    main_chain: ChunkedVec<Arc<Block>>,
+    side_blocks: SortedMap<BlockId, Arc<Block>>,
     /// For each coin spent on the main chain, the height of the spending block and the payee.
     spends_by_coin: Arc<SortedMap<Coin, (u64, ActorId)>>,
 }
@@ -57,24 +60,24 @@ pub struct Reorganisation {
 
 impl BlockTree {
     /// Rebuilds the block tree from a persisted main chain.
-    pub fn from_main_chain(main: &ChunkedVec<Arc<Block>>) -> Self {
-        let spent = main.iter().flat_map(|block| spent_coins_with_height_and_payee(block)).collect();
-        Self { main: main.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
+    pub fn from_main_chain(main_chain: &ChunkedVec<Arc<Block>>) -> Self {
+        let spent = main_chain.iter().flat_map(|block| spent_coins_with_height_and_payee(block)).collect();
+        Self { main_chain: main_chain.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
     }
 
     pub fn height(&self) -> u64 {
-        self.main.len()
+        self.main_chain.len()
     }
 
     /// The sum of the difficulties of the main chain's blocks, or 0 if it is empty. Nodes follow the chain with the
     /// most.
     pub fn total_work(&self) -> u64 {
-        self.main.last().map_or(0, |block| block.total)
+        self.main_chain.last().map_or(0, |block| block.total)
     }
 
-    /// The main chain's block at `height`, counting from 1.
+    /// Returns the main chain's block at `height`, counting from 1, or `None` at height 0 or beyond the newest block.
     pub fn main_chain_block_at(&self, height: u64) -> Option<&Arc<Block>> {
-        self.main.get(height.checked_sub(1)?)
+        self.main_chain.get(height.checked_sub(1)?)
     }
 
     /// The ID of the main chain's block at `height`. Returns the default ID, which stands for the genesis block, at height 0 or
@@ -84,18 +87,18 @@ impl BlockTree {
     }
 
     pub fn blocks_between(&self, above: u64, up_to: u64) -> impl DoubleEndedIterator<Item = &Arc<Block>> {
-        self.main.range(above, up_to)
+        self.main_chain.range(above, up_to)
     }
 
     /// The blocks of the main chain, from height 1.
     pub(super) fn main_chain(&self) -> &ChunkedVec<Arc<Block>> {
-        &self.main
+        &self.main_chain
     }
 
-    /// The blocks at a height that are on other branches.
+    /// Returns the known blocks at `height` that are not on the main chain.
     pub(super) fn side_branch_blocks_at(&self, height: u64) -> impl Iterator<Item = &Arc<Block>> {
         let ids = BlockId { height, hash: 0 }..=BlockId { height, hash: u64::MAX };
-        self.side_branches.range(ids).map(|(_, block)| block)
+        self.side_blocks.range(ids).map(|(_, block)| block)
     }
 
     fn is_on_main_chain(&self, id: BlockId) -> bool {
@@ -103,27 +106,29 @@ impl BlockTree {
     }
 
     pub fn contains(&self, id: BlockId) -> bool {
-        self.is_on_main_chain(id) || self.side_branches.contains_key(&id)
+        self.is_on_main_chain(id) || self.side_blocks.contains_key(&id)
     }
 
     pub fn get(&self, id: BlockId) -> Option<&Arc<Block>> {
         let is_main = self.is_on_main_chain(id);
-        if is_main { self.main_chain_block_at(id.height) } else { self.side_branches.get(&id) }
+        if is_main { self.main_chain_block_at(id.height) } else { self.side_blocks.get(&id) }
     }
 
-    /// The height of the main-chain block that spends `coin`, and the payee.
+    /// Returns the height of the main-chain block that spends `coin` and who receives the coin, or `None` if it is
+    /// unspent.
     pub fn spend_height_and_payee(&self, coin: &Coin) -> Option<(u64, ActorId)> {
         self.spends_by_coin.get(coin).copied()
     }
 
     // --- new blocks ---
 
-    /// The required difficulty of a child of `parent`. At the end of each period, the difficulty is scaled by the ratio of the
-    /// target time to the time that the period took, by at most a factor of 4.
-    fn difficulty_for_child_of(&self, parent: BlockId, interval: Option<Span>) -> u64 {
+    /// Returns the difficulty that a child of `parent` must have. It changes only every [`RETARGET_PERIOD_BLOCKS`]
+    /// blocks, by at most a factor of 4, to bring the time between blocks towards `block_time`. `None` turns that
+    /// adjustment off.
+    fn difficulty_for_child_of(&self, parent: BlockId, block_time: Option<Span>) -> u64 {
         let Some(last) = self.get(parent) else { return INITIAL_DIFFICULTY };
         let ends_period = parent.height.is_multiple_of(RETARGET_PERIOD_BLOCKS);
-        let Some(interval) = interval.filter(|_| ends_period) else { return last.work };
+        let Some(block_time) = block_time.filter(|_| ends_period) else { return last.work };
         let mut first = last;
         for _ in 1..RETARGET_PERIOD_BLOCKS {
             let Some(before) = self.get(first.parent) else { break };
@@ -131,46 +136,46 @@ impl BlockTree {
         }
         let since = self.get(first.parent).map_or(Time::ZERO, |before| before.stamp);
         let elapsed = u128::from(last.stamp.since(since).0.max(1));
-        let work = u128::from(last.work) * u128::from(interval.0 * RETARGET_PERIOD_BLOCKS) / elapsed;
+        let work = u128::from(last.work) * u128::from(block_time.0 * RETARGET_PERIOD_BLOCKS) / elapsed;
         let (min, max) = (last.work / 4, last.work * 4);
         let scaled = u64::try_from(work).unwrap_or(max).clamp(min, max);
-        scaled.clamp(INITIAL_DIFFICULTY / MAX_DIFFICULTY_FACTOR, INITIAL_DIFFICULTY * MAX_DIFFICULTY_FACTOR)
+        scaled.clamp(INITIAL_DIFFICULTY / MAX_DIFFICULTY_RATIO, INITIAL_DIFFICULTY * MAX_DIFFICULTY_RATIO)
     }
 
-    /// Builds a block on top of the main chain. `interval` is the desired time between blocks, or `None` if the
+    /// Builds a block on top of the main chain. `block_time` is the desired time between blocks, or `None` if the
     /// difficulty is fixed.
     pub fn build_next_block(
         &self,
         miner: ActorId,
         wall_time: Time,
         payments: Vec<Payment>,
-        interval: Option<Span>,
+        block_time: Option<Span>,
     ) -> Block {
         let parent = self.block_id_at_height(self.height());
         let before = self.get(parent).map_or(Time::ZERO, |block| block.stamp);
         let stamp = wall_time.max(Time(before.0 + 1));
-        let work = self.next_difficulty(interval);
+        let work = self.next_difficulty(block_time);
         let contents = [u64::from(miner.raw()), stamp.0, sim::digest::hash_of(&payments)];
         let hash = finalize_hash(contents.into_iter().fold(parent.hash, mix_word));
         let id = BlockId { height: parent.height + 1, hash };
         Block { id, parent, miner, stamp, work, total: self.total_work() + work, payments: payments.into() }
     }
 
-    /// The difficulty that the next block on the main chain must have. `interval` is the target time between blocks, or
+    /// The difficulty that the next block on the main chain must have. `block_time` is the target time between blocks, or
     /// `None` if the difficulty is fixed.
-    pub fn next_difficulty(&self, interval: Option<Span>) -> u64 {
-        self.difficulty_for_child_of(self.block_id_at_height(self.height()), interval)
+    pub fn next_difficulty(&self, block_time: Option<Span>) -> u64 {
+        self.difficulty_for_child_of(self.block_id_at_height(self.height()), block_time)
     }
 
     /// Validates a block whose parent is known: its difficulty must be correct, and it must not spend a coin twice on its
     /// branch.
-    pub fn is_valid_block(&self, block: &Block, interval: Option<Span>) -> bool {
+    pub fn is_valid_block(&self, block: &Block, block_time: Option<Span>) -> bool {
         let before = self.get(block.parent).map_or(0, |parent| parent.total);
-        let difficulty = self.difficulty_for_child_of(block.parent, interval);
+        let difficulty = self.difficulty_for_child_of(block.parent, block_time);
         if block.work != difficulty || block.total != before + block.work {
             return false;
         }
-        let branch = self.side_branch_to(block.parent);
+        let branch = self.side_branch_ending_at(block.parent);
         let fork = branch.last().map_or(block.parent, |first| first.parent).height;
         block.payments.iter().enumerate().all(|(index, payment)| {
             let has_coin = |payments: &[Payment]| payments.iter().any(|other| other.coin == payment.coin);
@@ -181,13 +186,14 @@ impl BlockTree {
     }
 
     pub fn insert(&mut self, block: Arc<Block>) {
-        self.side_branches.insert(block.id, block);
+        self.side_blocks.insert(block.id, block);
     }
 
-    /// The side-branch blocks from `id` back to the fork from the main chain, highest first.
-    fn side_branch_to(&self, mut id: BlockId) -> Vec<Arc<Block>> {
+    /// Returns block `id` and its ancestors, highest first, stopping before the first that is on the main chain. The
+    /// result is empty if `id` is unknown or on the main chain.
+    fn side_branch_ending_at(&self, mut id: BlockId) -> Vec<Arc<Block>> {
         let mut branch = Vec::new();
-        while let Some(block) = self.side_branches.get(&id).filter(|_| !self.is_on_main_chain(id)) {
+        while let Some(block) = self.side_blocks.get(&id).filter(|_| !self.is_on_main_chain(id)) {
             branch.push(Arc::clone(block));
             id = block.parent;
         }
@@ -196,21 +202,21 @@ impl BlockTree {
 
     /// Makes the branch that ends in block `id` the main chain, and returns what changed.
     pub fn switch_to_tip(&mut self, id: BlockId) -> Reorganisation {
-        let mut added = self.side_branch_to(id);
+        let mut added = self.side_branch_ending_at(id);
         added.reverse();
         let Some(first) = added.first() else { return Reorganisation::default() };
         let from = first.parent.height;
         let dropped: Vec<Arc<Block>> = self.blocks_between(from, self.height()).cloned().collect();
-        self.main.truncate(from);
+        self.main_chain.truncate(from);
         let spent = Arc::make_mut(&mut self.spends_by_coin);
         for block in &dropped {
             block.payments.iter().for_each(|payment| _ = spent.remove(&payment.coin));
-            self.side_branches.insert(block.id, Arc::clone(block));
+            self.side_blocks.insert(block.id, Arc::clone(block));
         }
         for block in &added {
             spent.extend(spent_coins_with_height_and_payee(block));
-            self.side_branches.remove(&block.id);
-            self.main.push(Arc::clone(block));
+            self.side_blocks.remove(&block.id);
+            self.main_chain.push(Arc::clone(block));
         }
         Reorganisation { from, dropped, added: added.into() }
     }
@@ -290,8 +296,8 @@ mod tests {
         let change = chain.switch_to_tip(ids[1]);
         assert_eq!((change.from, change.dropped.len(), change.added.len()), (1, 1, 2));
         assert_eq!((chain.height(), chain.spend_height_and_payee(&coin)), (3, Some((2, N1))));
-        let back = BlockTree::from_main_chain(&chain.main);
-        assert_eq!((back.spends_by_coin, back.main.len()), (Arc::clone(&chain.spends_by_coin), 3));
+        let back = BlockTree::from_main_chain(&chain.main_chain);
+        assert_eq!((back.spends_by_coin, back.main_chain.len()), (Arc::clone(&chain.spends_by_coin), 3));
     }
 
     #[test]

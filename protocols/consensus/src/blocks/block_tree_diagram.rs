@@ -7,21 +7,24 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// How many of the latest block heights the diagram shows, one per column, unless it is showing the fork behind a
-/// violation.
-const LATEST_HEIGHTS_SHOWN: u64 = 12;
-/// How many block heights the diagram shows when a fork has led to a violation, starting at the last shared block.
+/// How many of the newest block heights the diagram normally shows, one per column.
+const LATEST_BLOCK_HEIGHTS_SHOWN: u64 = 12;
+/// How many block heights (columns) the diagram shows when it explains an invariant violation caused by a fork. The
+/// first is that of the last block that the branches share.
 const HEIGHTS_SHOWN_AFTER_FORK: u64 = 7;
 /// The most blocks shown at one height.
 const MAX_SHOWN_BLOCKS_PER_HEIGHT: usize = 4;
 /// How many blocks back the diagram searches for the last block that two chains share, to keep drawing cheap.
 const MAX_FORK_SEARCH_DEPTH: u64 = 200;
 
+/// A row of the block diagram, counted from the top. Row 0 holds the shop's chain.
+type DiagramRow = u16;
+
 /// A node's main chain, read from its disk if the node is down.
 struct NodeMainChain<'a> {
     id: ActorId,
     blocks: &'a ChunkedVec<Arc<Block>>,
-    miner: Option<&'a Miner>,
+    running_miner: Option<&'a Miner>,
 }
 
 impl NodeMainChain<'_> {
@@ -34,12 +37,14 @@ impl NodeMainChain<'_> {
     }
 
     fn is_withholding(&self, id: BlockId) -> bool {
-        self.contains(id) && self.miner.is_some_and(|miner| id.height > miner.published_chain_height())
+        self.contains(id) && self.running_miner.is_some_and(|it| id.height > it.published_chain_height())
     }
 
-    /// The height of the last block that this chain shares with `other`, if each has at least two public blocks after that.
+    /// Returns the height of the last block that this chain shares with `other`. Returns `None` if this node is down,
+    /// or if either chain has fewer than two blocks after that (not counting this node's secret ones), as such brief
+    /// forks are normal.
     fn fork_height_with(&self, other: &Self) -> Option<u64> {
-        let top = self.miner?.published_chain_height().min(other.blocks.len());
+        let top = self.running_miner?.published_chain_height().min(other.blocks.len());
         let is_shared = |height: &u64| self.block_id_at_height(*height) == other.block_id_at_height(*height);
         (top.saturating_sub(MAX_FORK_SEARCH_DEPTH)..=top).rfind(is_shared).filter(|height| height + 2 <= top)
     }
@@ -50,13 +55,16 @@ struct BlockTreeDiagram<'a> {
     settings: &'a Settings,
     chains: &'a [NodeMainChain<'a>],
     shop: &'a NodeMainChain<'a>,
-    /// The coins for which the shop has delivered.
+    /// The coins that paid for the goods that the shop has delivered. A block that pays one to somebody else is drawn
+    /// as a double spend.
     delivered_coins: &'a SortedSet<Coin>,
-    /// Recent reorganisations and rejected blocks, newest first.
-    reorgs_and_rejects: Vec<(Time, ActorId, &'a Fact)>,
+    /// The recent events in which a node switched to another branch or rejected a block, newest first, each with its
+    /// time and node.
+    reorg_and_reject_facts: Vec<(Time, ActorId, &'a Fact)>,
     /// The blocks to draw, lowest first, each with its row in the diagram. Row 0 is the shop's chain.
-    placed_blocks: Vec<(&'a Block, u16)>,
-    /// The payments in the blocks that a node abandoned at the moment of the violation being shown. Otherwise empty.
+    drawn_blocks: Vec<(&'a Block, DiagramRow)>,
+    /// If the diagram shows an invariant violation at which a node switched branches, the payments in the blocks that
+    /// the node abandoned. Otherwise empty.
     orphaned_payments: &'a [Payment],
 }
 
@@ -65,7 +73,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
     let mut delivered_coins = None;
     for (id, miner, durable) in cluster.nodes_with_disks(Actor::miner) {
         let blocks = miner.map_or(&durable.blocks, |miner| miner.chain.main_chain());
-        chains.push(NodeMainChain { id, blocks, miner });
+        chains.push(NodeMainChain { id, blocks, running_miner: miner });
         delivered_coins = Some(miner.map_or(&durable.delivered, |miner| &miner.shop.delivered));
     }
     // The shop is the last node.
@@ -73,27 +81,27 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
     let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED);
-    let reorgs_and_rejects =
+    let reorg_and_reject_facts =
         facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
         settings: cluster.settings,
         chains: &chains,
         shop,
         delivered_coins,
-        reorgs_and_rejects,
-        placed_blocks: Vec::new(),
+        reorg_and_reject_facts,
+        drawn_blocks: Vec::new(),
         orphaned_payments: &[],
     };
     let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop)).min();
-    let reorg_fork = |_| scene.load_orphaned_payments(past.focus_time()).or(fork_height);
+    let reorg_fork = |_| scene.load_reorg_and_get_fork_height(past.focus_time()).or(fork_height);
     let fork = past.shown_violation().and_then(reorg_fork);
     let top = chains.iter().map(|chain| chain.blocks.len()).max().unwrap_or(0);
-    let latest = top.saturating_sub(LATEST_HEIGHTS_SHOWN - 1)..=top;
+    let latest = top.saturating_sub(LATEST_BLOCK_HEIGHTS_SHOWN - 1)..=top;
     let heights = fork.map_or(latest, |fork| fork..=top.min(fork + HEIGHTS_SHOWN_AFTER_FORK - 1));
     scene.lay_out_blocks(heights.clone());
     if fork.is_some() && scene.orphaned_payments.is_empty() {
         // A chain split needs the room for its rival branches.
-        scene.placed_blocks.retain(|(block, row)| *row < 2 || chains.iter().any(|it| it.contains(block.id)));
+        scene.drawn_blocks.retain(|(block, row)| *row < 2 || chains.iter().any(|it| it.contains(block.id)));
     }
     let mut graph = scene.build_graph(*heights.start());
     graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridKeepRightmost };
@@ -104,16 +112,15 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
 }
 
 impl<'a> BlockTreeDiagram<'a> {
-    /// The index of a block in `placed_blocks`, if it is shown.
-    fn placed_block_index(&self, id: BlockId) -> Option<usize> {
-        self.placed_blocks.iter().position(|(block, _)| block.id == id)
+    /// The index of a block in `drawn_blocks`, if it is shown.
+    fn drawn_block_index(&self, id: BlockId) -> Option<usize> {
+        self.drawn_blocks.iter().position(|(block, _)| block.id == id)
     }
 
-    /// Finds the reorganisation (switch of branch) at `time`, stores the abandoned blocks' payments in
-    /// `orphaned_payments`, and returns the height of the last block that both branches share. Returns `None` if there
-    /// was none.
-    fn load_orphaned_payments(&mut self, time: Time) -> Option<u64> {
-        let (fork, payments) = self.reorgs_and_rejects.iter().find_map(|(at, _, fact)| match *fact {
+    /// If a node switched branches at `time`, stores the payments of the blocks that it abandoned, for highlighting,
+    /// and returns the height of the last block that both branches share. Otherwise returns `None`.
+    fn load_reorg_and_get_fork_height(&mut self, time: Time) -> Option<u64> {
+        let (fork, payments) = self.reorg_and_reject_facts.iter().find_map(|(at, _, fact)| match *fact {
             Fact::Drops { height, payments, .. } if *at == time => Some((height - 1, payments)),
             _ => None,
         })?;
@@ -127,49 +134,49 @@ impl<'a> BlockTreeDiagram<'a> {
         for height in heights.filter(|height| *height > 0) {
             let mut found: Vec<&'a Block> = Vec::new();
             let followed = self.chains.iter().rev().filter_map(|chain| chain.blocks.get(height - 1));
-            let miners = self.chains.iter().filter_map(|chain| chain.miner);
+            let miners = self.chains.iter().filter_map(|chain| chain.running_miner);
             for block in followed.chain(miners.flat_map(|miner| miner.chain.side_branch_blocks_at(height))) {
                 if found.len() < MAX_SHOWN_BLOCKS_PER_HEIGHT && found.iter().all(|it| it.id != block.id) {
                     found.push(block);
                 }
             }
-            let (first, beyond_shop) = (self.placed_blocks.len(), height > self.shop.blocks.len());
+            let (first, beyond_shop) = (self.drawn_blocks.len(), height > self.shop.blocks.len());
             let is_free = |rows: &[(&Block, u16)], row| rows[first..].iter().all(|(_, taken)| *taken != row);
             let mut forks = Vec::new();
             for block in found {
-                let parent = self.placed_block_index(block.parent).map(|index| self.placed_blocks[index].1);
+                let parent = self.drawn_block_index(block.parent).map(|index| self.drawn_blocks[index].1);
                 let is_public = !self.chains.iter().any(|chain| chain.is_withholding(block.id));
                 let inherited = parent.filter(|row| *row > 0 || beyond_shop && is_public);
                 match if self.shop.contains(block.id) { Some(0) } else { inherited } {
-                    Some(row) if is_free(&self.placed_blocks, row) => self.placed_blocks.push((block, row)),
+                    Some(row) if is_free(&self.drawn_blocks, row) => self.drawn_blocks.push((block, row)),
                     _ => forks.push(block),
                 }
             }
             for block in forks {
-                let row = (1..u16::MAX).find(|row| is_free(&self.placed_blocks, *row));
-                self.placed_blocks.push((block, row.unwrap_or(1)));
+                let row = (1..u16::MAX).find(|row| is_free(&self.drawn_blocks, *row));
+                self.drawn_blocks.push((block, row.unwrap_or(1)));
             }
         }
     }
 
     fn build_graph(&self, lowest_height: u64) -> Graph {
         let card = |&(block, row): &(&Block, u16)| {
-            self.block_card(block).placed_at((block.id.height - lowest_height) as u16, row)
+            self.build_block_card(block).placed_at((block.id.height - lowest_height) as u16, row)
         };
-        let mut graph = Graph { cards: self.placed_blocks.iter().map(card).collect(), ..Graph::default() };
+        let mut graph = Graph { cards: self.drawn_blocks.iter().map(card).collect(), ..Graph::default() };
         if lowest_height == 0 {
             graph.cards.push(GraphCard::new(DiagramItem::new("genesis block", Plain)));
         }
-        for (index, (block, _)) in self.placed_blocks.iter().enumerate() {
-            let genesis = (lowest_height == 0 && block.id.height == 1).then_some(self.placed_blocks.len());
-            if let Some(parent) = self.placed_block_index(block.parent).or(genesis) {
+        for (index, (block, _)) in self.drawn_blocks.iter().enumerate() {
+            let genesis = (lowest_height == 0 && block.id.height == 1).then_some(self.drawn_blocks.len());
+            if let Some(parent) = self.drawn_block_index(block.parent).or(genesis) {
                 graph.add_edge(index, parent, DiagramItem::default());
             }
         }
         graph
     }
 
-    fn block_card(&self, block: &Block) -> GraphCard {
+    fn build_block_card(&self, block: &Block) -> GraphCard {
         let Block { id, miner, total, .. } = *block;
         let shop_height = self.shop.blocks.len();
         let colour = ItemStyle::series_colour_for(miner.number().into());
@@ -189,7 +196,7 @@ impl<'a> BlockTreeDiagram<'a> {
         let mut add_line = |text: &str, style| card.lines.push(DiagramItem::new(text, style));
         let mut rejecters = Vec::new();
         let rejection = Fact::Refuses { height: id.height, miner };
-        for (_, actor, fact) in &self.reorgs_and_rejects {
+        for (_, actor, fact) in &self.reorg_and_reject_facts {
             if **fact == rejection && block.payments.len() > 1 && !rejecters.contains(actor) {
                 rejecters.push(*actor);
             }
@@ -198,7 +205,7 @@ impl<'a> BlockTreeDiagram<'a> {
             add_line(&format!("rejected by {}", join_with(&rejecters, ", ")), Violation);
         }
         add_line(&status, Plain);
-        if self.is_on_double_spend_branch(block) {
+        if self.was_mined_to_double_spend(block) {
             add_line("mined in secret", InTransition);
         }
         if self.settings.retarget {
@@ -217,8 +224,8 @@ impl<'a> BlockTreeDiagram<'a> {
 
     /// Whether `block` is one of the blocks that an attacker mined in secret to replace a payment to the shop, and that
     /// are now in the shop's chain.
-    fn is_on_double_spend_branch(&self, block: &Block) -> bool {
-        let orphans = self.placed_blocks.iter().filter(|(other, _)| !self.shop.contains(other.id));
+    fn was_mined_to_double_spend(&self, block: &Block) -> bool {
+        let orphans = self.drawn_blocks.iter().filter(|(other, _)| !self.shop.contains(other.id));
         let overtaken = orphans.map(|(orphan, _)| orphan.id.height + 1).max().unwrap_or(0);
         let is_root = |(root, _): &(&Block, u16)| {
             let is_theft =
@@ -226,7 +233,7 @@ impl<'a> BlockTreeDiagram<'a> {
             let is_earlier = root.miner == block.miner && root.id.height <= block.id.height;
             is_earlier && root.payments.iter().any(is_theft)
         };
-        self.shop.contains(block.id) && block.id.height <= overtaken && self.placed_blocks.iter().any(is_root)
+        self.shop.contains(block.id) && block.id.height <= overtaken && self.drawn_blocks.iter().any(is_root)
     }
 
     /// The drawn block of the shop's chain that pays `coin` to somebody else, although the shop has delivered goods for
@@ -234,12 +241,13 @@ impl<'a> BlockTreeDiagram<'a> {
     fn double_spending_block(&self, coin: Coin) -> Option<&'a Block> {
         let diverts =
             |block: &&Block| block.payments.iter().any(|it| it.coin == coin && it.to != self.shop.id);
-        let chain = self.placed_blocks.iter().map(|(block, _)| *block).filter(|it| self.shop.contains(it.id));
+        let chain = self.drawn_blocks.iter().map(|(it, _)| *it).filter(|it| self.shop.contains(it.id));
         chain.filter(|_| self.delivered_coins.contains(&coin)).find(diverts)
     }
 
-    /// Appends a summary of `block`'s payments to `lines`, the text of its card. A double-spent coin takes priority and
-    /// gets a second line. Next comes a payment that does not go to the shop.
+    /// Appends one line on `block`'s payments to `lines`, the text of the block's box in the diagram. The line
+    /// describes a suspicious payment (double-spent, or not to the shop) if there is one. A double spend gets a second
+    /// line.
     fn add_payment_summary(&self, block: &Block, lines: &mut Vec<DiagramItem>) {
         let on_chain = self.shop.contains(block.id);
         let stolen = block.payments.iter().find(|payment| self.double_spending_block(payment.coin).is_some());
@@ -265,9 +273,10 @@ impl<'a> BlockTreeDiagram<'a> {
         }
     }
 
-    /// Describes a double spend among the visible blocks, if there is one.
+    /// Returns the diagram's note on how an attacker paid the shop, got the goods and took its coin back. Returns
+    /// `None` if the drawn blocks contain no such double spend.
     fn describe_double_spend(&self) -> Option<String> {
-        let (paid, payment, thief) = self.placed_blocks.iter().find_map(|(block, _)| {
+        let (paid, payment, thief) = self.drawn_blocks.iter().find_map(|(block, _)| {
             let mut sales = block.payments.iter().filter(|payment| payment.to == self.shop.id);
             sales.find_map(|payment| Some((block, payment, self.double_spending_block(payment.coin)?)))
         })?;
@@ -285,7 +294,7 @@ impl<'a> BlockTreeDiagram<'a> {
             Some(text) => panel.add_note(&text, Violation),
             None => whiteboard_helpers::explain_violation(panel, past),
         }
-        let latest = self.reorgs_and_rejects.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
+        let latest = self.reorg_and_reject_facts.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
         if let (Some((at, node, Fact::Drops { count, height, .. })), []) = (latest, &panel.notes[..]) {
             let (blocks, fork) = (pluralize(*count, "block"), height - 1);
             let text = format!(

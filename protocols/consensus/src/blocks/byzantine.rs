@@ -14,8 +14,9 @@ use std::sync::Arc;
 
 pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-view"];
 
-/// A double-spender gives up when it is this many blocks behind the public chain.
-const MAX_BLOCKS_BEHIND: u64 = 6;
+/// A miner that attempts a double spend abandons its secret branch once the public chain is this many blocks longer,
+/// because it is then unlikely to catch up.
+const ATTACK_GIVE_UP_LAG: u64 = 6;
 
 /// When a miner publishes its blocks: at once (honest), or later, to waste others' work or to spend a coin twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,14 +43,17 @@ pub struct WithheldBranchState {
     pub hidden: u64,
     /// The height of the highest competing chain that this miner has seen, which its secret branch must beat.
     public_chain_height: u64,
-    /// Whether the miner has just published a branch that ties with the public chain.
+    /// Whether this selfish miner has just published a branch as long as the honest miners' chain. If so, it publishes
+    /// its next block at once, to win the tie.
     pub racing: bool,
-    /// The payment being double-spent, and whether the shop has delivered for it.
+    /// During a double-spend attempt: the payment to the shop that the attacker plans to undo, and whether the shop has
+    /// delivered the goods for it yet. Otherwise `None`.
     double_spend_payment_and_delivered: Option<(Payment, bool)>,
 }
 
 impl Miner {
-    /// The height of the published part of the miner's chain.
+    /// Returns the height of this miner's chain without the blocks that it keeps secret. For an honest miner, that is
+    /// the whole chain.
     pub fn published_chain_height(&self) -> u64 {
         self.chain.height() - self.secret.hidden
     }
@@ -68,8 +72,8 @@ impl Miner {
             .then(|| self.attacker_payment_to_shop(self.chain.height() + 1, context).with_payee(context.me()))
     }
 
-    fn attacker_payment_to_shop(&self, coin_number: u64, context: &Context<'_>) -> Payment {
-        let coin = Coin { owner: context.me(), number: coin_number };
+    fn attacker_payment_to_shop(&self, coin_serial: u64, context: &Context<'_>) -> Payment {
+        let coin = Coin { owner: context.me(), number: coin_serial };
         Payment { coin, to: context.settings().shop_id(), text: "gold".into() }
     }
 
@@ -99,22 +103,24 @@ impl Miner {
         self.try_double_spend(context);
     }
 
-    /// Publishes all withheld blocks except the last `keep_hidden`.
-    fn publish_withheld_blocks(&mut self, keep_hidden: u64, context: &mut Context<'_>) {
-        let (from, upto) = (self.published_chain_height(), self.chain.height() - keep_hidden);
-        self.secret.hidden = keep_hidden;
+    /// Broadcasts the blocks that this miner has kept secret, except the newest `blocks_to_keep` of them.
+    fn publish_withheld_blocks(&mut self, blocks_to_keep: u64, context: &mut Context<'_>) {
+        let (from, upto) = (self.published_chain_height(), self.chain.height() - blocks_to_keep);
+        self.secret.hidden = blocks_to_keep;
         context.rule("withhold", || {
             let public = self.secret.public_chain_height;
             format!("publishes its branch up to block {upto}, while the public chain has height {public}")
         });
-        if keep_hidden == 0 {
+        if blocks_to_keep == 0 {
             context.report_fact(Fact::Shows { count: upto - from });
             self.secret.double_spend_payment_and_delivered = None;
         }
         self.broadcast_blocks(from, upto, context);
     }
 
-    /// Reacts to another miner's block while withholding blocks: the miner publishes, keeps waiting or gives up.
+    /// Handles another miner's block `id` while this miner has secret blocks. A selfish miner publishes enough of them
+    /// to match it, or all if its lead is down to one block or none. A miner that has fallen too far behind abandons
+    /// them.
     pub fn on_competing_block(&mut self, id: super::block::BlockId, context: &mut Context<'_>) {
         use MiningStrategy::{DoubleSpend, Selfish};
         if id.height <= self.secret.public_chain_height {
@@ -123,7 +129,7 @@ impl Miner {
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
         match (MiningStrategy::current(context), height.checked_sub(id.height)) {
-            (DoubleSpend, _) if id.height < height + MAX_BLOCKS_BEHIND => self.try_double_spend(context),
+            (DoubleSpend, _) if id.height < height + ATTACK_GIVE_UP_LAG => self.try_double_spend(context),
             (Selfish, Some(ahead)) if ahead > 1 => self.publish_withheld_blocks(ahead, context),
             (Selfish, Some(ahead)) => {
                 self.publish_withheld_blocks(0, context);
@@ -145,16 +151,17 @@ impl Miner {
 
     // --- double spending ---
 
-    /// Handles the shop's reply that it has delivered the attacker's request number `order`, and publishes the secret
+    /// Handles the shop's reply that it has delivered the attacker's request number `request_number`, and publishes the secret
     /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
-    pub fn on_order_delivered(&mut self, order: u64, context: &mut Context<'_>) {
+    pub fn on_order_delivered(&mut self, request_number: u64, context: &mut Context<'_>) {
         if let Some((gold, delivered)) = &mut self.secret.double_spend_payment_and_delivered {
-            *delivered |= gold.coin.number == order;
+            *delivered |= gold.coin.number == request_number;
         }
         self.try_double_spend(context);
     }
 
-    /// Publishes the secret branch if the attacker has the goods and its branch is longer than the public chain.
+    /// Completes a double spend by publishing the attacker's secret branch, which undoes its payment to the shop. Does
+    /// nothing until the shop has delivered the goods and that branch is longer than the public chain.
     fn try_double_spend(&mut self, context: &mut Context<'_>) {
         if let Some((gold, true)) = &self.secret.double_spend_payment_and_delivered
             && self.chain.height() > self.secret.public_chain_height

@@ -9,19 +9,19 @@ use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug)]
 enum ReinclusionDeadline {
-    /// The payment has been spreading to the miners since this time. Some may still lack it, so no block has to contain
-    /// it yet.
+    /// The shop's payment dropped out of the chain, and has had since this time to reach the miners again. Some may
+    /// still lack it, so no block has to contain it yet.
     PropagatingSince(Time),
-    /// Every miner should have the payment by now, so the next block above this height that is not full must contain
-    /// it.
+    /// Every miner should by now have the payment that dropped out of the shop's chain, so the next block above this
+    /// height that is not full must contain it.
     DueInBlocksAboveHeight(u64),
 }
 
 /// Checks that a payment to the shop returns to the chain in time after a reorganisation has removed it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReinclusionTracker {
-    /// When each missing payment must be back in the shop's chain, by coin. Covers only goods that the shop has
-    /// delivered.
+    /// For each coin whose payment dropped out of the shop's chain after the shop had delivered the goods, when that
+    /// payment must be back in the chain.
     deadlines: SortedMap<Coin, ReinclusionDeadline>,
     /// The greatest height of any block mined so far.
     highest_block_height: u64,
@@ -29,29 +29,30 @@ pub(super) struct ReinclusionTracker {
 }
 
 impl ReinclusionTracker {
-    /// Records that a fault has begun (`healthy` is false) or that all faults have ended. Either way, each missing
-    /// payment gets the full propagation time again, counted from `at`.
+    /// Records that a fault has begun (`healthy` is false) or that all faults have ended. Either way, each payment that
+    /// has dropped out of the shop's chain gets the full time to reach the miners again, counted from `at`.
     pub fn set_cluster_healthy(&mut self, healthy: bool, at: Time) {
         self.has_active_fault = !healthy;
         self.deadlines.values_mut().for_each(|deadline| *deadline = PropagatingSince(at));
     }
 
-    /// Starts a deadline at `at` for each of `coins` that `chain` does not spend. The caller passes coins for which the
-    /// shop has delivered goods, so their payments must return to the chain.
-    pub fn track_coins<'a>(&mut self, coins: impl Iterator<Item = &'a Coin>, chain: &BlockTree, at: Time) {
+    /// Takes `coins` for which the shop has delivered goods, and starts waiting at time `at` for those that `chain`
+    /// does not spend: their payments have dropped out of the chain and must return to it.
+    pub fn track_if_lost<'a>(&mut self, coins: impl Iterator<Item = &'a Coin>, chain: &BlockTree, at: Time) {
         for coin in coins.filter(|coin| chain.spend_height_and_payee(coin).is_none()) {
             self.deadlines.insert(*coin, PropagatingSince(at));
         }
     }
 
-    /// Stops tracking all missing payments. The monitor calls this when the shop crashes, since it cannot resend them
-    /// while it is down.
+    /// Stops waiting for the payments that have dropped out of the shop's chain. The monitor calls this when the shop
+    /// crashes, because the shop cannot resend them while it is down.
     pub fn clear(&mut self) {
         self.deadlines.clear();
     }
 
-    /// Records a newly mined block. If no fault is active, each missing payment that has had `propagation_time` to
-    /// reach every miner becomes due in any block higher than those mined before.
+    /// Records that a block was mined at `height`. Unless a fault is active, each payment that dropped out of the
+    /// shop's chain and has had `propagation_time` to reach the miners again must now appear in the next new block with
+    /// room.
     pub fn on_block_mined(&mut self, height: u64, at: Time, propagation_time: Span) {
         for deadline in self.deadlines.values_mut().filter(|_| !self.has_active_fault) {
             if matches!(*deadline, PropagatingSince(since) if at.since(since) > propagation_time) {
@@ -61,8 +62,8 @@ impl ReinclusionTracker {
         self.highest_block_height = self.highest_block_height.max(height);
     }
 
-    /// Returns the coin of a missing payment that the shop's block at `height` should have contained. Returns `None` if
-    /// no payment is due, or if the block is full, with `capacity` payments.
+    /// Returns the coin of a payment that dropped out of the shop's `chain` and should have been mined again in the
+    /// block at `height`. Returns `None` if there is none, or if that block already holds its `capacity` of payments.
     pub fn find_overdue_coin(&mut self, chain: &BlockTree, height: u64, capacity: usize) -> Option<Coin> {
         self.deadlines.retain(|coin, _| chain.spend_height_and_payee(coin).is_none());
         chain.main_chain_block_at(height).filter(|block| block.payments.len() < capacity)?;

@@ -34,7 +34,7 @@ pub enum Fact {
     Adds { height: u64, miner: ActorId, total: u64 },
     /// A reorganisation: the node abandons `count` blocks, from `height` up, which held `payments`. `had` and `has` are
     /// its chain's total work before and after.
-    #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), less_or_more_work_word(*has, *had))]
+    #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), work_comparison_word(*has, *had))]
     #[values(count, height)]
     #[matters]
     Drops { count: u64, height: u64, had: u64, has: u64, payments: Arc<[Payment]> },
@@ -108,7 +108,7 @@ fn format_block_range(first: u64, count: u64) -> String {
 
 /// Returns “less” if `new_work` is below `old_work`, and otherwise “more”, for the sentence that describes a switch of
 /// branch. A node switches to less work only with the `count_blocks` pothole.
-fn less_or_more_work_word(new_work: u64, old_work: u64) -> &'static str {
+fn work_comparison_word(new_work: u64, old_work: u64) -> &'static str {
     if new_work < old_work { "less" } else { "more" }
 }
 
@@ -119,7 +119,8 @@ fn role_title_with_article(role: Role) -> String {
     if is_unique { format!("the {title}") } else { sim::kit::with_indefinite_article(&title) }
 }
 
-/// Describes a new log entry. `text` is the item, followed by `→` and the payee if the payment is redirected.
+/// Returns the sentence that says that `operator` appends a payment as entry number `size`. `text` is the item bought,
+/// such as `tea`, or `tea→n1` if the operator has redirected the coin to n1.
 fn describe_appended_log_entry(operator: ActorId, text: &str, size: u64) -> String {
     match text.split_once('→') {
         Some((item, payee)) => format!(

@@ -7,7 +7,7 @@ use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 const DOUBLE_SPEND_PCT_BY_DEPTH_AT_30_PCT_HASH_RATE: &[(f64, f64)] =
     &[(1.0, 60.0), (2.0, 43.2), (3.0, 32.616), (4.0, 25.207), (5.0, 19.762), (6.0, 15.645), (10.0, 6.511)];
 /// The fault script for the double-spending figure's runs: miner n1 attempts double spends from the start.
-const N1_DOUBLE_SPENDS_SCRIPT: &[&str] = &["0s lie n1 steal"];
+const N1_ATTACK_FAULT_SCRIPT: &[&str] = &["0s lie n1 steal"];
 
 sim::figures! {
     /// How often a double spend succeeds, by the number of confirmations that the shop waits for. The
@@ -31,8 +31,8 @@ sim::figures! {
             measure: "stolen",
             summary: Statistic::Mean,
             settings: &[
-                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: N1_DOUBLE_SPENDS_SCRIPT },
-                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: N1_DOUBLE_SPENDS_SCRIPT },
+                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: N1_ATTACK_FAULT_SCRIPT },
+                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: N1_ATTACK_FAULT_SCRIPT },
             ],
             seeds: 48,
             length: Span::secs(300),

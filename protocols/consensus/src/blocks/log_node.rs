@@ -17,7 +17,8 @@ pub struct SignedLogNode {
     /// Whether this node is the operator, a witness or the shop.
     pub role: Role,
     pub history: PaymentLog,
-    /// The second log, which a Byzantine operator shows to its victims.
+    /// At a Byzantine operator: a second version of the log, shown only to the nodes that it deceives. It says that the
+    /// shop was paid, while the main version pays those coins to the operator. `None` if the log has not been forked.
     pub(super) forked_log_shown_to_victims: Option<PaymentLog>,
     /// The last signed tree head that this node verified.
     pub head: Option<SignedTreeHead>,
@@ -57,7 +58,7 @@ impl SignedLogNode {
             Event::Timer(Timer::SyncWithPeers) => {
                 context.set_timer(Timer::SyncWithPeers, context.settings().status);
                 if context.me() != LOG_OPERATOR {
-                    self.poll_operator(context);
+                    self.request_new_log_entries(context);
                     self.ask_witnesses_to_confirm_head(context);
                 }
             }
@@ -76,22 +77,22 @@ impl SignedLogNode {
                     if self.proof.is_none() {
                         context.send(LOG_OPERATOR, Message::Payment(payment));
                     }
-                    self.settle_orders(&[coin], context);
+                    self.answer_witness_confirmed_orders(&[coin], context);
                 }
             }
             Message::Payment(payment) => self.append_payment(payment, context),
             Message::News { size } => self.send_log_entries(from, size, context),
             Message::Entries { head, first, entries } => self.on_entries(head, first, &entries, context),
-            Message::Same(head) => self.on_tree_head_check_request(from, head, context),
+            Message::Same(head) => self.on_compare_log_request(from, head, context),
             // The shop may have lost that tree head in a crash and received a different log since, so check it again.
             Message::Agree { head } if head.root_differs_from_log(&self.history) == Some(false) => {
                 let agreed = self.agreed.entry(from).or_default();
                 *agreed = head.size.max(*agreed);
-                self.settle_orders(&self.shop.open_order_coins(), context);
+                self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
             }
             Message::Differ { heads } => {
                 let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) else { return };
-                self.record_split_view(*other, context);
+                self.record_conflicting_head(*other, context);
             }
             _ => {}
         }
@@ -99,7 +100,8 @@ impl SignedLogNode {
 
     // --- the operator ---
 
-    /// Appends a payment unless its coin is already spent, and sends it to all readers once it is durable.
+    /// At the node that writes the log: appends `payment` unless its coin is already spent, and sends the new entry to
+    /// the witnesses and the shop once it is on disk.
     fn append_payment(&mut self, payment: Payment, context: &mut Context<'_>) {
         if context.me() != LOG_OPERATOR || self.history.find_spend(&payment.coin).is_some() {
             return;
@@ -122,17 +124,17 @@ impl SignedLogNode {
         readers.for_each(|reader| self.send_log_entries(reader, first, context));
     }
 
-    /// Sends `reader` the entries from index `first` on, with a signed tree head.
-    fn send_log_entries(&mut self, reader: ActorId, first: u64, context: &mut Context<'_>) {
+    /// Sends `reader` the entries from index `first_index` on, with a signed tree head.
+    fn send_log_entries(&mut self, reader: ActorId, first_index: u64, context: &mut Context<'_>) {
         let other =
             self.forked_log_shown_to_victims.as_ref().filter(|_| shows_forked_log_to(reader, context));
         let history = other.unwrap_or(&self.history);
-        if context.me() != LOG_OPERATOR || first == history.size() {
+        if context.me() != LOG_OPERATOR || first_index == history.size() {
             return;
         }
         let Some(head) = history.signed_tree_head() else { return };
-        let entries = history.entries().range(first.min(head.size), head.size).cloned().collect();
-        let message = Message::Entries { head, first, entries };
+        let entries = history.entries().range(first_index.min(head.size), head.size).cloned().collect();
+        let message = Message::Entries { head, first: first_index, entries };
         let skip_fsync = context.settings().potholes.sign_too_soon;
         context.rule("sign", || {
             let when = if skip_fsync { "without waiting for fsync" } else { "once its log is durable" };
@@ -144,13 +146,15 @@ impl SignedLogNode {
 
     // --- all readers ---
 
-    fn poll_operator(&self, context: &mut Context<'_>) {
+    fn request_new_log_entries(&self, context: &mut Context<'_>) {
         if self.proof.is_none() {
             context.send(LOG_OPERATOR, Message::News { size: self.history.size() });
         }
     }
 
-    /// Appends new entries if the resulting log has the signed root. A different root is evidence of a split view.
+    /// Handles a `batch` of log entries from the operator, starting at index `first`. Appends the new ones if the
+    /// resulting Merkle root matches the signed `head`. A different root shows that the operator has signed two
+    /// conflicting logs.
     fn on_entries(&mut self, head: SignedTreeHead, first: u64, batch: &[Payment], context: &mut Context<'_>) {
         let size = self.history.size();
         if self.proof.is_some() || !head.has_valid_signature() {
@@ -160,16 +164,16 @@ impl SignedLogNode {
         let new = new.filter(|_| first <= size).unwrap_or_default();
         match self.history.merkle_root_after_appending(new, head.size) {
             // Some earlier entries are missing.
-            None => self.poll_operator(context),
-            Some(root) if root != head.root => self.record_split_view(head, context),
+            None => self.request_new_log_entries(context),
+            Some(root) if root != head.root => self.record_conflicting_head(head, context),
             Some(_) if new.is_empty() => {}
-            Some(_) => self.accept_entries(head, new, context),
+            Some(_) => self.append_verified_entries(head, new, context),
         }
     }
 
     /// Appends and persists `new`, which the caller has verified against `head`. The shop then asks the witnesses to
     /// confirm `head`, and answers the orders whose outcome is known.
-    fn accept_entries(&mut self, head: SignedTreeHead, new: &[Payment], context: &mut Context<'_>) {
+    fn append_verified_entries(&mut self, head: SignedTreeHead, new: &[Payment], context: &mut Context<'_>) {
         new.iter().for_each(|entry| self.history.push(entry.clone()));
         self.head = Some(head);
         context.rule("verify", || {
@@ -180,15 +184,16 @@ impl SignedLogNode {
         self.unsynced_writes
             .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
         self.ask_witnesses_to_confirm_head(context);
-        self.settle_orders(&self.shop.open_order_coins(), context);
+        self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
     }
 
     fn conflicts_with_own_log(&self, head: &SignedTreeHead) -> bool {
         head.has_valid_signature() && head.root_differs_from_log(&self.history) == Some(true)
     }
 
-    /// Records `other` and this node's last verified tree head as proof that the operator has equivocated.
-    fn record_split_view(&mut self, other: SignedTreeHead, context: &mut Context<'_>) {
+    /// Stores `other` and this node's last verified tree head as proof that the operator has signed two conflicting
+    /// logs. The shop then declines its open orders.
+    fn record_conflicting_head(&mut self, other: SignedTreeHead, context: &mut Context<'_>) {
         let (None, Some(head)) = (self.proof, self.head) else { return };
         self.proof = Some([head, other]);
         context.rule("verify", || {
@@ -196,14 +201,14 @@ impl SignedLogNode {
             format!("stops trusting the operator, because the signed tree heads of sizes {sizes} conflict")
         });
         context.report_fact(Fact::Catches { size: other.size });
-        self.settle_orders(&self.shop.open_order_coins(), context);
+        self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
     }
 
     /// Tells the shop whether `head` matches this witness's log. A confirmation waits for fsync, so that a crash cannot undo
     /// it.
-    fn on_tree_head_check_request(&mut self, shop: ActorId, head: SignedTreeHead, context: &mut Context<'_>) {
+    fn on_compare_log_request(&mut self, shop: ActorId, head: SignedTreeHead, context: &mut Context<'_>) {
         if self.conflicts_with_own_log(&head) {
-            self.record_split_view(head, context);
+            self.record_conflicting_head(head, context);
         }
         if let Some(heads) = self.proof {
             context.send(shop, Message::Differ { heads });
@@ -213,7 +218,7 @@ impl SignedLogNode {
             });
             self.unsynced_writes.send_after_sync(shop, Message::Agree { head }, context);
         } else {
-            self.poll_operator(context);
+            self.request_new_log_entries(context);
         }
     }
 
@@ -227,7 +232,8 @@ impl SignedLogNode {
         agreed.iter().rev().nth(majority - 1).copied().unwrap_or(0)
     }
 
-    /// At the shop: asks the witnesses to confirm its tree head, unless a majority already has.
+    /// At the shop: asks the witnesses whether their logs match its latest signed tree head (the log's size and Merkle
+    /// root), unless a majority has already said so. Does nothing at other nodes.
     fn ask_witnesses_to_confirm_head(&self, context: &mut Context<'_>) {
         let settings = context.settings();
         let (Some(head), None) = (self.head, self.proof) else { return };
@@ -237,9 +243,10 @@ impl SignedLogNode {
         }
     }
 
-    /// Delivers or declines each open order for `coins` whose log entry a majority of witnesses has confirmed (with the
-    /// `nobody_compares` pothole, any entry counts). Declines them all if the operator has signed conflicting logs.
-    fn settle_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    /// At the shop: answers each open order paid with one of `coins`, once most witnesses have confirmed its log entry
+    /// (the `nobody_compares` pothole skips that wait). Delivers if the entry pays the shop, and otherwise declines.
+    /// Declines every such order if the operator has signed conflicting logs.
+    fn answer_witness_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());
         let trusting = settings.potholes.nobody_compares;

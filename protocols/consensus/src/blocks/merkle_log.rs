@@ -18,8 +18,8 @@ impl fmt::Debug for Digest {
 
 /// Hashes `parts` with a prefix byte: 0 for a leaf, 1 for an interior node. The prefix stops a leaf from being passed off as an
 /// interior node, or the reverse.
-fn domain_separated_hash(prefix: u8, parts: [&[u8]; 2]) -> Digest {
-    let mut hash = Sha256::new_with_prefix([prefix]);
+fn domain_separated_hash(node_kind_prefix: u8, parts: [&[u8]; 2]) -> Digest {
+    let mut hash = Sha256::new_with_prefix([node_kind_prefix]);
     parts.iter().for_each(|part| hash.update(part));
     Digest(hash.finalize().into())
 }
@@ -36,7 +36,7 @@ struct MerkleTree {
 
 impl MerkleTree {
     /// The root hash of the first `size` entries, if the tree has that many.
-    fn root_at(&self, size: u64) -> Option<Digest> {
+    fn root_of_first_entries(&self, size: u64) -> Option<Digest> {
         let Some(last) = size.checked_sub(1) else { return Some(Digest(Sha256::digest([]).into())) };
         self.root_after_each_entry.get(last).copied()
     }
@@ -58,7 +58,7 @@ impl MerkleTree {
 pub struct PaymentLog {
     entries: ChunkedVec<Payment>,
     tree: MerkleTree,
-    /// The index of each coin's payment, from 0.
+    /// For each spent coin, the index (from 0) of the log entry that spends it.
     index_by_coin: Arc<SortedMap<Coin, u64>>,
 }
 
@@ -92,7 +92,7 @@ impl PaymentLog {
 
     /// The Merkle root of the first `size` entries, or `None` if the log is shorter.
     pub fn merkle_root(&self, size: u64) -> Option<Digest> {
-        self.tree.root_at(size)
+        self.tree.root_of_first_entries(size)
     }
 
     /// The Merkle root that the first `size` entries would have if `appended` were added, or `None` if the log would
@@ -100,7 +100,7 @@ impl PaymentLog {
     pub fn merkle_root_after_appending(&self, appended: &[Payment], size: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();
         appended.iter().for_each(|entry| tree.push(&entry.to_leaf_bytes()));
-        tree.root_at(size)
+        tree.root_of_first_entries(size)
     }
 
     /// Signs the log's current size and Merkle root with the operator's key. The result is always `Some`.
@@ -114,7 +114,7 @@ impl PaymentLog {
 pub struct SignedTreeHead {
     pub size: u64,
     pub root: Digest,
-    signature: [[u8; 32]; 2],
+    signature_halves: [[u8; 32]; 2],
 }
 
 /// The operator's signing key. It is derived from a fixed string, so that runs are deterministic.
@@ -132,19 +132,20 @@ impl SignedTreeHead {
 
     fn sign(size: u64, root: Digest) -> Self {
         let signed = OPERATOR_SIGNING_KEY.sign(&Self::bytes_to_sign(size, &root));
-        Self { size, root, signature: [*signed.r_bytes(), *signed.s_bytes()] }
+        Self { size, root, signature_halves: [*signed.r_bytes(), *signed.s_bytes()] }
     }
 
     /// Whether the tree head carries the operator's valid signature.
     pub fn has_valid_signature(&self) -> bool {
-        let signature = Signature::from_components(self.signature[0], self.signature[1]);
+        let signature = Signature::from_components(self.signature_halves[0], self.signature_halves[1]);
         let signed = Self::bytes_to_sign(self.size, &self.root);
         OPERATOR_SIGNING_KEY.verifying_key().verify_strict(&signed, &signature).is_ok()
     }
 
-    /// Whether the first `size` entries of `history` have a different root. Returns `None` if `history` is too short to tell.
-    pub fn root_differs_from_log(&self, history: &PaymentLog) -> Option<bool> {
-        Some(history.merkle_root(self.size)? != self.root)
+    /// Returns whether `log` contradicts this tree head: whether its first `self.size` entries have a Merkle root
+    /// other than `self.root`. Returns `None` if `log` is too short to tell.
+    pub fn root_differs_from_log(&self, log: &PaymentLog) -> Option<bool> {
+        Some(log.merkle_root(self.size)? != self.root)
     }
 }
 

@@ -15,9 +15,11 @@ use std::sync::Arc;
 
 /// The maximum number of payments in a block.
 pub(super) const MAX_PAYMENTS_PER_BLOCK: usize = 8;
-/// If the mining timer fires more than this late, the miner was paused and misses the block.
-const PAUSE_DETECTION_THRESHOLD: Span = Span::millis(20);
-/// The size of a miner's peer table with the `neighbours_who_call` pothole.
+/// The longest that the mining timer may be overdue and still yield a block. A longer delay means that the node was
+/// paused, and a paused node does not mine.
+const MAX_MINING_TIMER_LATENESS: Span = Span::millis(20);
+/// How many peers a miner accepts blocks from when the `neighbours_who_call` pothole is on. An attacker with this many
+/// identities can displace all honest peers.
 pub const PEER_TABLE_SLOTS: u8 = 8;
 
 #[derive(Clone, Debug, Serialize)]
@@ -30,15 +32,15 @@ pub struct Miner {
     pub shop: Shop,
     /// At the shop: payments for goods already delivered that a reorganisation has removed from its chain, kept for
     /// resending to the miners. Empty at other nodes.
-    lost_payments: SortedMap<Coin, Payment>,
+    orphaned_sales: SortedMap<Coin, Payment>,
     /// The blocks that the miner is withholding, if it is Byzantine.
     pub secret: WithheldBranchState,
     /// How many blocks this node has abandoned in reorganisations.
     pub dropped: u64,
     /// When the next block will be mined, on the node's monotonic clock.
-    next_block_mined_at: Time,
+    mining_timer_due_at: Time,
     /// The node number (3 for n3) of the peer to which this node last announced its newest block. Peers take turns.
-    last_tip_sent_to_peer: u16,
+    last_announced_peer_number: u16,
     /// The peers whose blocks this miner accepts, newest first. An attacker can fill every slot. Only the
     /// `neighbours_who_call` pothole uses the table; without it, all peers are accepted.
     peer_table: Vec<ActorId>,
@@ -59,17 +61,17 @@ impl Miner {
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let wallet = durable.payments_in_shop_wallet.iter();
         let lost = wallet.filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
-        let lost_payments = lost.map(|payment| (payment.coin, payment.clone())).collect();
+        let orphaned_sales = lost.map(|payment| (payment.coin, payment.clone())).collect();
         let mut miner = Self {
-            lost_payments,
+            orphaned_sales,
             role,
             chain,
             pool: SortedMap::new(),
             shop: Shop::from_delivered_coins(&durable.delivered),
             secret: WithheldBranchState::default(),
             dropped: 0,
-            next_block_mined_at: Time::ZERO,
-            last_tip_sent_to_peer: context.me().number(),
+            mining_timer_due_at: Time::ZERO,
+            last_announced_peer_number: context.me().number(),
             peer_table: Vec::new(),
             unsynced_writes: UnsyncedWrites::default(),
         };
@@ -96,7 +98,7 @@ impl Miner {
                     send_to_peers(&Payment(payment.clone()), context);
                     let coin = payment.coin;
                     self.add_to_mempool(payment);
-                    self.settle_confirmed_orders(&[coin], context);
+                    self.answer_confirmed_orders(&[coin], context);
                 }
             }
             Payment(payment) => self.add_to_mempool(payment),
@@ -130,12 +132,12 @@ impl Miner {
         let mean = settings.block_time.0 as f64 * difficulty as f64 / INITIAL_DIFFICULTY as f64;
         let span = -libm::log(context.new_rng().random_fraction()) * mean * 10_000.0 / share as f64;
         let span = Span(span as u64).max(Span::micros(1));
-        self.next_block_mined_at = Time(context.monotonic_time().0.saturating_add(span.0));
+        self.mining_timer_due_at = Time(context.monotonic_time().0.saturating_add(span.0));
         context.set_timer(Timer::MiningFinished, span);
     }
 
     fn mine_block(&mut self, context: &mut Context<'_>) {
-        if context.monotonic_time().since(self.next_block_mined_at) > PAUSE_DETECTION_THRESHOLD {
+        if context.monotonic_time().since(self.mining_timer_due_at) > MAX_MINING_TIMER_LATENESS {
             context.report_fact(Fact::MissedBlockWhilePaused);
             return self.arm_mining_timer(context);
         }
@@ -158,17 +160,17 @@ impl Miner {
         self.publish_or_withhold_block(strategy, context);
     }
 
-    /// Broadcasts the blocks above height `above`, up to height `up_to`.
-    pub(super) fn broadcast_blocks(&self, above: u64, up_to: u64, context: &mut Context<'_>) {
-        let blocks = self.chain.blocks_between(above, up_to).cloned().collect();
+    /// Sends every other node the main-chain blocks from height `above + 1` to height `max_height`, inclusive.
+    pub(super) fn broadcast_blocks(&self, above_height: u64, max_height: u64, context: &mut Context<'_>) {
+        let blocks = self.chain.blocks_between(above_height, max_height).cloned().collect();
         send_to_peers(&Message::Blocks(blocks), context);
     }
 
     // --- other nodes ---
 
-    /// Returns whether to accept a message from `from`: always, unless the `neighbours_who_call` pothole is on and this
-    /// is a miner whose peer table lacked `from`. With that pothole, a new peer, or one that claims several
-    /// `identities`, also takes that many slots in the table, evicting the oldest peers.
+    /// Returns whether to accept a message from `from`. That is always so, except at a miner with the
+    /// `neighbours_who_call` pothole, which accepts only senders that were already in its peer table. There, a new
+    /// sender, or one that claims several `identities`, takes that many slots in the table and evicts the oldest peers.
     fn admit_peer(&mut self, from: ActorId, identities: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
@@ -185,54 +187,55 @@ impl Miner {
         known
     }
 
-    /// Announces the chain tip to the next peer in round-robin order, and rebroadcasts lost payments to that peer.
+    /// Tells the next peer, in round-robin order, about this node's newest published block. The shop also resends to
+    /// that peer the payments that dropped out of its chain after it had delivered the goods.
     fn announce_tip_to_next_peer(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let nodes = context.settings().nodes + 1;
-        let next = next_node(ActorId::node(self.last_tip_sent_to_peer), nodes);
+        let next = next_node(ActorId::node(self.last_announced_peer_number), nodes);
         let peer = if next == context.me() { next_node(next, nodes) } else { next };
-        self.last_tip_sent_to_peer = peer.number();
+        self.last_announced_peer_number = peer.number();
         self.send_chain_tip(peer, context);
-        self.rebroadcast_lost_payments(peer, context);
+        self.resend_orphaned_payments(peer, context);
         self.launch_eclipse_attack(context);
     }
 
     /// Resends to miner `to` the payments that a reorganisation removed after the shop had delivered the goods, so that
     /// they are mined again. Does nothing if the `rebroadcast` setting is off.
-    fn rebroadcast_lost_payments(&self, to: ActorId, context: &mut Context<'_>) {
-        if context.settings().rebroadcast && !self.lost_payments.is_empty() {
+    fn resend_orphaned_payments(&self, to: ActorId, context: &mut Context<'_>) {
+        if context.settings().rebroadcast && !self.orphaned_sales.is_empty() {
             context.rule("rebroadcast", || {
-                let payments = pluralize(self.lost_payments.len() as u64, "unconfirmed payment");
+                let payments = pluralize(self.orphaned_sales.len() as u64, "unconfirmed payment");
                 format!("resends {payments} to {to}")
             });
-            context.send(to, Message::RebroadcastPayments(self.lost_payments.values().cloned().collect()));
+            context.send(to, Message::RebroadcastPayments(self.orphaned_sales.values().cloned().collect()));
         }
     }
 
-    fn send_chain_tip(&self, to: ActorId, context: &mut Context<'_>) {
+    fn send_chain_tip(&self, peer: ActorId, context: &mut Context<'_>) {
         let tip = self.chain.block_id_at_height(self.published_chain_height());
         let total = self.chain.get(tip).map_or(0, |block| block.total);
-        context.send(to, Message::Tip { tip, total });
+        context.send(peer, Message::Tip { tip, total });
     }
 
     /// Handles a peer's tip announcement: requests missing blocks, or replies with its own tip if that has more work.
-    fn on_tip(&mut self, from: ActorId, tip: BlockId, total: u64, context: &mut Context<'_>) {
+    fn on_tip(&mut self, from: ActorId, tip: BlockId, work: u64, context: &mut Context<'_>) {
         if tip.height > 0 && !self.chain.contains(tip) {
             context.rule("peers", || {
                 format!("asks {from} for blocks, because it lacks {from}'s tip, block {}", tip.height)
             });
             self.request_blocks(from, context);
-        } else if total > self.chain.total_work() {
+        } else if work > self.chain.total_work() {
             // The node has this branch but does not follow it, because it was withholding blocks when the branch arrived.
             self.apply_fork_choice(tip, context);
-        } else if total < self.chain.total_work() && self.secret.hidden == 0 {
+        } else if work < self.chain.total_work() && self.secret.hidden == 0 {
             self.send_chain_tip(from, context);
         }
     }
 
-    fn request_blocks(&self, from: ActorId, context: &mut Context<'_>) {
+    fn request_blocks(&self, peer: ActorId, context: &mut Context<'_>) {
         let known = self.chain.block_locator(self.published_chain_height());
-        context.send(from, Message::WhichBlocks { known });
+        context.send(peer, Message::WhichBlocks { known });
     }
 
     /// Validates received blocks, adds them to the block tree, and applies the fork-choice rule.
@@ -304,7 +307,7 @@ impl Miner {
         self.unsynced_writes.write_and_sync(record, context);
         for payment in change.added.iter().flat_map(|block| block.payments.iter()) {
             self.pool.remove(&payment.coin);
-            self.lost_payments.remove(&payment.coin);
+            self.orphaned_sales.remove(&payment.coin);
         }
         if !change.dropped.is_empty() {
             let (count, has) = (change.dropped.len() as u64, self.chain.total_work());
@@ -315,7 +318,7 @@ impl Miner {
             missing.retain(|payment| self.chain.spend_height_and_payee(&payment.coin).is_none());
             let was_sale = |it: &&Payment| it.to == context.me() && self.shop.delivered.contains(&it.coin);
             for payment in missing.iter().filter(was_sale) {
-                self.lost_payments.insert(payment.coin, payment.clone());
+                self.orphaned_sales.insert(payment.coin, payment.clone());
             }
             let forgets = context.settings().potholes.forget_undone;
             context.rule("reorganise", || {
@@ -334,7 +337,7 @@ impl Miner {
             context.report_fact(Fact::Adds { height: id.height, miner, total });
         }
         self.arm_mining_timer(context);
-        self.settle_confirmed_orders(&self.shop.open_order_coins(), context);
+        self.answer_confirmed_orders(&self.shop.open_order_coins(), context);
     }
 
     // --- payments ---
@@ -348,7 +351,7 @@ impl Miner {
 
     /// Answers each open order whose coin is in `coins` and has enough confirmations: the shop delivers if the coin was
     /// paid to it, and declines otherwise (Nakamoto 2008, section 11).
-    fn settle_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    fn answer_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         let (me, depth, height) = (context.me(), context.settings().depth, self.chain.height());
         let deep = |coin: &Coin| {
             let (block_height, to) = self.chain.spend_height_and_payee(coin)?;

@@ -87,9 +87,11 @@ pub struct Durable {
     pub entries: ChunkedVec<Payment>,
     /// The last signed tree head (the log's size and Merkle root) that the node verified, if any.
     pub head: Option<SignedTreeHead>,
-    /// The coins for which the shop has delivered.
+    /// At the shop: the coins that paid for the goods that it has delivered, kept so that a retried order is not
+    /// delivered twice.
     pub delivered: Arc<SortedSet<Coin>>,
-    /// The shop's wallet on a chain: the payments behind `delivered`, kept so that it can rebroadcast them.
+    /// At the shop, with a blockchain: the payments for the goods that it has delivered, kept so that it can resend any
+    /// that drop out of the chain.
     pub payments_in_shop_wallet: ChunkedVec<Payment>,
 }
 

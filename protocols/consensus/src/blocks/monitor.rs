@@ -16,18 +16,21 @@ pub struct Monitor {
     total_work_by_node: SortedMap<ActorId, u64>,
     /// Deadlines for the nodes to catch up, each with the total proof of work that every running node's chain must have
     /// by then. They are suspended during faults.
-    catch_up_deadlines: DeadlineQueue<u64>,
+    required_work_deadlines: DeadlineQueue<u64>,
     /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
-    sale_height_by_coin: Arc<SortedMap<Coin, u64>>,
-    /// The payments for which the shop has delivered, by index in the log.
+    paid_height_by_sold_coin: Arc<SortedMap<Coin, u64>>,
+    /// The payments for which the shop has delivered goods, keyed by their index (from 0) in the shop's copy of the
+    /// signed log.
     sold_payment_by_log_index: Arc<SortedMap<u64, Payment>>,
     /// The log entries that each witness, and the shop, has accepted from the operator.
-    log_by_reader: SortedMap<ActorId, ChunkedVec<Payment>>,
-    /// The first payment that any reader was shown at each position of the log.
-    first_seen_log_entries: ChunkedVec<Payment>,
-    lost_payments: ReinclusionTracker,
-    /// Whether the operator has deliberately forked its log.
-    operator_equivocated: bool,
+    entries_by_node: SortedMap<ActorId, ChunkedVec<Payment>>,
+    /// For each position of the log, the first payment that a witness or the shop accepted there. A different payment
+    /// at the same position proves that the operator has signed two logs.
+    first_seen_entry_by_index: ChunkedVec<Payment>,
+    reinclusion: ReinclusionTracker,
+    /// Whether fault injection has made the log's operator fork its log on purpose. If so, conflicting logs are
+    /// expected, and do not violate `OperatorNeverEquivocates`.
+    log_forked_on_purpose: bool,
 }
 
 impl sim::Monitor<PaymentLedger> for Monitor {
@@ -35,13 +38,13 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         Self {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
-            catch_up_deadlines: DeadlineQueue::default(),
-            sale_height_by_coin: Arc::default(),
+            required_work_deadlines: DeadlineQueue::default(),
+            paid_height_by_sold_coin: Arc::default(),
             sold_payment_by_log_index: Arc::default(),
-            log_by_reader: SortedMap::new(),
-            first_seen_log_entries: ChunkedVec::new(),
-            lost_payments: ReinclusionTracker::default(),
-            operator_equivocated: false,
+            entries_by_node: SortedMap::new(),
+            first_seen_entry_by_index: ChunkedVec::new(),
+            reinclusion: ReinclusionTracker::default(),
+            log_forked_on_purpose: false,
         }
     }
 
@@ -53,45 +56,43 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        use MonitorEvent::{Crashed, Disturbed, Healed, Started};
-        if self.catch_up_deadlines.is_suspended() && report.is_cluster_healthy() {
+        use MonitorEvent::{Crashed, Disturbed, Fact as Reported, Healed, Started};
+        if self.required_work_deadlines.is_suspended() && report.is_cluster_healthy() {
             self.on_faults_healed(at);
         }
         match (happening, state) {
             (Started, Some(Actor::Miner(miner))) => {
                 self.total_work_by_node.insert(id, miner.chain.total_work());
-                self.lost_payments.track_coins(miner.shop.delivered.iter(), &miner.chain, at);
-                if !self.catch_up_deadlines.is_suspended() {
+                self.reinclusion.track_if_lost(miner.shop.delivered.iter(), &miner.chain, at);
+                if !self.required_work_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
-            (Started, Some(Actor::Reader(reader))) if self.log_by_reader.contains_key(&id) => {
-                self.log_by_reader.insert(id, reader.history.entries().clone());
+            (Started, Some(Actor::Reader(reader))) if self.entries_by_node.contains_key(&id) => {
+                self.entries_by_node.insert(id, reader.history.entries().clone());
             }
             (Crashed, _) => {
                 self.total_work_by_node.remove(&id);
                 if id == self.settings.shop_id() {
-                    self.lost_payments.clear();
+                    self.reinclusion.clear();
                 }
             }
             (Healed, _) => self.on_faults_healed(at),
             (Disturbed, _) => {
-                self.catch_up_deadlines.suspend();
-                self.lost_payments.set_cluster_healthy(false, at);
+                self.required_work_deadlines.suspend();
+                self.reinclusion.set_cluster_healthy(false, at);
             }
-            (MonitorEvent::Fact(fact), Some(Actor::Miner(miner))) => {
-                self.on_miner_fact(at, id, fact, miner, report)
-            }
-            (MonitorEvent::Fact(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
+            (Reported(fact), Some(Actor::Miner(miner))) => self.on_miner_fact(at, id, fact, miner, report),
+            (Reported(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
                 self.check_new_log_entries(id, reader.history.entries(), report);
             }
-            (MonitorEvent::Fact(fact), _) => self.on_log_or_client_fact(fact, report),
+            (Reported(fact), _) => self.on_signed_log_or_buyer_fact(fact, report),
             _ => {}
         }
     }
 
     fn looks_around(&self) -> bool {
-        self.catch_up_deadlines.is_suspended()
+        self.required_work_deadlines.is_suspended()
     }
 
     fn set(&mut self, settings: &Settings) {
@@ -99,7 +100,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.catch_up_deadlines.earliest_deadline()
+        self.required_work_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -119,24 +120,24 @@ impl Monitor {
         self.check_chain_convergence(at, report);
         match fact {
             Fact::Finds { height } => {
-                self.lost_payments.on_block_mined(*height, at, self.settings.max_propagation_time())
+                self.reinclusion.on_block_mined(*height, at, self.settings.max_propagation_time())
             }
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(id, *total);
                 if Some(*total) > max_work {
-                    self.catch_up_deadlines.push(at + self.settings.max_propagation_time(), *total);
+                    self.required_work_deadlines.push(at + self.settings.max_propagation_time(), *total);
                 }
                 if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
-                    self.check_overdue_payments(*height, miner, report);
+                    self.check_lost_payments_return(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
                 report.goal_reached(AbandonedBlockObserved);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.lost_payments.track_coins(delivered, &miner.chain, at);
+                self.reinclusion.track_if_lost(delivered, &miner.chain, at);
                 report.goal_reached_if(*count >= 6, SixBlockReorgObserved);
                 report.violation_if(has < had, ChainWorkNeverDecreases, || {
                     let blocks = pluralize(*count, "block");
@@ -156,7 +157,7 @@ impl Monitor {
             Fact::Returns { .. } => report.goal_reached(ReturnToMempoolObserved),
             Fact::MissedBlockWhilePaused => report.goal_reached(PausedMinerObserved),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.sale_height_by_coin).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.paid_height_by_sold_coin).insert(payment.coin, *at);
                 let is_unpaid =
                     miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
@@ -168,11 +169,12 @@ impl Monitor {
         }
     }
 
-    /// Reports a violation if the shop's block at `height` sends a coin for which the shop has delivered to another payee.
+    /// Reports a violation if the block at `height` in the shop's chain pays a coin to somebody else, although the shop
+    /// has already delivered goods for that coin.
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let is_theft = |it: &&Payment| it.to != shop && self.sale_height_by_coin.contains_key(&it.coin);
+        let is_theft = |it: &&Payment| it.to != shop && self.paid_height_by_sold_coin.contains_key(&it.coin);
         let Some(taken) = block.payments.iter().find(is_theft) else { return };
         let buyer = taken.coin.owner;
         let recipient =
@@ -186,10 +188,10 @@ impl Monitor {
 
     /// Reports a violation if the shop's block at `height` has spare room but omits a payment that a reorganisation
     /// removed after delivery, and that every miner should have received again by now.
-    fn check_overdue_payments(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
+    fn check_lost_payments_return(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        let Some(coin) = self.lost_payments.find_overdue_coin(&miner.chain, height, capacity) else {
+        let Some(coin) = self.reinclusion.find_overdue_coin(&miner.chain, height, capacity) else {
             return;
         };
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
@@ -200,14 +202,15 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// Records the entries that node `id` has newly accepted. Reports a violation if an honest operator showed another
-    /// node different entries, or if the witnesses contradict a payment for which the shop has delivered.
+    /// Records the entries that node `id` has newly accepted into its `log`. Reports a violation if another node holds
+    /// a different entry at the same position although the operator has not forked its log on purpose, or if the
+    /// witnesses contradict a payment for which the shop has delivered goods.
     fn check_new_log_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
-        let known = self.log_by_reader.insert(id, log.clone()).map_or(0, |before| before.len());
+        let known = self.entries_by_node.insert(id, log.clone()).map_or(0, |before| before.len());
         for (index, entry) in (known..).zip(log.range(known.min(log.len()), log.len())) {
-            match self.first_seen_log_entries.get(index) {
-                None => self.first_seen_log_entries.push(entry.clone()),
-                Some(first) if first != entry && !self.operator_equivocated => {
+            match self.first_seen_entry_by_index.get(index) {
+                None => self.first_seen_entry_by_index.push(entry.clone()),
+                Some(first) if first != entry && !self.log_forked_on_purpose => {
                     let (number, one, other) = (index + 1, &first.text, &entry.text);
                     let sentence = format!(
                         "an honest operator signed two conflicting logs: entry {number} is “{one}” in one and “{other}” in the other"
@@ -216,19 +219,19 @@ impl Monitor {
                 }
                 Some(_) => {}
             }
-            self.check_witnesses_back_sale(index, report);
+            self.check_witnesses_agree_with_sale(index, report);
         }
     }
 
-    fn on_log_or_client_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
+    fn on_signed_log_or_buyer_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
                 Arc::make_mut(&mut self.sold_payment_by_log_index).insert(index, payment.clone());
-                self.check_witnesses_back_sale(index, report);
+                self.check_witnesses_agree_with_sale(index, report);
             }
-            Fact::Splits { .. } => self.operator_equivocated = true,
-            Fact::Catches { size } if !self.operator_equivocated => {
+            Fact::Splits { .. } => self.log_forked_on_purpose = true,
+            Fact::Catches { size } if !self.log_forked_on_purpose => {
                 let sentence =
                     format!("an honest operator signed two logs that differ before entry {}", size + 1);
                 report.violation(OperatorNeverEquivocates, sentence);
@@ -241,9 +244,9 @@ impl Monitor {
 
     /// Reports a violation if the shop delivered goods for log entry `index` (from 0), a witness holds a different
     /// payment there, and no majority of witnesses holds the shop's version.
-    fn check_witnesses_back_sale(&self, index: u64, report: &mut MonitorReport) {
+    fn check_witnesses_agree_with_sale(&self, index: u64, report: &mut MonitorReport) {
         let Some(sold) = self.sold_payment_by_log_index.get(&index) else { return };
-        let seen = self.settings.witness_ids().filter_map(|id| self.log_by_reader.get(&id)?.get(index));
+        let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
             let (shop, payee) = (sold.to, other.to);
@@ -259,13 +262,13 @@ impl Monitor {
     // --- convergence ---
 
     fn on_faults_healed(&mut self, at: Time) {
-        self.lost_payments.set_cluster_healthy(true, at);
+        self.reinclusion.set_cluster_healthy(true, at);
         let max_work = self.total_work_by_node.values().max().copied().unwrap_or(0);
-        self.catch_up_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
+        self.required_work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
     }
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(total) = self.catch_up_deadlines.pop_overdue(at) {
+        while let Some(total) = self.required_work_deadlines.pop_overdue(at) {
             if let Some((id, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
                     "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"
@@ -334,7 +337,7 @@ mod tests {
             for index in 0..backers + dissenters {
                 let mut entries = ChunkedVec::new();
                 entries.push(payment(1, if index < backers { SHOP } else { ActorId::node(1) }));
-                monitor.log_by_reader.insert(ActorId::node(2 + index), entries);
+                monitor.entries_by_node.insert(ActorId::node(2 + index), entries);
             }
             let mut report = MonitorReport::default();
             monitor.observe(Time::ZERO, SHOP, &MonitorEvent::Fact(&sold), None, &mut report);

@@ -100,8 +100,9 @@ pub struct Potholes {
 }
 
 impl Potholes {
-    /// Whether a pothole is on that only a double-spending attacker can expose.
-    fn need_double_spender(self) -> bool {
+    /// Returns whether `deliver_too_soon` or `neighbours_who_call` is on. These bugs show only when a miner tries to
+    /// spend a coin twice, so the run must allow such an attacker.
+    fn need_double_spend_attack(self) -> bool {
         self.deliver_too_soon || self.neighbours_who_call
     }
 }
@@ -114,7 +115,7 @@ impl Settings {
         let affects_mining = potholes.count_blocks || potholes.forget_undone || potholes.uneven_rules;
         if potholes.sign_too_soon || potholes.nobody_compares {
             settings.ledger = LedgerKind::SignedLog;
-        } else if potholes.need_double_spender() || affects_mining {
+        } else if potholes.need_double_spend_attack() || affects_mining {
             settings.ledger = LedgerKind::Blockchain;
         }
         settings.retarget |= potholes.count_blocks;
@@ -164,7 +165,8 @@ impl Settings {
         self.status * (2 * u64::from(self.nodes + 3)) + self.latency_max * 8 + Span::millis(50)
     }
 
-    /// The time within which `block_count` blocks are mined, in all but about one run in ten billion.
+    /// Returns a generous upper bound on the time to mine `block_count` blocks. Mining is random, so about one run in
+    /// ten billion exceeds it.
     fn max_time_to_mine(&self, block_count: u64) -> Span {
         self.block_time * (2 * block_count + 24)
     }
@@ -196,10 +198,11 @@ impl Settings {
         self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
 
-    /// Whether random fault injection may make a node Byzantine: always with the signed log, and with a blockchain only
-    /// if the settings tolerate a double-spender or a pothole needs one.
+    /// Returns whether random fault injection may make a node Byzantine. With the signed log, it always may. With a
+    /// blockchain, it may only if the shop is safe from double spending, or if an enabled pothole needs an attacker to
+    /// show its bug.
     pub fn allows_byzantine_nodes(&self) -> bool {
-        let allows_thief = self.potholes.need_double_spender() || self.tolerates_double_spender();
+        let allows_thief = self.potholes.need_double_spend_attack() || self.tolerates_double_spender();
         self.ledger == LedgerKind::SignedLog || allows_thief
     }
 }

@@ -6,7 +6,7 @@ use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many recent sales are kept for display.
+/// How many of its latest sales the shop keeps, to list them in the “Orders” table.
 const MAX_REMEMBERED_RECENT_SALES: usize = 5;
 
 /// An open order and its payment.
@@ -39,7 +39,8 @@ impl Shop {
         self.orders.keys().copied().collect()
     }
 
-    /// Records an order and returns true. If the order was already delivered, repeats the response and returns false.
+    /// Records `buyer`'s order as waiting for its payment to be confirmed, and returns true. If the shop has already
+    /// delivered for this coin, the order is a retry: replies “delivered” again and returns false.
     pub fn try_open_order(
         &mut self,
         buyer: ActorId,
@@ -58,8 +59,8 @@ impl Shop {
         true
     }
 
-    /// Delivers or declines the order for `coin`, and replies once that is durable. `ledger_position` is the payment's block height or log
-    /// position.
+    /// Closes the open order paid with `coin`: delivers the goods or declines, as `answer` says, and replies to the
+    /// buyer once that is on disk. `ledger_position` is the payment's block height or log position, from 1.
     pub fn settle_order(
         &mut self,
         coin: Coin,

@@ -73,25 +73,25 @@ fn describe_shop(shop: &Shop, view: &mut ActorView) {
     view.add_field("delivered", "orders delivered", shop.delivered.len(), "delivers");
 }
 
-fn describe_log_node(reader: &SignedLogNode, view: &mut ActorView) {
-    let size = reader.history.size();
+fn describe_log_node(log_node: &SignedLogNode, view: &mut ActorView) {
+    let size = log_node.history.size();
     let log = pluralize(size, "entry");
-    let (what, since) = match reader.role {
+    let (what, since) = match log_node.role {
         fact::LOG_OPERATOR_ROLE => ("Operator", "writes"),
         fact::SHOP_ROLE => ("Shop", "reads"),
         _ => ("Witness", "reads"),
     };
-    view.introduce(reader.role, &format!("{what} with a log of {log}"));
+    view.introduce(log_node.role, &format!("{what} with a log of {log}"));
     view.badge = log;
     view.add_field("height", "log entries", size, since);
-    if let Some([one, other]) = reader.proof {
+    if let Some([one, other]) = log_node.proof {
         view.subline = "Holds two signed logs that contradict each other".to_owned();
         view.badge = "split view".to_owned();
         let sizes = format!("{} and {}", one.size, other.size);
         view.add_field("proof", "sizes of the conflicting logs", sizes, "catches");
     }
-    if reader.role == fact::SHOP_ROLE {
-        describe_shop(&reader.shop, view);
+    if log_node.role == fact::SHOP_ROLE {
+        describe_shop(&log_node.shop, view);
     }
 }
 
@@ -105,12 +105,12 @@ pub(super) fn state_panels(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePan
 }
 
 /// Labels a payment with its item or, if the payee is not the shop, with the payee, as in `→n1`.
-fn payment_label(payment: &Payment, settings: &Settings) -> Arc<str> {
+fn item_or_payee(payment: &Payment, settings: &Settings) -> Arc<str> {
     let Payment { to, text, .. } = payment;
     if *to == settings.shop_id() { Arc::clone(text) } else { format!("→{to}").into() }
 }
 
-/// The height of the last block that both chains share.
+/// Returns the height of the last block that both main chains share, or 0 if they share none.
 fn common_prefix_height(one: &BlockTree, other: &BlockTree) -> u64 {
     let is_shared = |height: &u64| one.block_id_at_height(*height) == other.block_id_at_height(*height);
     (1..=one.height().min(other.height())).rfind(is_shared).unwrap_or(0)
@@ -143,8 +143,8 @@ fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             };
             let text: Arc<str> = match &block.payments[..] {
                 [] => block.miner.to_string().into(),
-                [one] => payment_label(one, settings),
-                [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
+                [one] => item_or_payee(one, settings),
+                [one, rest @ ..] => format!("{} +{}", item_or_payee(one, settings), rest.len()).into(),
             };
             LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
         });
@@ -167,7 +167,7 @@ fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             let other = shop.and_then(|shop| shop.get(index)).is_some_and(|one| one != entry);
             let state = if index < settled { LogCellState::Committed } else { LogCellState::Durable };
             let version = if other { 2 } else { 1 };
-            Some(LogCell { column: index + 1, version, text: payment_label(entry, cluster.settings), state })
+            Some(LogCell { column: index + 1, version, text: item_or_payee(entry, cluster.settings), state })
         });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
@@ -180,7 +180,7 @@ fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
-        let spend = state.and_then(|shop| find_spend_in_shop_ledger(shop, payment));
+        let spend = state.and_then(|shop| spend_position_confirmations_and_payee(shop, payment));
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
@@ -203,7 +203,7 @@ fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 
 /// Looks up `payment`'s coin in the shop's ledger. Returns the block height or log position (from 1) at which it is
 /// spent, the number of confirmations, and the payee, or `None` if it is unspent.
-fn find_spend_in_shop_ledger(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
+fn spend_position_confirmations_and_payee(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         let (height, to) = chain.spend_height_and_payee(&payment.coin)?;
         return Some((height, chain.height() + 1 - height, to));

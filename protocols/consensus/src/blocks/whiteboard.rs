@@ -11,9 +11,9 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 
 /// The maximum number of entries that the diagram shows of each node's log.
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
-/// Limits the search for an entry on which the nodes' logs disagree to about this many entries on either side of the
-/// end of the shortest log, to keep drawing cheap.
-const FORK_SCAN_RADIUS: u64 = 100;
+/// How many entries before and after the end of the shortest log the diagram searches for a position at which two
+/// nodes' logs differ. The limit keeps drawing cheap.
+const CONFLICT_SEARCH_ENTRIES: u64 = 100;
 
 /// One row of the log diagram: a node's copy of the log, read from its disk if the node is down.
 struct LogDiagramRow<'a> {
@@ -21,7 +21,7 @@ struct LogDiagramRow<'a> {
     heading: DiagramItem,
     payments: &'a ChunkedVec<Payment>,
     /// The node's state and the log that this row shows, or `None` if the node is down.
-    running_node: Option<(&'a SignedLogNode, &'a PaymentLog)>,
+    node_and_log: Option<(&'a SignedLogNode, &'a PaymentLog)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -29,52 +29,53 @@ pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) 
         return Whiteboard { panels: vec![block_tree_diagram::block_tree_panel(cluster, past)] };
     }
     let cast = view::actor_roles(cluster.settings);
-    let mut copies = Vec::new();
+    let mut rows = Vec::new();
     for (id, reader, durable) in cluster.nodes_with_disks(Actor::reader) {
         let Some(reader) = reader else {
             let heading = DiagramItem::new(&cast.kind_name_and_id(id), Down).selecting(id);
-            copies.push(LogDiagramRow { id, heading, payments: &durable.entries, running_node: None });
+            rows.push(LogDiagramRow { id, heading, payments: &durable.entries, node_and_log: None });
             continue;
         };
         let mut add = |name: &str, history| {
             let heading =
                 DiagramItem::new(name, if id == LOG_OPERATOR { Leader } else { Plain }).selecting(id);
-            let (payments, running_node) = (PaymentLog::entries(history), Some((reader, history)));
-            copies.push(LogDiagramRow { id, heading, payments, running_node });
+            let (payments, node_and_log) = (PaymentLog::entries(history), Some((reader, history)));
+            rows.push(LogDiagramRow { id, heading, payments, node_and_log });
         };
         add(&cast.kind_name_and_id(id), &reader.history);
         if let Some(other) = &reader.forked_log_shown_to_victims {
             add("its second log", other);
         }
     }
-    let mut log = log_entries_panel(cluster.settings, &copies);
+    let mut log = log_entries_panel(cluster.settings, &rows);
     explain_violation(&mut log, past);
-    Whiteboard { panels: vec![log, tree_heads_panel(cluster.settings, &copies)] }
+    Whiteboard { panels: vec![log, tree_heads_panel(cluster.settings, &rows)] }
 }
 
 /// Whether any two copies of the log hold different payments at `position`, counting from 1.
-fn logs_differ_at(copies: &[LogDiagramRow<'_>], position: u64) -> bool {
-    let mut entries = copies.iter().filter_map(|copy| copy.payments.get(position - 1));
+fn logs_differ_at(rows: &[LogDiagramRow<'_>], position: u64) -> bool {
+    let mut entries = rows.iter().filter_map(|copy| copy.payments.get(position - 1));
     entries.next().is_some_and(|first| entries.any(|other| other != first))
 }
 
-fn log_entries_panel(settings: &Settings, copies: &[LogDiagramRow<'_>]) -> Panel {
-    let sizes = copies.iter().map(|copy| copy.payments.len());
+fn log_entries_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
+    let sizes = rows.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let mut suspects = last_log_positions(last.min(shortest + FORK_SCAN_RADIUS), 2 * FORK_SCAN_RADIUS);
-    let conflict = suspects.find(|position| logs_differ_at(copies, *position));
+    let search_end = last.min(shortest + CONFLICT_SEARCH_ENTRIES);
+    let conflict =
+        last_log_positions(search_end, 2 * CONFLICT_SEARCH_ENTRIES).find(|at| logs_differ_at(rows, *at));
     let focus = conflict.unwrap_or(last);
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
     let mut grid = empty_log_grid("entry", &columns, focus);
-    for copy in copies {
+    for copy in rows {
         let is_shop = copy.id == settings.shop_id();
         let confirmed =
             |node: &SignedLogNode| node.witness_confirmed_log_size(settings.witness_majority_size());
         let cell = |position: u64| {
             let payment = copy.payments.get(position - 1)?;
-            let style = match copy.running_node {
-                _ if logs_differ_at(copies, position) => {
-                    let shown_to_shop = copies.iter().rev().find_map(|copy| copy.payments.get(position - 1));
+            let style = match copy.node_and_log {
+                _ if logs_differ_at(rows, position) => {
+                    let shown_to_shop = rows.iter().rev().find_map(|copy| copy.payments.get(position - 1));
                     if shown_to_shop == Some(payment) { InTransition } else { Violation }
                 }
                 None => Down,
@@ -93,13 +94,13 @@ fn log_entries_panel(settings: &Settings, copies: &[LogDiagramRow<'_>]) -> Panel
     panel.with_note(&text, Violation)
 }
 
-fn tree_heads_panel(settings: &Settings, copies: &[LogDiagramRow<'_>]) -> Panel {
+fn tree_heads_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
     let mut grid = Grid::with_columns("", ["size", "Merkle root", "status"]);
-    for copy in copies {
+    for copy in rows {
         let size = copy.payments.len();
-        let root = copy.running_node.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
+        let root = copy.node_and_log.and_then(|(_, history)| history.merkle_root(size)).filter(|_| size > 0);
         let root = root.map(|root| DiagramItem::new(&format!("{root:?}")[..8], Plain));
-        let status = match copy.running_node {
+        let status = match copy.node_and_log {
             None => DiagramItem::new("down", Down),
             Some((reader, _)) if reader.proof.is_some() => DiagramItem::new("saw conflict", Violation)
                 .tooltip("It holds two signed tree heads that contradict each other."),
