@@ -161,7 +161,7 @@ impl BlockTree {
         Block { id, parent, miner, stamp, work, total: self.total_work() + work, payments: payments.into() }
     }
 
-    /// The difficulty that the next block on the main chain must have. `block_time` is the target time between blocks, or
+    /// The difficulty that the next block on the main chain must have. `block_time` is the target block interval, or
     /// `None` if the difficulty is fixed.
     pub fn next_difficulty(&self, block_time: Option<Span>) -> u64 {
         self.difficulty_for_child_of(self.block_id_at_height(self.height()), block_time)

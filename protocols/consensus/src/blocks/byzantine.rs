@@ -151,7 +151,7 @@ impl Miner {
 
     // --- double spending ---
 
-    /// Handles the shop's reply that it has delivered the attacker's request number `request_number`, and publishes the secret
+    /// Handles the shop's reply that it has delivered the attacker's order `request_number`, and publishes the secret
     /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
     pub fn on_order_delivered(&mut self, request_number: u64, context: &mut Context<'_>) {
         if let Some((gold, delivered)) = &mut self.secret.double_spend_payment_and_delivered {
