@@ -24,7 +24,7 @@ pub(crate) fn run_lab_command(
     output_options: &RunOutputOptions,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
-    let run = super::run_spec::run_from_spec(&run_spec)?;
+    let run = super::run_spec::run_from_spec(run_spec)?;
     validate_output_options(output_options)?;
     let execution = simulate_and_check(&run, out);
     write_outputs_and_report(&run, &execution, None, output_options, out)

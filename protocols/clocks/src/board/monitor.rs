@@ -252,8 +252,6 @@ impl Monitor {
         self.check_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
-    /// Adds a received post, and that post's causal past, to a server's past.
-
     /// Checks that a hybrid clock is not too far ahead of the highest reading of its server's wall clock.
     fn check_lead(&mut self, id: ActorId, hybrid: HybridClock, wall: Time, report: &mut MonitorReport) {
         let Some(node) = self.servers.get_mut(&id) else { return };

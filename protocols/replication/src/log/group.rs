@@ -4,7 +4,7 @@
 //! the next generation (Kafka's classic protocol, `JoinGroup`). Commits from an earlier generation are rejected, because the
 //! partition may have been reassigned.
 
-use super::coordinator::CoordinatorSnapshot;
+use super::coordinator_state::CoordinatorSnapshot;
 use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact};
 use crate::caller::Caller;
 use sim::prelude::*;

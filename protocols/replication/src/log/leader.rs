@@ -1,7 +1,7 @@
 //! The leader's side of a broker. It appends records, serves fetches and tracks each follower's log end offset. Those offsets
 //! determine the high watermark, the acknowledgements and the ISR.
 
-use super::coordinator::COORDINATOR_PARTITION;
+use super::coordinator_state::COORDINATOR_PARTITION;
 use super::records::SequenceCheckResult;
 use super::{Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog};
 use super::{PartitionRole, ProducerSequence, Record, RecordContent};

@@ -108,7 +108,7 @@ fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
 /// A table of the latest committed transactions, in descending timestamp order.
 fn transactions_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     // Each transaction's commit timestamp, and the amount that it added to each account.
-    let mut committed: SortedMap<&TransactionAttempt, (Time, Vec<(Account, Coins)>)> = SortedMap::new();
+    let mut committed: SortedMap<&TransactionAttempt, (Time, Vec<_>)> = SortedMap::new();
     let stores = cluster.running(Actor::replica).map(|(_, replica)| &replica.core().disk.store);
     for (account, versions) in stores.flat_map(|store| store.versions_by_account()) {
         for version in versions {
