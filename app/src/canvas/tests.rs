@@ -96,7 +96,7 @@ fn the_desk_as_text() {
     assert!(text.contains("link n1-n5 cut selected\n"), "{text}");
     assert!(text.contains("append n3→n4 #1 75 % Leader\n"), "{text}");
     assert!(text.contains("ok n2→n3 #1 41 % Follower\n"), "{text}");
-    assert!(text.contains("lost ") && text.contains(" Partitioned "), "{text}");
+    assert!(text.contains("lost ") && text.contains(" LostToPartition "), "{text}");
 }
 
 #[test]
