@@ -117,7 +117,7 @@ fn unknown_version_orders_are_found_or_refuted() {
                     if let Err(error) = audit::finding(&built, &finding) {
                         panic!("seed {seed}: {error}\n{history}{finding:#?}");
                     }
-                    let is_search = matches!(finding.anomaly, Anomaly::NoValidVersionOrder(_));
+                    let is_search = matches!(finding.anomaly, Anomaly::NoOrder(_));
                     match finding.proof {
                         AnomalyProof::Cases(_) => cases += 1,
                         AnomalyProof::Exhausted { .. } => exhausted += 1,

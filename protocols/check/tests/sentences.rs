@@ -213,9 +213,7 @@ fn the_sentences_match_their_snapshot() {
             examples.check("", file.as_bytes(), &options, &[]);
         }
     }
-    for anomaly in
-        Anomaly::all().into_iter().filter(|anomaly| !matches!(anomaly, Anomaly::NoValidVersionOrder(_)))
-    {
+    for anomaly in Anomaly::all().into_iter().filter(|anomaly| !matches!(anomaly, Anomaly::NoOrder(_))) {
         examples.add("Anomalies", &anomaly.description());
     }
 

@@ -103,14 +103,12 @@ impl CycleSearch {
             };
             let before = self.step_limit_per_cycle_query;
             let mut steps_left = before;
-            let has_g0 = findings.implies_anomaly(Anomaly::DependencyCycle(CycleShape::G0, order));
+            let has_g0 = findings.implies_anomaly(Anomaly::Graph(CycleShape::G0, order));
             let found = scc.find_cycle(shape, order, has_g0, &mut steps_left);
             *budget = budget.saturating_sub(before - steps_left + 1);
             match found {
                 Some(cycle) => scc.record_cycle(shape, order, &cycle, findings),
-                None if steps_left == 0 => {
-                    self.inconclusive_anomalies.push(Anomaly::DependencyCycle(shape, order))
-                }
+                None if steps_left == 0 => self.inconclusive_anomalies.push(Anomaly::Graph(shape, order)),
                 None => {}
             }
         }
@@ -123,12 +121,14 @@ fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: E
     match shape {
         // Report these even if a worse anomaly implies them, unless they were already found with a weaker order.
         CycleShape::G0 | CycleShape::G1c | CycleShape::GSingleItem => {
-            ExtraOrderingEdges::ALL.into_iter().filter(|weaker| *weaker <= order).any(|weaker| {
-                findings.anomalies().any(|found| found == Anomaly::DependencyCycle(shape, weaker))
-            }) || (order != ExtraOrderingEdges::DataDependenciesOnly
-                && findings.implies_anomaly(Anomaly::DependencyCycle(shape, order)))
+            ExtraOrderingEdges::ALL
+                .into_iter()
+                .filter(|weaker| *weaker <= order)
+                .any(|weaker| findings.anomalies().any(|found| found == Anomaly::Graph(shape, weaker)))
+                || (order != ExtraOrderingEdges::DataDependenciesOnly
+                    && findings.implies_anomaly(Anomaly::Graph(shape, order)))
         }
-        _ => findings.implies_anomaly(Anomaly::DependencyCycle(shape, order)),
+        _ => findings.implies_anomaly(Anomaly::Graph(shape, order)),
     }
 }
 
@@ -334,7 +334,7 @@ impl SccSubgraph<'_> {
         if shape == CycleShape::G2Item && order == ExtraOrderingEdges::DataDependenciesOnly && readers <= 1 {
             findings.record(Anomaly::GUpdate, || AnomalyProof::Cycle(links.clone()));
         }
-        findings.record(Anomaly::DependencyCycle(shape, order), || AnomalyProof::Cycle(links));
+        findings.record(Anomaly::Graph(shape, order), || AnomalyProof::Cycle(links));
     }
 }
 

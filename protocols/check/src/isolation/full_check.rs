@@ -520,7 +520,7 @@ impl IsolationCheck {
             for (model, shape) in asked {
                 let open = self
                     .inconclusive_anomalies
-                    .contains(&Anomaly::DependencyCycle(shape, order))
+                    .contains(&Anomaly::Graph(shape, order))
                     .then_some(UndecidedReason::BudgetExhausted);
                 // For registers, reads do not reveal the version order, so ambiguous reads do not affect read
                 // uncommitted.
@@ -578,7 +578,7 @@ impl IsolationCheck {
             }
             self.steps_left_in_current_task = self.total_steps_left / 4;
             // The tasks assume that there is no G0 or G1c cycle.
-            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::DependencyCycle(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
+            let inconclusive = |one: &Anomaly| matches!(one, Anomaly::Graph(CycleShape::G0 | CycleShape::G1c, by) if *by <= task.additional_order_edges());
             if self.inconclusive_anomalies.iter().any(inconclusive) {
                 self.undecided_reasons.insert(model, UndecidedReason::BudgetExhausted);
                 continue;
@@ -622,8 +622,7 @@ impl IsolationCheck {
                         Err(cycle) => {
                             let explainer = EdgeExplainer { history: &self.history, read_write_index };
                             let links = search::explain_event_cycle(explainer, target, &cycle);
-                            self.findings
-                                .record(Anomaly::NoValidVersionOrder(model), || AnomalyProof::Cycle(links));
+                            self.findings.record(Anomaly::NoOrder(model), || AnomalyProof::Cycle(links));
                         }
                     }
                 }
@@ -634,18 +633,16 @@ impl IsolationCheck {
     /// Whether an anomaly that was already found means that the task must fail.
     fn known_anomaly_refutes_task(&self, task: DedicatedModelCheck) -> bool {
         let order = task.additional_order_edges();
-        let shows = |shape| self.findings.implies_anomaly(Anomaly::DependencyCycle(shape, order));
+        let shows = |shape| self.findings.implies_anomaly(Anomaly::Graph(shape, order));
         let level = match task {
             DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
-                return shows(CycleShape::G1)
-                    || self.findings.implies_anomaly(Anomaly::ObservedTxnVanishes(order));
+                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Vanished(order));
             }
             DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
-                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::FracturedRead(order));
+                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Fractured(order));
             }
             DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
-                return shows(CycleShape::G1)
-                    || self.findings.implies_anomaly(Anomaly::CausalityViolation(order));
+                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::NotCausal(order));
             }
             DedicatedModelCheck::VersionOrderSearch(target, _) => target,
         };
@@ -654,13 +651,12 @@ impl IsolationCheck {
             TargetIsolationLevel::SnapshotIsolation => CycleShape::GNonadjacent,
             TargetIsolationLevel::ParallelSnapshotIsolation => CycleShape::GSingle,
             TargetIsolationLevel::PrefixConsistency => {
-                return shows(CycleShape::G1)
-                    || self.findings.implies_anomaly(Anomaly::CausalityViolation(order));
+                return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::NotCausal(order));
             }
         };
         shows(CycleShape::G1)
             || shows(forbidden)
-            || self.findings.implies_anomaly(Anomaly::NoValidVersionOrder(task.checked_model()))
+            || self.findings.implies_anomaly(Anomaly::NoOrder(task.checked_model()))
     }
 
     fn record_task_success(&mut self, task: DedicatedModelCheck, witness: WitnessOrder) {
@@ -679,7 +675,7 @@ impl IsolationCheck {
 
     fn record_no_valid_version_order(&mut self, task: DedicatedModelCheck, proof: AnomalyProof) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        self.findings.record(Anomaly::NoValidVersionOrder(task.checked_model()), || proof);
+        self.findings.record(Anomaly::NoOrder(task.checked_model()), || proof);
     }
 
     fn record_budget_exhausted(&mut self, task: DedicatedModelCheck) {

@@ -53,9 +53,9 @@ impl WeakIsolationLevel {
 
     fn violation_anomaly(self, order: ExtraOrderingEdges) -> Anomaly {
         match self {
-            WeakIsolationLevel::MonotonicAtomicView => Anomaly::ObservedTxnVanishes(order),
-            WeakIsolationLevel::ReadAtomic => Anomaly::FracturedRead(order),
-            WeakIsolationLevel::Causal => Anomaly::CausalityViolation(order),
+            WeakIsolationLevel::MonotonicAtomicView => Anomaly::Vanished(order),
+            WeakIsolationLevel::ReadAtomic => Anomaly::Fractured(order),
+            WeakIsolationLevel::Causal => Anomaly::NotCausal(order),
         }
     }
 }

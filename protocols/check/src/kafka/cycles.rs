@@ -47,7 +47,7 @@ impl KafkaChecker<'_> {
             u64::MAX,
         );
         let cycle = report.findings.iter().find_map(|finding| match (finding.anomaly, &finding.proof) {
-            (Anomaly::DependencyCycle(CycleShape::G1c, _), AnomalyProof::Cycle(links)) => Some(links),
+            (Anomaly::Graph(CycleShape::G1c, _), AnomalyProof::Cycle(links)) => Some(links),
             _ => None,
         });
         let Some(links) = cycle else { return };

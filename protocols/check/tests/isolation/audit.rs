@@ -24,7 +24,7 @@ pub fn finding(history: &TransactionHistory, finding: &AnomalyFinding) -> Audit 
             auditor.shape(finding.anomaly, links)
         }
         AnomalyProof::Cases(cases) => {
-            ensure(matches!(finding.anomaly, Anomaly::NoValidVersionOrder(_)), || "cases of what?".into())?;
+            ensure(matches!(finding.anomaly, Anomaly::NoOrder(_)), || "cases of what?".into())?;
             auditor.cases(cases, &mut Vec::new())
         }
         AnomalyProof::Exhausted { transactions } => {
@@ -219,7 +219,7 @@ impl Auditor<'_> {
             ExtraOrderingEdges::RealTime => by_time > 0,
         };
         let fits = match anomaly {
-            Anomaly::DependencyCycle(shape, order) => {
+            Anomaly::Graph(shape, order) => {
                 let is_shape = match shape {
                     CycleShape::G0 => saw == 0 && misses == 0 && overwrote > 0,
                     CycleShape::G1c => misses == 0 && saw + overwrote > 0,
@@ -236,13 +236,11 @@ impl Auditor<'_> {
                 });
                 misses > 0 && readers.count() <= 1 && fits_order(ExtraOrderingEdges::DataDependenciesOnly)
             }
-            Anomaly::ObservedTxnVanishes(order)
-            | Anomaly::FracturedRead(order)
-            | Anomaly::CausalityViolation(order) => {
+            Anomaly::Vanished(order) | Anomaly::Fractured(order) | Anomaly::NotCausal(order) => {
                 let processes = order != ExtraOrderingEdges::DataDependenciesOnly || by_process == 0;
                 (musts > 0 && misses == 0 || misses == 1 && musts == 0) && by_time == 0 && processes
             }
-            Anomaly::NoValidVersionOrder(_) => true,
+            Anomaly::NoOrder(_) => true,
             _ => false,
         };
         ensure(fits, || format!("this is no {anomaly}"))

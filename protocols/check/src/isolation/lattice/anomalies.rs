@@ -3,7 +3,7 @@
 //! A dependency cycle is classified by its shape and by the orders that it uses: data dependencies only, session
 //! order, or real-time order. The implications are those of Elle (`consistency_model.clj`). Seven anomalies are
 //! additions to Elle's table: reads of unwritten values, non-repeatable reads, the violations of monotonic atomic
-//! view, read atomic and causal consistency as defined by Biswas and Enea (OOPSLA 2019), and [`Anomaly::NoValidVersionOrder`],
+//! view, read atomic and causal consistency as defined by Biswas and Enea (OOPSLA 2019), and [`Anomaly::NoOrder`],
 //! which Elle calls `X-cycle-exists`.
 
 use std::fmt;
@@ -95,7 +95,7 @@ described! {
     Anomaly,
     [
         /// A dependency cycle. [`CycleShape::G1`] stands for any of G1a, G1b and G1c.
-        DependencyCycle(CycleShape, ExtraOrderingEdges)
+        Graph(CycleShape, ExtraOrderingEdges)
     ]
     G1a = "G1a" "Aborted read (G1a): a transaction read a value written by an aborted transaction.",
     G1b = "G1b" "Intermediate read (G1b): a transaction read a version that was not its writer's final write to that key.",
@@ -128,14 +128,14 @@ described! {
         "Non-repeatable read: a transaction read the same key twice and saw versions from two different writers.",
     [
         /// A transaction read one of another's writes, and later read an older version of a key that the other wrote.
-        ObservedTxnVanishes(ExtraOrderingEdges),
+        Vanished(ExtraOrderingEdges),
         /// A transaction read one of another's writes, and earlier or later an older version of a key that the other
         /// wrote.
-        FracturedRead(ExtraOrderingEdges),
+        Fractured(ExtraOrderingEdges),
         /// A transaction read a version older than one written in its causal past.
-        CausalityViolation(ExtraOrderingEdges),
+        NotCausal(ExtraOrderingEdges),
         /// No version order satisfies this model.
-        NoValidVersionOrder(Model),
+        NoOrder(Model),
     ]
 }
 
@@ -147,46 +147,46 @@ impl Anomaly {
     pub fn all() -> Vec<Anomaly> {
         let graphs = CycleShape::PLAIN
             .into_iter()
-            .flat_map(|shape| ExtraOrderingEdges::ALL.map(|order| DependencyCycle(shape, order)));
+            .flat_map(|shape| ExtraOrderingEdges::ALL.map(|order| Graph(shape, order)));
         let mut all: Vec<Anomaly> = graphs.chain(Anomaly::PLAIN).collect();
         for order in [ExtraOrderingEdges::DataDependenciesOnly, ExtraOrderingEdges::SessionOrder] {
-            all.extend([ObservedTxnVanishes(order), FracturedRead(order), CausalityViolation(order)]);
+            all.extend([Vanished(order), Fractured(order), NotCausal(order)]);
         }
-        all.extend(Model::ALL.map(NoValidVersionOrder));
+        all.extend(Model::ALL.map(NoOrder));
         all
     }
 
     /// The anomalies that it directly implies.
     pub fn directly_implied_anomalies(self) -> Vec<Anomaly> {
         match self {
-            DependencyCycle(shape, order) => anomalies_implied_by_cycle(shape, order),
-            G1a | G1b => vec![DependencyCycle(G1, ExtraOrderingEdges::DataDependenciesOnly)],
+            Graph(shape, order) => anomalies_implied_by_cycle(shape, order),
+            G1a | G1b => vec![Graph(G1, ExtraOrderingEdges::DataDependenciesOnly)],
             DirtyUpdate | IncompatibleOrder | UnwrittenRead => vec![G1a],
-            FutureRead => vec![DependencyCycle(G1c, ExtraOrderingEdges::DataDependenciesOnly)],
-            LostUpdate => vec![WriteSkew, DependencyCycle(G2Item, ExtraOrderingEdges::DataDependenciesOnly)],
-            WriteSkew => vec![DependencyCycle(G2, ExtraOrderingEdges::DataDependenciesOnly)],
+            FutureRead => vec![Graph(G1c, ExtraOrderingEdges::DataDependenciesOnly)],
+            LostUpdate => vec![WriteSkew, Graph(G2Item, ExtraOrderingEdges::DataDependenciesOnly)],
+            WriteSkew => vec![Graph(G2, ExtraOrderingEdges::DataDependenciesOnly)],
             StartGSIa | StartGSIb => vec![StartGSI],
             // Whichever version is newer, the read of the other has an anti-dependency to its writer.
             NonRepeatableRead => {
-                vec![Internal, DependencyCycle(GSingleItem, ExtraOrderingEdges::DataDependenciesOnly)]
+                vec![Internal, Graph(GSingleItem, ExtraOrderingEdges::DataDependenciesOnly)]
             }
             // In every version order without G1, the reader has an anti-dependency to a writer that it observed.
-            ObservedTxnVanishes(ExtraOrderingEdges::DataDependenciesOnly) => vec![
+            Vanished(ExtraOrderingEdges::DataDependenciesOnly) => vec![
                 GMonotonic,
-                FracturedRead(ExtraOrderingEdges::DataDependenciesOnly),
-                ObservedTxnVanishes(ExtraOrderingEdges::SessionOrder),
+                Fractured(ExtraOrderingEdges::DataDependenciesOnly),
+                Vanished(ExtraOrderingEdges::SessionOrder),
             ],
-            ObservedTxnVanishes(order) => vec![FracturedRead(order)],
-            FracturedRead(ExtraOrderingEdges::DataDependenciesOnly) => vec![
-                CausalityViolation(ExtraOrderingEdges::DataDependenciesOnly),
-                FracturedRead(ExtraOrderingEdges::SessionOrder),
+            Vanished(order) => vec![Fractured(order)],
+            Fractured(ExtraOrderingEdges::DataDependenciesOnly) => vec![
+                NotCausal(ExtraOrderingEdges::DataDependenciesOnly),
+                Fractured(ExtraOrderingEdges::SessionOrder),
             ],
-            FracturedRead(order) => vec![CausalityViolation(order)],
-            CausalityViolation(ExtraOrderingEdges::DataDependenciesOnly) => vec![
-                DependencyCycle(GSingleItem, ExtraOrderingEdges::DataDependenciesOnly),
-                CausalityViolation(ExtraOrderingEdges::SessionOrder),
+            Fractured(order) => vec![NotCausal(order)],
+            NotCausal(ExtraOrderingEdges::DataDependenciesOnly) => vec![
+                Graph(GSingleItem, ExtraOrderingEdges::DataDependenciesOnly),
+                NotCausal(ExtraOrderingEdges::SessionOrder),
             ],
-            CausalityViolation(order) => vec![DependencyCycle(GSingleItem, order)],
+            NotCausal(order) => vec![Graph(GSingleItem, order)],
             _ => Vec::new(),
         }
     }
@@ -194,11 +194,11 @@ impl Anomaly {
     /// Its name, which is Elle's if Elle has one.
     pub fn name(self) -> String {
         let (name, order) = match self {
-            DependencyCycle(shape, order) => (shape.described().0, order),
-            ObservedTxnVanishes(order) => ("observed-transaction-vanishes", order),
-            FracturedRead(order) => ("fractured-read", order),
-            CausalityViolation(order) => ("causality-violation", order),
-            NoValidVersionOrder(model) => {
+            Graph(shape, order) => (shape.described().0, order),
+            Vanished(order) => ("observed-transaction-vanishes", order),
+            Fractured(order) => ("fractured-read", order),
+            NotCausal(order) => ("causality-violation", order),
+            NoOrder(model) => {
                 return format!("{}-cycle-exists", model.short_name().unwrap_or(model.name()));
             }
             plain => (plain.described().0, ExtraOrderingEdges::DataDependenciesOnly),
@@ -214,12 +214,12 @@ impl Anomaly {
 
 fn anomalies_implied_by_cycle(shape: CycleShape, order: ExtraOrderingEdges) -> Vec<Anomaly> {
     let mut implied: Vec<Anomaly> = match shape {
-        G0 => vec![DependencyCycle(G1c, order)],
-        G1c => vec![DependencyCycle(G1, order)],
-        GSingleItem => vec![DependencyCycle(GSingle, order), DependencyCycle(GNonadjacentItem, order)],
-        GSingle => vec![DependencyCycle(GNonadjacent, order)],
-        GNonadjacentItem => vec![DependencyCycle(GNonadjacent, order), DependencyCycle(G2Item, order)],
-        GNonadjacent | G2Item => vec![DependencyCycle(G2, order)],
+        G0 => vec![Graph(G1c, order)],
+        G1c => vec![Graph(G1, order)],
+        GSingleItem => vec![Graph(GSingle, order), Graph(GNonadjacentItem, order)],
+        GSingle => vec![Graph(GNonadjacent, order)],
+        GNonadjacentItem => vec![Graph(GNonadjacent, order), Graph(G2Item, order)],
+        GNonadjacent | G2Item => vec![Graph(G2, order)],
         G1 | G2 => Vec::new(),
     };
     if (shape, order) == (GSingle, ExtraOrderingEdges::DataDependenciesOnly) {
@@ -229,11 +229,9 @@ fn anomalies_implied_by_cycle(shape: CycleShape, order: ExtraOrderingEdges) -> V
     // runs one transaction at a time.
     match order {
         ExtraOrderingEdges::DataDependenciesOnly => {
-            implied.push(DependencyCycle(shape, ExtraOrderingEdges::SessionOrder))
+            implied.push(Graph(shape, ExtraOrderingEdges::SessionOrder))
         }
-        ExtraOrderingEdges::SessionOrder => {
-            implied.push(DependencyCycle(shape, ExtraOrderingEdges::RealTime))
-        }
+        ExtraOrderingEdges::SessionOrder => implied.push(Graph(shape, ExtraOrderingEdges::RealTime)),
         ExtraOrderingEdges::RealTime => {}
     }
     implied

@@ -37,20 +37,20 @@ impl Anomaly {
     /// The anomaly's common name and meaning, in one sentence.
     pub fn description(self) -> String {
         let (description, order) = match self {
-            Anomaly::DependencyCycle(shape, order) => return cycle_description(shape, order),
-            Anomaly::NoValidVersionOrder(model) => {
+            Anomaly::Graph(shape, order) => return cycle_description(shape, order),
+            Anomaly::NoOrder(model) => {
                 return format!("No order of the versions satisfies {}.", model.name_in_prose());
             }
-            Anomaly::ObservedTxnVanishes(order) => (
+            Anomaly::Vanished(order) => (
                 "Observed transaction vanishes: a transaction saw one of another transaction's writes, but a \
                  later read missed another of those writes",
                 order,
             ),
-            Anomaly::FracturedRead(order) => (
+            Anomaly::Fractured(order) => (
                 "Fractured read: a transaction saw some of another transaction's writes but missed others",
                 order,
             ),
-            Anomaly::CausalityViolation(order) => {
+            Anomaly::NotCausal(order) => {
                 ("Causality violation: a transaction missed a write that causally precedes it", order)
             }
             plain => return plain.described().1.to_owned(),

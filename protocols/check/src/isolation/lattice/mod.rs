@@ -146,15 +146,14 @@ impl Anomaly {
         models_ruled_out_by(self, |model, anomaly| {
             model.anomalies_forbidden_by_elle().contains(&anomaly)
                 || model.forbidden_anomalies_elle_omits().contains(&anomaly)
-                || anomaly == Anomaly::NoValidVersionOrder(model)
+                || anomaly == Anomaly::NoOrder(model)
         })
     }
 
     /// The subset of Elle's 36 models that this anomaly rules out according to Elle's table alone.
     pub fn models_ruled_out_per_elle(self) -> ModelSet {
         models_ruled_out_by(self, |model, anomaly| {
-            model.anomalies_forbidden_by_elle().contains(&anomaly)
-                || anomaly == Anomaly::NoValidVersionOrder(model)
+            model.anomalies_forbidden_by_elle().contains(&anomaly) || anomaly == Anomaly::NoOrder(model)
         })
         .iter()
         .filter(|model| model.is_elle_model())
@@ -288,7 +287,7 @@ mod tests {
             }
         }
         assert!(Anomaly::UnwrittenRead.ruled_out_models().contains(Model::ReadCommitted));
-        let fractured = Anomaly::FracturedRead(ExtraOrderingEdges::SessionOrder).ruled_out_models();
+        let fractured = Anomaly::Fractured(ExtraOrderingEdges::SessionOrder).ruled_out_models();
         assert!(fractured.contains(Model::StrongSessionReadAtomic));
         assert!(!fractured.contains(Model::ReadAtomic));
         assert!(fractured.contains(Model::StrongSessionSnapshotIsolation));

@@ -327,60 +327,49 @@ impl Model {
     }
 
     /// The anomalies that Elle lists as directly forbidden, beyond those that weaker models forbid. Every model also
-    /// forbids its own [`Anomaly::NoValidVersionOrder`].
+    /// forbids its own [`Anomaly::NoOrder`].
     pub fn anomalies_forbidden_by_elle(self) -> Vec<Anomaly> {
         use Anomaly::*;
         use ExtraOrderingEdges::*;
-        let g1 = DependencyCycle(CycleShape::G1, DataDependenciesOnly);
+        let g1 = Graph(CycleShape::G1, DataDependenciesOnly);
         match self {
             ReadUncommitted => {
-                vec![DependencyCycle(CycleShape::G0, DataDependenciesOnly), DuplicateElements, CyclicVersions]
+                vec![Graph(CycleShape::G0, DataDependenciesOnly), DuplicateElements, CyclicVersions]
             }
             ReadCommitted => vec![g1],
             MonotonicView => vec![g1, GMonotonic],
             MonotonicSnapshotRead => vec![g1, GMsr],
             CursorStability => vec![g1, GCursor, LostUpdate],
-            ConsistentView => vec![g1, DependencyCycle(CycleShape::GSingle, DataDependenciesOnly)],
+            ConsistentView => vec![g1, Graph(CycleShape::GSingle, DataDependenciesOnly)],
             ForwardConsistentView => vec![g1, GSIb],
             UpdateSerializable => vec![g1, GUpdate],
             CausalCerone | Prefix | ParallelSnapshotIsolation => vec![Internal, G1a],
             ReadAtomic => vec![Internal, G1a, FutureRead],
             UpdateAtomic => vec![LostUpdate],
-            RepeatableRead => vec![g1, DependencyCycle(CycleShape::G2Item, DataDependenciesOnly), LostUpdate],
+            RepeatableRead => vec![g1, Graph(CycleShape::G2Item, DataDependenciesOnly), LostUpdate],
             SnapshotIsolation => {
-                vec![Internal, g1, GSI, DependencyCycle(CycleShape::GNonadjacent, DataDependenciesOnly)]
+                vec![Internal, g1, GSI, Graph(CycleShape::GNonadjacent, DataDependenciesOnly)]
             }
             Serializable => {
-                vec![Internal, g1, DependencyCycle(CycleShape::G2, DataDependenciesOnly), PredicateReadMiss]
+                vec![Internal, g1, Graph(CycleShape::G2, DataDependenciesOnly), PredicateReadMiss]
             }
-            StrictSerializable => vec![
-                g1,
-                DependencyCycle(CycleShape::G1c, RealTime),
-                DependencyCycle(CycleShape::G2, RealTime),
-            ],
-            StrongSessionReadUncommitted => vec![DependencyCycle(CycleShape::G0, SessionOrder)],
-            StrongSessionReadCommitted => vec![DependencyCycle(CycleShape::G1c, SessionOrder)],
-            StrongReadUncommitted => vec![DependencyCycle(CycleShape::G0, RealTime)],
-            StrongReadCommitted => vec![DependencyCycle(CycleShape::G1c, RealTime)],
+            StrictSerializable => vec![g1, Graph(CycleShape::G1c, RealTime), Graph(CycleShape::G2, RealTime)],
+            StrongSessionReadUncommitted => vec![Graph(CycleShape::G0, SessionOrder)],
+            StrongSessionReadCommitted => vec![Graph(CycleShape::G1c, SessionOrder)],
+            StrongReadUncommitted => vec![Graph(CycleShape::G0, RealTime)],
+            StrongReadCommitted => vec![Graph(CycleShape::G1c, RealTime)],
             StrongSessionSnapshotIsolation => {
                 vec![
                     Internal,
-                    DependencyCycle(CycleShape::G1, SessionOrder),
-                    DependencyCycle(CycleShape::GNonadjacent, SessionOrder),
+                    Graph(CycleShape::G1, SessionOrder),
+                    Graph(CycleShape::GNonadjacent, SessionOrder),
                 ]
             }
             StrongSnapshotIsolation => {
-                vec![
-                    Internal,
-                    DependencyCycle(CycleShape::G1, RealTime),
-                    DependencyCycle(CycleShape::GNonadjacent, RealTime),
-                ]
+                vec![Internal, Graph(CycleShape::G1, RealTime), Graph(CycleShape::GNonadjacent, RealTime)]
             }
             StrongSessionSerializable => {
-                vec![
-                    DependencyCycle(CycleShape::G1, SessionOrder),
-                    DependencyCycle(CycleShape::G2, SessionOrder),
-                ]
+                vec![Graph(CycleShape::G1, SessionOrder), Graph(CycleShape::G2, SessionOrder)]
             }
             _ => Vec::new(),
         }
@@ -391,38 +380,34 @@ impl Model {
         use Anomaly::*;
         use ExtraOrderingEdges::*;
         match self {
-            MonotonicAtomicView => vec![ObservedTxnVanishes(DataDependenciesOnly)],
-            ReadAtomic => vec![FracturedRead(DataDependenciesOnly)],
-            CausalCerone => vec![CausalityViolation(DataDependenciesOnly)],
+            MonotonicAtomicView => vec![Vanished(DataDependenciesOnly)],
+            ReadAtomic => vec![Fractured(DataDependenciesOnly)],
+            CausalCerone => vec![NotCausal(DataDependenciesOnly)],
             // Cerone, Gotsman and Yang 2015: no cycle with at most one rw.
-            ParallelSnapshotIsolation => vec![DependencyCycle(CycleShape::GSingle, DataDependenciesOnly)],
-            ConsistentView => vec![NoValidVersionOrder(ParallelSnapshotIsolation)],
+            ParallelSnapshotIsolation => vec![Graph(CycleShape::GSingle, DataDependenciesOnly)],
+            ConsistentView => vec![NoOrder(ParallelSnapshotIsolation)],
             // Without predicate reads, repeatable read is as strong as serializability.
-            RepeatableRead => vec![NoValidVersionOrder(Serializable)],
+            RepeatableRead => vec![NoOrder(Serializable)],
             // Clients can observe a violation of these only if no serial order exists at all.
             ViewSerializable | OneCopySerializable => {
                 let graphs = [
-                    DependencyCycle(CycleShape::G1, DataDependenciesOnly),
-                    DependencyCycle(CycleShape::G2, DataDependenciesOnly),
+                    Graph(CycleShape::G1, DataDependenciesOnly),
+                    Graph(CycleShape::G2, DataDependenciesOnly),
                 ];
-                [
-                    &graphs[..],
-                    &[Internal, DuplicateElements, CyclicVersions, NoValidVersionOrder(Serializable)],
-                ]
-                .concat()
+                [&graphs[..], &[Internal, DuplicateElements, CyclicVersions, NoOrder(Serializable)]].concat()
             }
             SessionSerializable => {
                 vec![
-                    DependencyCycle(CycleShape::G1, SessionOrder),
-                    DependencyCycle(CycleShape::G2, SessionOrder),
-                    NoValidVersionOrder(StrongSessionSerializable),
+                    Graph(CycleShape::G1, SessionOrder),
+                    Graph(CycleShape::G2, SessionOrder),
+                    NoOrder(StrongSessionSerializable),
                 ]
             }
-            StrongSessionMonotonicAtomicView => vec![ObservedTxnVanishes(SessionOrder)],
-            StrongSessionReadAtomic => vec![Internal, FracturedRead(SessionOrder)],
-            StrongSessionCausal => vec![Internal, CausalityViolation(SessionOrder)],
+            StrongSessionMonotonicAtomicView => vec![Vanished(SessionOrder)],
+            StrongSessionReadAtomic => vec![Internal, Fractured(SessionOrder)],
+            StrongSessionCausal => vec![Internal, NotCausal(SessionOrder)],
             StrongSessionParallelSnapshotIsolation => {
-                vec![Internal, DependencyCycle(CycleShape::GSingle, SessionOrder)]
+                vec![Internal, Graph(CycleShape::GSingle, SessionOrder)]
             }
             StrongSessionPrefix => vec![Internal],
             _ => Vec::new(),
