@@ -126,8 +126,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("survives a region", "survives a region failure"),
 ];
 
-/// Returns `text` as users should see it today. Texts that are part of a trace's hash cannot change, so `DISPLAY_NAMES` rewords
-/// them for display. A text without a space may be a client's stored value, so it is returned unchanged.
+/// Returns the display wording of `text`. Strings that contribute to the trace hash cannot change, so `DISPLAY_NAMES` rewords
+/// them for display. A string without a space may be a client's stored value, so it is returned unchanged.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     if text.contains(' ') {
         DisplayNames::new(DISPLAY_NAMES).current_wording(text)

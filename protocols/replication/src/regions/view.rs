@@ -99,8 +99,9 @@ pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
     vec![replica_placement_table(cluster), open, bound, data_loss_and_outage_gauges(cluster)]
 }
 
-/// Builds two gauges for the rows that any region may store: the acknowledged writes that would be lost if the leader's
-/// region failed now (omitted if there is no leader), and the seconds since a leader last confirmed its leadership.
+/// Builds two gauges for the rows that are not restricted to the EU. One shows how many acknowledged writes would be lost
+/// if the leader's region failed now, and is omitted if there is no leader. The other shows the seconds since a leader
+/// last confirmed its leadership.
 fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
     let open_replica = |id| live_replica(cluster, id, RowRange::Unrestricted);
     let all = || all_node_ids().filter_map(|id| Some((id, open_replica(id)?)));

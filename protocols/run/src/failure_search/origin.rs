@@ -37,7 +37,7 @@ impl ExplorationBranchPoint {
         self.state_source.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns an execution of this origin's run, resumed from the latest keyframe at or before [`ExplorationBranchPoint::at`].
+    /// Resumes the run from the latest keyframe at or before [`ExplorationBranchPoint::at`].
     pub fn resume_from_nearest_keyframe(&self) -> RunExecution {
         let mut execution = match &*self.lock_state_source() {
             StartPointStateSource::ReplayFromStart => return RunExecution::new(&self.run),
