@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use eframe::egui;
 
 /// An egui plugin that adds the page's URL to links that are copied.
-pub struct LinkUrlPrefixingPlugin {
+pub struct FullUrlPlugin {
     /// The prefix for links: the page's URL followed by `#`, or by `?r=` if the server generates previews.
     pub link_prefix: String,
     /// Receives the text for the user to copy manually. It is set on pages without HTTPS, which have no clipboard.
@@ -15,7 +15,7 @@ pub struct LinkUrlPrefixingPlugin {
 /// Text that the page should show for manual copying.
 pub type SharedManualCopyText = Arc<Mutex<Option<String>>>;
 
-impl LinkUrlPrefixingPlugin {
+impl FullUrlPlugin {
     /// The full URL for a bare link. Returns `None` for any other text, including a URL.
     fn expand_bare_link_to_url(&self, text: &str) -> Option<String> {
         let bare = !text.is_empty() && !text.contains(['#', '/', ' ', '\n']);
@@ -26,9 +26,9 @@ impl LinkUrlPrefixingPlugin {
     }
 }
 
-impl egui::Plugin for LinkUrlPrefixingPlugin {
+impl egui::Plugin for FullUrlPlugin {
     fn debug_name(&self) -> &'static str {
-        "whole addresses"
+        "full URLs"
     }
 
     fn output_hook(&mut self, _: &egui::Context, output: &mut egui::FullOutput) {
@@ -64,7 +64,7 @@ mod tests {
 
     fn copied_to(text: &str, clipboard_fallback_text: Option<SharedManualCopyText>) -> String {
         let ctx = egui::Context::default();
-        ctx.add_plugin(LinkUrlPrefixingPlugin { link_prefix: format!("{PAGE}#"), clipboard_fallback_text });
+        ctx.add_plugin(FullUrlPlugin { link_prefix: format!("{PAGE}#"), clipboard_fallback_text });
         let mut arrived = String::new();
         for _ in 0..2 {
             let output = ctx.run_ui(egui::RawInput::default(), |ui| ui.ctx().copy_text(text.to_owned()));

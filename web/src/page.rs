@@ -16,7 +16,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 
 use crate::accessibility::{AccessibilityPlugin, SharedAccessibilityState};
-use crate::full_url::{LinkUrlPrefixingPlugin, SharedManualCopyText};
+use crate::full_url::{FullUrlPlugin, SharedManualCopyText};
 use crate::shell::{self, WebShell};
 use crate::workbench::PotholesApp;
 use crate::{json_responses, workbench};
@@ -67,7 +67,7 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
             let cards = document.and_then(|page| page.query_selector("meta[name=potholes-cards]").ok()?);
             let window = web_sys::window();
             let is_secure = window.as_ref().is_some_and(|window| window.is_secure_context());
-            cc.egui_ctx.add_plugin(CopiedLinkPrefixPlugin {
+            cc.egui_ctx.add_plugin(FullUrlPlugin {
                 link_prefix: format!("{page}{}", if cards.is_some() { "?r=" } else { "#" }),
                 manual_copy_text: (!is_secure).then(|| BY_HAND.with(SharedManualCopyText::clone)),
             });
