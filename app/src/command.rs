@@ -23,18 +23,18 @@ const fn ctrl_or_cmd_shortcut(key: Key) -> KeyboardShortcut {
 /// The heading under which the palette and the shortcuts page list a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommandCategory {
-    /// Playback position and speed.
+    /// Commands that change the playback position or speed.
     Playback,
-    /// Injecting faults into the selection, and healing them.
+    /// Commands that inject a fault into the selected node or client, or heal faults.
     Faults,
     /// Commands on the whole run, such as undo, copy link and run until.
     WholeRun,
-    /// Pages, panels and appearance.
+    /// Commands that open pages and panels or change the app's appearance.
     Window,
 }
 
 impl CommandCategory {
-    /// Every topic, in the order of the shortcuts page.
+    /// Every command category, in the order in which the shortcuts page lists them.
     pub const ALL: &'static [CommandCategory] = &[
         CommandCategory::Playback,
         CommandCategory::Faults,
@@ -42,7 +42,7 @@ impl CommandCategory {
         CommandCategory::Window,
     ];
 
-    /// The topic's heading.
+    /// Returns the heading under which this category's commands are listed.
     pub const fn display_name(self) -> &'static str {
         match self {
             CommandCategory::Playback => "Time",

@@ -13,7 +13,8 @@ use std::sync::OnceLock;
 use sim::Lab;
 use sim::rules::RuleCard;
 
-/// Text that may not have been downloaded yet. The window is repainted when the download ends.
+/// The state of a value that the web app has to download: ready, still loading or failed. The window is repainted when the
+/// download ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoadState<T> {
     Ready(T),
@@ -23,7 +24,7 @@ pub enum LoadState<T> {
 }
 
 impl<T> LoadState<T> {
-    /// The text, if it is ready.
+    /// Returns the value if it is ready, or `None` if it is still loading or the download failed.
     pub fn into_ready(self) -> Option<T> {
         match self {
             LoadState::Ready(text) => Some(text),
@@ -34,7 +35,7 @@ impl<T> LoadState<T> {
 
 const IS_WEB: bool = cfg!(target_arch = "wasm32");
 
-/// The downloaded texts, by name.
+/// The lessons and other texts that the web app has downloaded, as `(path, text)` pairs. Unset until the download succeeds.
 static DOWNLOADED_TEXTS: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
 
 thread_local! {
@@ -42,17 +43,18 @@ thread_local! {
     static PARSED_RULE_CARDS_BY_LAB: RefCell<Vec<(&'static str, &'static RuleCard)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The state of the download.
+/// Returns the status of the web app's download of the lessons and other texts. It is always `Ready` on the desktop.
 pub fn download_status() -> LoadState<()> {
     DOWNLOAD_STATUS.get()
 }
 
-/// Whether the texts are available.
+/// Whether the lessons and other texts that the web app downloads are available. Always true on the desktop, where they are built
+/// in.
 pub fn are_downloaded_texts_ready() -> bool {
     download_status() == LoadState::Ready(())
 }
 
-/// Starts a failed download again.
+/// Retries the download of the lessons and other texts if it failed.
 pub fn retry_text_download() {
     if download_status() == LoadState::Failed {
         DOWNLOAD_STATUS.set(LoadState::Loading);
@@ -73,7 +75,8 @@ pub fn receive_text_download(contents: String) {
     DOWNLOAD_STATUS.set(LoadState::Ready(()));
 }
 
-/// Splits a downloaded file into names and texts. Returns `None` if the file is incomplete or has another format.
+/// Splits a downloaded bundle of texts into `(name, text)` pairs. Returns `None` if the bundle is truncated or not in the
+/// expected format.
 fn split_download_into_named_texts(contents: String) -> Option<Vec<(&'static str, &'static str)>> {
     let length = contents.strip_suffix("\u{c}end\n").filter(|texts| texts.starts_with('\u{c}'))?.len();
     let contents: &'static str = contents.leak();
@@ -92,12 +95,14 @@ fn downloaded_text(folder: &str, name: &str) -> Option<&'static str> {
     Some(text)
 }
 
-/// Returns the built-in text or, if the web app was built without it, the downloaded text.
+/// Returns `built_in`, unless it is empty because the web build leaves it out. In that case, returns the downloaded text whose
+/// path is `folder` followed by `name`, or an empty string if there is none yet.
 fn built_in_or_downloaded_text(built_in: &'static str, folder: &str, name: &str) -> &'static str {
     if built_in.is_empty() { downloaded_text(folder, name).unwrap_or_default() } else { built_in }
 }
 
-/// A lab's rule card, parsed once. A lab without a valid card gets an empty one.
+/// Returns a lab's rule card, the summary of its protocol's roles, state and rules. The card is parsed once and cached. A lab
+/// without a valid card gets an empty one.
 pub fn rule_card(lab: &dyn Lab) -> LoadState<&'static RuleCard> {
     match download_status() {
         LoadState::Ready(()) => LoadState::Ready(
@@ -122,12 +127,14 @@ fn parse_rule_card_cached(
     card
 }
 
-/// The definition of a glossary term. `built_in` is the one that the glossary or the lab gives, which is empty in the web app.
+/// Returns the definition of a glossary term. `built_in` is the compiled-in definition. It is empty in the web app, which uses
+/// the downloaded definition instead.
 pub(crate) fn glossary_definition(term: &str, built_in: &'static str) -> &'static str {
     built_in_or_downloaded_text(built_in, "term/", term)
 }
 
-/// A text file in the `app` folder that the web app downloads. [`text_file!`] makes one.
+/// A text file from the `app` folder that is compiled into the desktop app but downloaded by the web app. Create one with
+/// [`text_file!`].
 pub(crate) struct DownloadableText {
     pub path_in_app_folder: &'static str,
     pub built_in_text: &'static str,

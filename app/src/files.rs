@@ -8,7 +8,7 @@ pub struct PlatformCapabilities {
     pub clipboard: bool,
     /// Whether the page's server accepts assignment submissions.
     pub collects: bool,
-    /// The prefix of a shareable link: the page's URL up to and including `#`.
+    /// The prefix of a shareable link: the web page's URL followed by `#`. On the desktop it is just `#`.
     pub page: String,
 }
 
@@ -145,13 +145,13 @@ mod inner {
     /// # Errors
     /// Returns a message if the browser does not allow the download.
     pub fn save_user_file(name: &str, bytes: &[u8]) -> Result<String, String> {
-        offer(name.trim(), bytes)
+        start_browser_download(name.trim(), bytes)
             .map(|()| format!("Saved as {}", name.trim()))
             .map_err(|_| "This browser does not allow the page to save files".to_owned())
     }
 
     /// Starts a download by clicking a temporary link to an object URL, and revokes the URL later.
-    fn offer(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
+    fn start_browser_download(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
         let parts = js_sys::Array::of1(&js_sys::Uint8Array::from(bytes));
         let blob = web_sys::Blob::new_with_u8_array_sequence(&parts)?;
         let address = web_sys::Url::create_object_url_with_blob(&blob)?;

@@ -81,7 +81,7 @@ pub fn load_lesson_content(path: &Path) -> Result<Option<UserLessonContent>, Str
     }
 }
 
-/// A file or folder that is polled for changes in modification time and size.
+/// Watches a lesson file, assignment file or course folder for changes by polling modification times and sizes.
 pub struct FileWatcher {
     path: PathBuf,
     last_mtimes_and_sizes: Vec<(PathBuf, Option<SystemTime>, u64)>,

@@ -5,6 +5,6 @@ fn main() -> std::process::ExitCode {
     potholes::main_with_labs(&[])
 }
 
-/// In the browser the program starts from the `web` crate.
+/// Does nothing, because the browser build's entry point is in the `web` crate.
 #[cfg(target_arch = "wasm32")]
 fn main() {}

@@ -18,18 +18,18 @@ use server::{SubmissionReplyMessage, SubmissionRequest};
 use super::CliError;
 use super::receipt::SubmissionReceipt;
 
-/// The URL path that the page posts submissions to.
+/// The URL path to which the web app posts assignment submissions.
 const SUBMISSION_URL_PATH: &str = "/hand-in";
-/// The maximum number of files in the folder.
+/// The maximum number of files in the submissions folder. Once it is full, further submissions are rejected.
 pub(super) const MAX_SUBMISSION_FILES: usize = 2_000;
-/// The rate limit, which lets a whole class submit within one minute.
+/// The maximum number of submissions accepted per minute. It is high enough for a whole class to submit at once.
 pub(super) const MAX_SUBMISSIONS_PER_MINUTE: usize = 200;
 /// The maximum length of a student's name.
 const MAX_STUDENT_NAME_CHARS: usize = 60;
 /// File names that Windows reserves.
 const WINDOWS_RESERVED_NAMES: &[&str] = &["con", "prn", "aux", "nul"];
 
-/// The request body that the page sends.
+/// The JSON body that the web app posts when a student submits an assignment.
 #[derive(Deserialize)]
 struct SubmissionRequestBody {
     #[serde(rename = "name")]
@@ -38,12 +38,12 @@ struct SubmissionRequestBody {
     run_link: String,
 }
 
-/// Receives submissions and saves them.
+/// Validates the assignment submissions that students send to `potholes serve --collect`, and saves each one as a file.
 pub(super) struct SubmissionCollector {
     folder: PathBuf,
     /// The arrival times of recent submissions, for the rate limit.
     recent_arrival_times: Mutex<VecDeque<Instant>>,
-    /// Lines for the teacher: `Ok` for a saved file, `Err` for a submission that could not be saved.
+    /// Sends a status message for the teacher about each submission: `Ok` if it was saved, and `Err` if saving failed.
     save_outcome_sender: Sender<Result<String, String>>,
 }
 
@@ -149,7 +149,7 @@ fn is_allowed_in_file_name(c: char) -> bool {
     }
 }
 
-/// A person's name as a file name without an extension. Returns `None` if it has no letter or digit.
+/// Converts a student's name to a safe file name without an extension. Returns `None` if the result has no letter or digit.
 fn sanitize_file_name(name: &str) -> Option<String> {
     let name: String = name.chars().map(|c| if is_allowed_in_file_name(c) { c } else { ' ' }).collect();
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ");

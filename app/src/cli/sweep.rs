@@ -18,8 +18,9 @@ use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, external, run, truncate_for_error_message, wording};
 use args::{RunOutputOptions, SweepArgs};
 
-/// The IDs under which nondeterminism and panics are reported, as if they were invariants.
+/// The pseudo-invariant ID under which a sweep reports that two runs with the same seed differed.
 const DETERMINISM_INVARIANT_ID: &str = "the same run twice is the same";
+/// The pseudo-invariant ID under which a sweep reports that a run panicked.
 const NO_PANIC_INVARIANT_ID: &str = "the program does not panic";
 /// One seed in this many is run twice and compared event by event, as a cheap check of determinism.
 const DETERMINISM_CHECK_SEED_INTERVAL: u64 = 64;
@@ -53,7 +54,7 @@ impl SeedShard {
     }
 }
 
-/// The run from which each seed's run is derived, and whether `--vary` also randomises its settings.
+/// The template for every run in a sweep: a base run, and whether each seed also randomises the lab's settings (`--vary`).
 #[derive(Clone)]
 struct SweepPlan {
     base_run: Run,
@@ -70,7 +71,7 @@ impl SweepPlan {
     }
 }
 
-/// The result of one seed.
+/// The outcome of simulating one seed, which a worker thread sends to the [`SweepReporter`].
 struct CompletedSeed {
     seed_index: u64,
     result: SeedResult,
@@ -142,7 +143,7 @@ pub(crate) fn run_sweep_command(args: &SweepArgs, out: &mut Console<'_, '_>) -> 
     })
 }
 
-/// Writes the requested files for the first seed that had a violation.
+/// Reruns a failing seed and writes the files that `output_options` asks for: the saved run, its history and any exports.
 fn save_failing_seed(
     plan: &SweepPlan,
     seed: u64,
@@ -253,7 +254,7 @@ fn internal_bug_violation(
     }
 }
 
-/// Prints results in seed order.
+/// Collects the results of a sweep from the worker threads, which finish in any order, and prints them in seed order.
 struct SweepReporter<'t, 's, 'a> {
     lab: &'static dyn Lab,
     summary: SweepSummary,
@@ -285,7 +286,8 @@ impl<'t, 's, 'a> SweepReporter<'t, 's, 'a> {
         }
     }
 
-    /// Receives results until the sweep finishes, is interrupted or loses its output.
+    /// Receives and records results from the worker threads until every seed is done, a violation stops the sweep, the user
+    /// presses Ctrl-C or standard output is closed.
     fn receive_results(
         &mut self,
         results: &Receiver<CompletedSeed>,
@@ -352,7 +354,8 @@ fn violated_property_id(violation: &SweepViolationRecord) -> &'static str {
     violation.guarantee.or(violation.invariant).unwrap_or_default()
 }
 
-/// The title and the headline for nondeterminism or a panic. Returns `None` for any other ID.
+/// Returns the text that reports nondeterminism or a panic, as `(name of the check, description of the failure)`. Returns `None`
+/// if `id` is an ordinary guarantee or invariant.
 fn internal_bug_title_and_headline(lab: &dyn Lab, id: &str) -> Option<(&'static str, &'static str)> {
     match id {
         DETERMINISM_INVARIANT_ID => Some(("Determinism", "Two runs with the same seed differ")),

@@ -42,7 +42,8 @@ impl<'s, 'a> Console<'s, 'a> {
         self.print_line(&text)
     }
 
-    /// One row of a CSV table. Semicolons and tabs are quoted too, because spreadsheets in many locales split cells there.
+    /// Prints one CSV row to standard output. Besides the usual cases, cells that contain a semicolon or tab are quoted, because
+    /// spreadsheets in many locales treat those as separators.
     pub(super) fn print_csv_row(&mut self, cells: &[&str]) -> Result<(), CliError> {
         let quoted = |cell: &&str| match cell.contains([',', ';', '\t', '"', '\n', '\r']) {
             true => format!("\"{}\"", cell.replace('"', "\"\"")),
@@ -83,7 +84,7 @@ impl<'s, 'a> Console<'s, 'a> {
         self.environment.err.flush()
     }
 
-    /// Opens the window.
+    /// Opens the desktop window, showing `target` if one is given.
     pub(super) fn open_window(&self, target: Option<super::LaunchTarget>) -> Result<(), String> {
         (self.environment.window)(target)
     }

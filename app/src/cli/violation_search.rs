@@ -19,9 +19,11 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION, external};
 use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
 use args::ViolationSearchArgs;
 
-/// The released JSON value for `--guarantee any`, which scripts may compare against.
+/// The value of the JSON report's `guarantee` field for `--guarantee any`. It must not change, because users' scripts may compare
+/// against it.
 const ANY_GUARANTEE_JSON_VALUE: &str = "any promise";
-/// The default length of a run with `--bin`. Shorter runs let the search try more of them.
+/// The default simulated duration of each run when the search tests an external program (`--bin`). Shorter runs let the search
+/// try more of them.
 const DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION: sim::Time = sim::Time::millis(15_000);
 /// How often the search's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -205,7 +207,8 @@ fn format_report(
     lines.join("\n")
 }
 
-/// The potholes that cause the violation. Empty if one of them is already enabled.
+/// Returns a table of the potholes (planted bugs) that could cause the violation being searched for, each with the `--set` option
+/// that enables it. The table is empty if one of them is already enabled.
 fn table_of_potholes_causing_violation(base_run: &Run, goal: SearchGoal) -> Table {
     let known: Vec<_> = relevant_potholes::potholes_able_to_violate(base_run, goal).collect();
     let mut table = Table::new();
@@ -220,7 +223,8 @@ fn table_of_potholes_causing_violation(base_run: &Run, goal: SearchGoal) -> Tabl
     table
 }
 
-/// Describes a shrunken failure: the violation, the steps that cause it, and how to replay it.
+/// Returns the lines of text that report a failing run after it has been minimised: the violation, the steps that cause it, and
+/// how to replay it.
 fn format_failure(run: &Run, violation: &FoundViolation, shrink_stats: ShrinkStats) -> Vec<String> {
     let (lab, names) = (run.lab(), run.lab().names());
     let id = violation.goal.guarantee_id(lab);

@@ -13,7 +13,7 @@ use crate::state::history::ImportedHistorySession;
 use crate::state::user_lessons::UserLessonContent;
 use args::ProgramOptions;
 
-/// Suggestions for when there is no display.
+/// Help text that lists the commands that work without a display. It is printed when the window cannot be opened.
 const HEADLESS_COMMANDS_HELP: &str = "\
 These commands work without a display:
   potholes run raft --for 30s                       Run a lab and report which guarantees hold
@@ -25,15 +25,17 @@ These commands work without a display:
 
 /// What the window shows when it opens.
 pub enum LaunchTarget {
-    /// A link, including its options but without the `#`.
+    /// A simulation run, given as the part of its link after the `#`, including any options.
     Run(String),
-    /// A history.
+    /// An operation history that was imported from a file.
     History(Box<ImportedHistorySession>),
-    /// The user's own lesson, course or assignment, and its path. It is reloaded whenever it is saved.
+    /// A user-written lesson, course or assignment, and the path it was loaded from. The app reloads it whenever it changes on
+    /// disk.
     Own(Box<UserLessonContent>, PathBuf),
 }
 
-/// Opens the window, optionally on a file, a link or an ID.
+/// Opens the desktop window and returns the exit code once it closes. `file_or_link` optionally names what to show: a file, a
+/// link, or the ID of a lab or lesson.
 pub(crate) fn run_window_command(
     file_or_link: Option<&str>,
     program: &ProgramOptions,

@@ -9,7 +9,7 @@ use sim::names::{Name, NameKind};
 
 use crate::number_format::format_number;
 
-/// The verdict when everything that was required holds.
+/// The verdict that the command line prints when every required guarantee holds.
 pub(super) const NO_VIOLATION_VERDICT: &str = "No guarantee is violated.";
 
 /// The verdict when the guarantees with these titles could not be decided.
@@ -26,7 +26,7 @@ pub(super) fn to_sentence(text: &str) -> String {
     format!("{}{stop}", if starts_with_id { text.to_owned() } else { capitalized(text) })
 }
 
-/// The word that selects a guarantee in `--guarantee`.
+/// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID.
 pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
     lab.names().alias_or_id(NameKind::Guarantee, id).replace(' ', "-")
 }
@@ -37,7 +37,8 @@ pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, id:
     object["alias"] = lab.names().get(NameKind::Guarantee, id).and_then(Name::alias_word).into();
 }
 
-/// Counts operations or transactions by outcome, leaving out outcomes that did not occur.
+/// Formats the number of operations or transactions with each outcome, such as `Operations: 8 succeeded, 1 failed`. `noun` is the
+/// singular name of what was counted. Outcomes with a count of zero are omitted.
 pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, open]: [u64; 4]) -> String {
     let parts = [
         (ok, "succeeded"),
@@ -59,12 +60,13 @@ pub(super) fn format_measure_value(value: f64) -> String {
     if value.is_finite() { format_number(value) } else { "–".to_owned() }
 }
 
-/// A measure's unit as it is written after a number.
+/// Returns a unit as it should be printed after a number: `1/s` becomes `per second`, and other units are unchanged.
 pub(super) fn unit_label(unit: &str) -> &str {
     if unit == "1/s" { "per second" } else { unit }
 }
 
-/// The footnote for a table of measures whose latencies leave out some operations.
+/// Returns a footnote that says how many unanswered operations the latency figures exclude, or `None` if none of the lab's
+/// measures is affected.
 pub(super) fn latency_footnote(lab: &dyn Lab, operations: &OperationCounts) -> Option<String> {
     lab.measures().iter().any(|measure| operations.unanswered_requests_caveat(measure.id).is_some()).then(
         || {

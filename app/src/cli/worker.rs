@@ -16,15 +16,16 @@ use serde::{Deserialize, Serialize};
 
 use super::{card_content, marking};
 
-/// The only argument of a child process.
+/// The command-line flag that makes this executable act as a worker subprocess. It is the worker's only argument.
 pub(super) const WORKER_MODE_FLAG: &str = "--internal-worker";
-/// A child that gets little CPU time, or is blocked, is killed after this multiple of its time limit.
+/// The wall-clock timeout of a worker subprocess, as a multiple of its CPU time limit. It stops a worker that is blocked or
+/// starved of CPU time.
 const WALL_TO_CPU_LIMIT_RATIO: u32 = if cfg!(unix) { 5 } else { 1 };
-/// The longest result that is read from a child.
+/// The maximum number of bytes that are read from a worker subprocess's standard output.
 const MAX_JOB_OUTPUT_BYTES: u64 = 16 << 20;
 
-/// The program to start. It is unset when the command line is called as a library, because the caller's executable would
-/// not understand [`WORKER_MODE_FLAG`].
+/// The executable to start as a worker subprocess. It is unset when the command line is called as a library, because the caller's
+/// executable would not understand [`WORKER_MODE_FLAG`].
 static WORKER_EXECUTABLE: OnceLock<io::Result<PathBuf>> = OnceLock::new();
 
 #[derive(Serialize, Deserialize)]
@@ -36,10 +37,10 @@ pub(super) enum WorkerJob {
         submission: String,
         assignment: Option<marking::AssignmentFile>,
     },
-    /// Describes a link's run for a chat preview.
+    /// Describes the run that `link` encodes, for the link preview that a chat app shows.
     #[serde(rename = "Describe")]
     DescribeLink { link: String },
-    /// Paints a link's run as a PNG.
+    /// Renders a PNG preview of the run that `link` encodes.
     #[serde(rename = "Paint")]
     RenderPreview { link: String },
 }
@@ -130,7 +131,8 @@ fn run_child_with_timeout(
     })
 }
 
-/// Reads to the end, and keeps only the last part. A learner's program may print megabytes before that.
+/// Reads a child process's standard error to the end and returns only the last few hundred bytes, because a learner's program may
+/// print megabytes.
 fn read_stream_tail(mut stream: impl Read) -> String {
     const STDERR_TAIL_BYTES: usize = 400;
     let (mut tail, mut chunk) = (Vec::new(), [0; 8_192]);
@@ -168,7 +170,8 @@ fn execute_job_in_process(job: &WorkerJob) -> Vec<u8> {
     json.unwrap_or_default()
 }
 
-/// The `main` of a child process.
+/// The entry point of a worker subprocess. Reads a job from standard input, runs it under its resource limits and writes the
+/// result to standard output.
 pub(super) fn worker_main() -> ExitCode {
     let Ok(WorkerRequest { job, limits }) = serde_json::from_reader(io::stdin().lock()) else {
         return ExitCode::FAILURE;
@@ -195,7 +198,7 @@ fn apply_resource_limits(limits: ResourceLimits) {
 }
 
 #[cfg(not(unix))]
-fn restrict(_: ResourceLimits) {}
+fn apply_resource_limits(_: ResourceLimits) {}
 
 #[cfg(all(test, unix))]
 mod tests {

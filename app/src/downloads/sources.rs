@@ -57,7 +57,7 @@ pub fn receive_source_download(lab_id: &str, contents: String) {
     set_download_status(lab_id, LoadState::Ready(files.leak()));
 }
 
-/// Starts a failed download again.
+/// Retries the download of a lab's source code if it failed.
 pub fn retry_download(lab_id: &str) {
     set_download_status(lab_id, LoadState::Loading);
 }

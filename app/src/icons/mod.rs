@@ -112,13 +112,13 @@ icons! {
     Question,
 }
 
-/// Paints an icon of `size` points around `centre`, on whole pixels.
+/// Paints an icon that is `size` points wide, centred on `centre` and aligned to the pixel grid.
 pub fn paint_icon(painter: &Painter, icon: Icon, centre: Pos2, size: f32, colour: Color32) {
     paint_icon_on_background(painter, icon, centre, size, colour, Color32::TRANSPARENT);
 }
 
-/// Like [`paint_icon`], but takes the background colour, in which [`Icon::GuaranteeHolds`] and [`Icon::GuaranteeViolated`] draw the mark on their
-/// disc.
+/// Paints an icon like [`paint_icon`], on a known background colour. [`Icon::GuaranteeHolds`] and [`Icon::GuaranteeViolated`]
+/// draw their mark in `background`, so that it looks cut out of their filled disc.
 pub fn paint_icon_on_background(
     painter: &Painter,
     icon: Icon,
@@ -130,12 +130,14 @@ pub fn paint_icon_on_background(
     draw_icon(icon, &pixel_aligned_pen(painter, centre, size, colour), background);
 }
 
-/// Paints the icon for an actor's part, `size` points wide, around `centre`. It is legible from about 12 points.
+/// Paints the icon for an actor's role, such as a database or a lock service, `size` points wide and centred on `centre`. It is
+/// legible from about 12 points.
 pub fn paint_actor_symbol(painter: &Painter, symbol: ActorIcon, centre: Pos2, size: f32, colour: Color32) {
     symbols::draw_symbol(symbol, &pixel_aligned_pen(painter, centre, size, colour));
 }
 
-/// A pen for a square that starts on a whole pixel.
+/// Returns a pen that draws an icon in a square of `size` points around `centre`. The square's top-left corner is snapped to a
+/// physical pixel, so that strokes stay sharp.
 fn pixel_aligned_pen(painter: &Painter, centre: Pos2, size: f32, colour: Color32) -> IconPen<'_> {
     let pixel = 1.0 / painter.pixels_per_point();
     let whole = |points: f32| (points / pixel).round() * pixel;
@@ -144,7 +146,7 @@ fn pixel_aligned_pen(painter: &Painter, centre: Pos2, size: f32, colour: Color32
     IconPen::new(painter, square, colour)
 }
 
-/// Adds an icon to the layout as a non-interactive, unnamed decoration.
+/// Adds a decorative icon, `size` points wide, to the layout. It ignores input and has no accessible name.
 pub fn show_icon(ui: &mut Ui, icon: Icon, size: f32, colour: Color32) -> Response {
     let (rect, response) = ui.allocate_exact_size(Vec2::splat(size), Sense::empty());
     paint_icon_on_background(

@@ -5,7 +5,7 @@
 
 use eframe::egui::{Color32, Painter, Pos2, Rect, Shape, Stroke, Vec2, epaint::PathShape, pos2};
 
-/// The side length of the grid, in grid units.
+/// The side length of the square grid on which icons are designed. All icon coordinates are in units of this grid.
 pub(super) const ICON_GRID_SIZE: f32 = 24.0;
 
 /// Sines of 0 to 90 degrees in steps of five.
@@ -171,7 +171,8 @@ impl<'a> IconPen<'a> {
     }
 }
 
-/// The points of an arc between two angles in degrees, in grid units.
+/// Returns points along a circular arc around `[x, y]`, one every five degrees. The centre, the radius and the points are in icon
+/// grid units; `from` and `to` are in degrees, clockwise from the right.
 pub(super) fn arc_points([x, y]: [f32; 2], radius: f32, from: i32, to: i32) -> Vec<[f32; 2]> {
     let (from, to) = (from / 5, to / 5);
     let step = if from <= to { 1 } else { -1 };

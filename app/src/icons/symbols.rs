@@ -23,8 +23,9 @@ pub(super) fn draw_symbol(symbol: ActorIcon, pen: &IconPen<'_>) {
     }
 }
 
-/// A symbol's strokes on the pen's grid. Three numbers are a circle (a dot if it is small), five are a rounded rectangle,
-/// and an even count is the points of a line.
+/// Returns the shapes that make up an actor's icon, in icon grid units. A slice's length determines its shape: `[x, y, radius]`
+/// is a circle (filled if the radius is at most 2), `[left, top, right, bottom, radius]` is a rounded rectangle, and anything
+/// else is the `x, y` pairs of a polyline.
 #[rustfmt::skip]
 fn symbol_stroke_coordinates(symbol: ActorIcon) -> &'static [&'static [u8]] {
     match symbol {

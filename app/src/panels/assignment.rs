@@ -57,7 +57,7 @@ pub struct AssignmentForm {
 }
 
 impl AssignmentForm {
-    /// Shows the form.
+    /// Shows the form in which a teacher creates an assignment from the open run.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.label(theme::muted_text(
             ui,

@@ -9,7 +9,7 @@ use crate::state::State;
 use crate::theme;
 use crate::widgets::{self, Button};
 
-/// Shows the row.
+/// Shows the row above the canvas: a chip for each active fault, the branch menu and the Undo button.
 pub fn show_status_chip_row(
     ui: &mut Ui,
     state: &State,

@@ -26,7 +26,7 @@ impl ClientRequestForm {
         self.wants_focus = true;
     }
 
-    /// Shows the panel.
+    /// Shows the "Send a request" form, in which the learner picks a client and an operation to send.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let Self { client_index, operation_type_index, arguments, error, wants_focus } = self;
         ui.label(theme::title_text("Send a request"));

@@ -19,7 +19,8 @@ use lines::ExecutedLineHighlights;
 use log::LogPane;
 use typeahead::DeferredKeyBuffer;
 
-/// In a panel shorter than this many points, the title row is left out and its controls move into the menu.
+/// The minimum height of the program panel, in points, at which it has a title row. In a shorter panel, the row's controls move
+/// into the program menu.
 const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
 /// The fraction of this panel's height that the log takes when it is open inside the panel.
 const LOG_HEIGHT_FRACTION: f32 = 0.4;
@@ -28,7 +29,8 @@ const LOG_HEIGHT_FRACTION: f32 = 0.4;
 struct EditorBuffer {
     /// The program that the nodes were running when this text was loaded.
     base_program_text: String,
-    /// The lesson step or assignment that the text belongs to.
+    /// The key under which the text is saved as a draft. It identifies the open lesson step or assignment, and is `None` if
+    /// neither is open.
     draft_storage_key: Option<String>,
     text: String,
     syntax_error: Option<ProgramError>,
@@ -54,7 +56,8 @@ pub struct ProgramPanel {
     is_log_open: bool,
     /// The line to scroll to in the next frame.
     line_to_scroll_to: Option<u32>,
-    /// The line at which a node has stopped. The editor scrolls to it once.
+    /// The source line of the program error that has stopped a node, if any. The editor scrolls to the line only when this value
+    /// changes.
     line_where_node_stopped: Option<u32>,
     deferred_keys: DeferredKeyBuffer,
 }
@@ -80,7 +83,7 @@ impl ProgramPanel {
         self.deferred_keys.delay_keys_typed_after_click(context);
     }
 
-    /// Shows the panel in a phone's sheet, with a button that opens the log below the editor.
+    /// Shows the program panel in the phone layout: the editor and, if the user has opened it, the log below.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let share = if self.is_log_open { 1.0 - LOG_HEIGHT_FRACTION } else { 1.0 };
         let (editor, log) = ui.available_rect_before_wrap().split_top_bottom_at_fraction(share);
@@ -100,7 +103,8 @@ impl ProgramPanel {
         }
     }
 
-    /// Shows the editor with its buttons. `is_in_sheet` says that the panel has no log pane below it and cannot be hidden.
+    /// Shows the program editor and its buttons. `is_in_sheet` is true in the phone layout, where the panel gets a button that
+    /// opens the log and has no button to hide it.
     pub(crate) fn show_editor(
         &mut self,
         ui: &mut Ui,
@@ -223,14 +227,14 @@ impl ProgramPanel {
         }
     }
 
-    /// Shows the program's text and, below it, the status line: an error, the event whose lines are highlighted, or a
-    /// reminder.
+    /// Shows the program editor with a status line below it. The status line shows the current error, or else where and when the
+    /// highlighted lines ran, or else a usage hint if `show_hint` is set.
     fn show_editor_and_status_line(
         &mut self,
         ui: &mut Ui,
         state: &State,
         buffer: &mut EditorBuffer,
-        has_reminder: bool,
+        show_hint: bool,
     ) {
         let is_running = !buffer.is_modified();
         let stopped = state.program_error().filter(|_| is_running);
@@ -242,7 +246,7 @@ impl ProgramPanel {
         let status = match (&error, self.executed_lines.caption()) {
             (Some(error), _) => error.text.clone(),
             (None, Some(caption)) => caption.to_owned(),
-            (None, None) if has_reminder => editor_status_text(state, is_running),
+            (None, None) if show_hint => editor_status_text(state, is_running),
             (None, None) => String::new(),
         };
         let (size, colour) = match error {
@@ -253,7 +257,7 @@ impl ProgramPanel {
         let status =
             ui.painter().layout(status, theme::text_font(size, FontWeight::Regular), colour, whole.width());
         // Room for two lines keeps the editor's height steady while the learner steps through events.
-        let lines = status.size().y.max(if has_reminder { 32.0 } else { 0.0 });
+        let lines = status.size().y.max(if show_hint { 32.0 } else { 0.0 });
         let heading = if error.is_some() { theme::control_height(ui) + spacing::TIGHT_GAP } else { 0.0 };
         let height = (heading + lines + spacing::STANDARD_GAP).min(whole.height() * 0.45).max(0.0);
         let (text, foot) = whole.split_top_bottom_at_y(whole.bottom() - height);

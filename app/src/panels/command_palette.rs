@@ -16,7 +16,8 @@ pub struct CommandSearch {
     query: String,
     /// The index of the highlighted result, which Enter activates.
     highlighted_index: usize,
-    /// Whether the field should take the focus. Until it has, typed text is read directly from the input.
+    /// Whether the search field should request the keyboard focus. Until it has the focus, typed text is read directly from
+    /// egui's input events.
     wants_focus: bool,
     /// Whether Enter was pressed and has yet to be applied to the results.
     has_unhandled_enter_press: bool,
@@ -33,7 +34,7 @@ pub struct CommandSearch {
 const MAX_DESCRIPTION_LINES: usize = 2;
 
 impl CommandSearch {
-    /// Focuses the field and passes it the input that was already typed.
+    /// Focuses the search field and applies `typed_events`, the key presses and text that arrived before the field had the focus.
     pub fn focus_and_type(&mut self, typed_events: &[Event]) {
         self.wants_focus = true;
         self.apply_typed_events(typed_events);
@@ -179,7 +180,7 @@ pub struct CommandPalette {
 }
 
 impl CommandPalette {
-    /// Opens the palette and passes it the input that was already typed.
+    /// Opens the command palette and applies `typed_events`, the key presses and text that arrived before it opened.
     pub fn open(&mut self, typed_events: &[Event]) {
         *self = Self { is_open: true, ..Self::default() };
         self.search_field.focus_and_type(typed_events);

@@ -15,12 +15,13 @@ use crate::widgets::{self, Button};
 /// The state of the command list.
 #[derive(Default)]
 pub struct CommandListPanel {
-    /// The line being edited: its index (the list's length for a new command), its text and any error.
+    /// The row that is being edited, as `(command index, typed text, error message)`. For a new command, the index is the length
+    /// of the list.
     line_being_edited: Option<(usize, String, Option<String>)>,
 }
 
 impl CommandListPanel {
-    /// Shows the list.
+    /// Shows the editable list of the run's timed commands.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.label(theme::title_text("Commands"));
         ui.label(theme::secondary_text(ui, "The faults and requests in this run, in chronological order."));
@@ -163,12 +164,12 @@ impl CommandListPanel {
     }
 }
 
-/// A command as its line of the list, with aliases: `1.5s partition n1 | n2 n3`.
+/// Formats a timed command as the command list shows it, using user-facing names: `1.5s partition n1 | n2 n3`.
 fn format_command_line(names: DisplayNames, timed: &TimedCommand) -> String {
     format!("{} {}", timed.at, names.format_with_aliases(&timed.command))
 }
 
-/// Parses a line and checks that the lab supports the command.
+/// Parses a timed command, such as `1.5s partition n1 | n2 n3`, and checks that it is valid for the open run.
 fn parse_command_line(state: &State, text: &str) -> Result<TimedCommand, String> {
     let mut timed = run::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
     state.lab().names().resolve_aliases(&mut timed.command);
@@ -186,7 +187,8 @@ fn edit_and_sort_commands(
     list
 }
 
-/// Returns the commands with two neighbours swapped. Each takes over the other's time.
+/// Returns a copy of `commands` in which the neighbours at indices `first` and `second` have swapped positions and scheduled
+/// times.
 fn with_commands_swapped(commands: &[TimedCommand], first: usize, second: usize) -> Vec<TimedCommand> {
     let mut list = commands.to_vec();
     let (early, late) = (list[first].at, list[second].at);

@@ -24,7 +24,7 @@ pub struct ComparisonPanel {
 }
 
 impl ComparisonPanel {
-    /// Shows the panel.
+    /// Shows the "Side by side" panel, which chooses a second run and compares it with the open one.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.label(theme::title_text("Side by side"));
         ui.label(theme::secondary_text(
@@ -95,7 +95,8 @@ impl ComparisonPanel {
     }
 }
 
-/// Returns the `name=value` assignment that toggles a pothole.
+/// Returns the `name=value` setting that toggles a pothole (a planted bug). `pothole_setting` is the setting that enables it; if
+/// the open run already has that value, the result restores the default instead.
 fn assignment_that_toggles_pothole(state: &State, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
     let parameters = &state.playback.run().parameters;

@@ -24,21 +24,23 @@ use crate::within::Within;
 
 /// The maximum width of the page, in points.
 pub const MAX_PAGE_WIDTH: f32 = 1_180.0;
-/// On a narrower page, the models are shown as a list.
+/// The minimum page width, in points, at which the consistency models are shown as a diagram instead of a list.
 const MIN_MAP_WIDTH: f32 = 620.0;
-/// On a narrower page, the explanation goes below the map.
+/// The minimum page width, in points, at which the selected model's explanation goes beside the diagram instead of below it.
 const MIN_TWO_COLUMN_WIDTH: f32 = 900.0;
-/// The width of the explanation when it is beside the map.
+/// The width, in points, of the pane that explains the selected consistency model when that pane is beside the diagram.
 const EXPLANATION_PANE_WIDTH: f32 = 300.0;
-/// The size of a model's box on the map.
+/// The height of a consistency model's box in the diagram, in points.
 const MODEL_BOX_HEIGHT: f32 = 36.0;
+/// The maximum width of a consistency model's box in the diagram, in points.
 const MAX_MODEL_BOX_WIDTH: f32 = 140.0;
-/// The vertical distance between layers of the map.
+/// The vertical distance between rows of the consistency model diagram, in points.
 const MAP_LAYER_SPACING: f32 = 60.0;
-/// The height of the timeline that shows a proof.
+/// The height, in points, of the timeline that shows a counterexample to a consistency model.
 const PROOF_TIMELINE_HEIGHT: f32 = 210.0;
 
-/// The state of the page: the proof's timeline and the cached map layout.
+/// The UI state of the consistency models page: the timeline that shows a counterexample, and the cached layout of the model
+/// diagram.
 #[derive(Default)]
 pub struct ConsistencyModelsPage {
     counterexample_timeline: Timeline,
@@ -46,7 +48,7 @@ pub struct ConsistencyModelsPage {
 }
 
 impl ConsistencyModelsPage {
-    /// Shows the page.
+    /// Shows the page of consistency models, marking which of them the open run or imported history satisfies.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let Some(map) = state.model_status_map() else {
             ui.label(theme::muted_text(
@@ -116,7 +118,8 @@ impl ConsistencyModelsPage {
         }
     }
 
-    /// Shows the proof on a timeline of the run or imported history. Clicking it closes the page and jumps to that moment.
+    /// Shows the counterexample's operations on a timeline of the run or imported history. Clicking the timeline closes the page
+    /// and jumps to that moment.
     fn show_counterexample_timeline(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let proof = state.selected_model_counterexample();
         if proof.is_empty() {
@@ -167,19 +170,22 @@ impl ConsistencyModelsPage {
     }
 }
 
-/// The time at which the proof's last operation completed, which is when the violation occurred.
+/// Returns the time of a violation, which is when the last of its counterexample's operations completed, or `None` if none of
+/// them did.
 fn violation_time(story: &sim::TimelineData, proof: &[OperationId]) -> Option<Time> {
     let of = |id: &OperationId| story.operations.get(usize::try_from(id.0).ok()?);
     proof.iter().filter_map(of).filter_map(|operation| operation.completed).max()
 }
 
-/// The models in a scope, plus strict serializability, which is at the top of both scopes.
+/// Returns the consistency models for one kind of history (transactions or single-object operations). Strict serializability is
+/// always included, because it is the strongest model for both kinds.
 fn models_in_scope(scope: ModelHistoryKind) -> ModelSet {
     let shown = |model: &Model| model.history_kind() == scope || *model == Model::StrictSerializable;
     Model::ALL.into_iter().filter(shown).collect()
 }
 
-/// The smallest horizontal distance between models or line bends in the layer at `y`, as a fraction of the map's width.
+/// Returns the smallest horizontal distance between neighbours in row `y` of the consistency model diagram, as a fraction of the
+/// diagram's width. Both model boxes and the bends of connecting lines count.
 fn min_spacing_in_layer(layout: &ModelHierarchyDiagram, y: u32) -> f32 {
     let mut places: Vec<u32> =
         layout.models.iter().filter(|placed| placed.y == y).map(|placed| placed.x).collect();
@@ -317,7 +323,8 @@ fn paint_availability_disc(
     painter.circle_stroke(centre, AVAILABILITY_DISC_RADIUS, Stroke::new(spacing::HAIRLINE_WIDTH, colour));
 }
 
-/// Paints a line from each model to those it implies, highlighting the lines above and below the selected model.
+/// Paints a line from each consistency model to the models that it implies, highlighting the chains of implication that lead to
+/// or from `selected`. `to_screen` converts layout coordinates to screen positions.
 fn paint_implication_lines(
     ui: &Ui,
     layout: &ModelHierarchyDiagram,
@@ -395,7 +402,7 @@ fn show_model_box(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect, is
     response.on_hover_text(node.reason.as_str()).clicked()
 }
 
-/// Shows the models as a list, for screens too narrow for the map.
+/// Shows the consistency models as a list, for screens that are too narrow for the diagram.
 fn show_model_list(
     ui: &mut Ui,
     map: &ModelStatusMap,
@@ -464,7 +471,7 @@ fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&Consiste
     }
 }
 
-/// Shows a proof as text: the anomaly, the operations involved and why they violate the model.
+/// Shows a counterexample to a consistency model as text: the anomaly, the operations involved and why they violate the model.
 pub fn show_counterexample_text(ui: &mut Ui, evidence: &check::check::Counterexample) {
     /// The maximum number of operations listed as text. Any further ones appear only on the timeline.
     const MAX_OPERATIONS_LISTED_AS_TEXT: usize = 12;

@@ -15,13 +15,15 @@ use crate::within::Within;
 
 /// The height of the chart, in points.
 const CHART_HEIGHT: f32 = 120.0;
-/// The margins for the axis labels: percentages on the left, and time below.
+/// The space left of the chart for the percentage labels, in points.
 const LEFT_MARGIN: f32 = 34.0;
+/// The space below the chart for the time labels, in points.
 const BOTTOM_MARGIN: f32 = 16.0;
-/// The horizontal distance within which the pointer selects a data point.
+/// The maximum horizontal distance, in points, at which the pointer counts as hovering over a data point of the chart.
 const HOVER_HIT_DISTANCE: f32 = 14.0;
 
-/// Shows the results so far, or the button that starts the replays.
+/// Shows the "Point of no return" analysis, which replays a failing run from many points to find when the failure became
+/// inevitable. Until it has been started, shows only the button that starts it.
 pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(futures) = state.failure_forecast() else {
         let tip = "Finds when the failure became inevitable by replaying the run from many points, with the same faults \
@@ -64,7 +66,7 @@ pub fn show_point_of_no_return(ui: &mut Ui, state: &State, actions: &mut Vec<UiA
     });
 }
 
-/// Formats the number of failed replays out of those tried, with a confidence interval.
+/// Formats how many replays failed out of those tried, with a confidence interval for the failure rate in per cent.
 fn format_failure_count(point: &FailureProbabilityEstimate) -> String {
     let (low, high) = point.confidence_interval();
     format!("{} of {} ({:.0}–{})", point.broken, point.tried, low * 100.0, format_percent(high))
@@ -74,7 +76,8 @@ fn format_percent(fraction: f64) -> String {
     format!("{:.0} %", fraction * 100.0)
 }
 
-/// Explains the chart. If one event was decisive, offers replays from just before and just after it.
+/// Shows a sentence that says when, if at all, the failure became inevitable. If one event was decisive, also offers replays from
+/// just before and just after it.
 fn show_forecast_conclusion(
     ui: &mut Ui,
     analysis: &ForkedFuturesEstimator,

@@ -33,7 +33,7 @@ pub struct FiguresPage {
 }
 
 impl FiguresPage {
-    /// Shows the page.
+    /// Shows the figures page, which compares the lab's simulated results with reference values or plots a custom figure.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         self.label_cache.begin_frame(ui.ctx());
         let lab = state.lab();
@@ -228,7 +228,8 @@ fn chosen_figure(state: &State, choice: FigureChoice) -> Option<&'static Figure>
     }
 }
 
-/// Returns the provenance of each of a figure's reference curves.
+/// Returns the name of each reference curve in `figure` with the source of its numbers: published, derived from a formula, or
+/// measured by this project. Curves with no declared source are omitted.
 pub fn reference_curve_provenance(lab: &dyn Lab, figure: &Figure) -> Vec<(&'static str, CurveDataSource)> {
     figure
         .published
@@ -237,7 +238,7 @@ pub fn reference_curve_provenance(lab: &dyn Lab, figure: &Figure) -> Vec<(&'stat
         .collect()
 }
 
-/// Returns the chart of a figure's reference curves and our results.
+/// Builds a chart that plots the simulation's results, `simulated_curves`, alongside the reference curves of `figure`.
 pub fn figure_chart<'a>(
     figure: &'a Figure,
     simulated_curves: &'a [run::figure::SimulatedCurve],
@@ -299,7 +300,8 @@ fn show_figure_selector(ui: &mut Ui, state: &State, choice: FigureChoice, action
     });
 }
 
-/// Shows the buttons that compute the figure, or a progress bar while it is being computed.
+/// Shows a button that computes the figure for each number of runs in `run_counts`, or a single button if the list is empty.
+/// `label` starts the first button's text. During the computation, shows a progress bar and a Cancel button instead.
 fn show_compute_buttons(
     ui: &mut Ui,
     run_counts: &[u64],
@@ -345,7 +347,7 @@ fn show_compute_buttons(
     });
 }
 
-/// Shows the form for a custom sweep.
+/// Shows the form that defines a custom figure, which plots a measure over many runs of the open scenario.
 fn show_sweep_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, actions: &mut Vec<UiAction>) {
     let mut filled = form.clone();
     ui.horizontal_wrapped(|ui| {

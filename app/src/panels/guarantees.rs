@@ -31,7 +31,7 @@ pub(super) struct GuaranteeRow {
     id: &'static str,
     description: GuaranteeDescription,
     applicability: GuaranteeApplicability,
-    /// `None` while the check is undecided.
+    /// Whether the guarantee holds, or `None` while the check is undecided.
     is_satisfied: Option<bool>,
     violation: Option<GuaranteeViolation>,
     /// Why the guarantee does not apply. Empty if it does.
@@ -125,7 +125,7 @@ impl GuaranteeRow {
         Some(format!("{} at {violated_at}. {}", self.description.violation_name, clause_to_sentence(text)))
     }
 
-    /// The definition, the violation and the reason why the guarantee does not apply, one per line.
+    /// Returns the guarantee's definition, how it was violated and why it does not apply, one per line. Empty lines are omitted.
     pub(super) fn details_text(&self) -> String {
         let violation = self.violation_text().unwrap_or_default();
         let lines = [self.description.definition, &violation, &self.why_not_guaranteed];
@@ -133,7 +133,8 @@ impl GuaranteeRow {
     }
 }
 
-/// Every guarantee of a run, violated ones first. A claim and an invariant that check the same guarantee share one row.
+/// Returns a row for each guarantee of a run, grouped by whether it applies, with violated ones first in each group. A guarantee
+/// that is checked both as one of the lab's claims and as an invariant gets a single row.
 pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
     let promises = playback.guarantee_statuses();
     let claimed = promises.iter().map(|status| {
@@ -178,7 +179,7 @@ pub(super) struct GuaranteeCounts {
     pub total_count: usize,
     pub satisfied_count: usize,
     pub violated_count: usize,
-    /// The earliest event that violated one of them.
+    /// The earliest event that violated any of the counted guarantees.
     pub first_violation: Option<EventId>,
 }
 
@@ -194,7 +195,7 @@ impl GuaranteeCounts {
     }
 }
 
-/// Shows the whole list.
+/// Shows the "Guarantees" list, with the status of each guarantee of the run at the playback position.
 pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
     let rows = guarantee_rows(playback);
     let GuaranteeCounts { total_count, satisfied_count, .. } = GuaranteeCounts::from_rows(&rows);
@@ -293,7 +294,8 @@ pub(super) fn describe_broken_guarantees(lab: &dyn Lab, pothole: &Pothole) -> St
     }
 }
 
-/// Turns a monitor's clause into a sentence with a capital letter, rounded numbers and a full stop.
+/// Turns a sentence fragment, such as the description of a violation, into a sentence. Capitalises it, shortens its numbers to
+/// three decimals and adds a full stop.
 pub(super) fn clause_to_sentence(clause: &str) -> String {
     let stop = if clause.is_empty() || clause.ends_with(['.', '?', '!']) { "" } else { "." };
     format!("{}{stop}", capitalized(&truncate_numbers_to_three_decimals(clause)))

@@ -50,7 +50,8 @@ pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationReco
     ))
 }
 
-/// Formats the summary. `violations` is the number of violations that were printed before it.
+/// Formats the summary that ends a sweep: the verdict, the coverage goals and the measures over all seeds. `is_complete` says
+/// whether every seed was run, and `wall_ms` is the elapsed real time in milliseconds.
 pub(super) fn format_summary(
     lab: &dyn Lab,
     summary: &SweepSummary,

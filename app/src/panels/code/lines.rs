@@ -17,8 +17,9 @@ pub(super) struct ExecutedLineHighlights {
 }
 
 impl ExecutedLineHighlights {
-    /// Follows the selection. If the event has changed, returns the first line that ran, for the editor to scroll to.
-    /// `shows_running_program` says whether the editor shows the running program; line numbers mean nothing in any other text.
+    /// Updates the highlighted lines to those that ran in the selected event. If the event has changed, returns the first such
+    /// line for the editor to scroll to. Nothing is highlighted unless `shows_running_program` is true, because the line numbers
+    /// would not match edited text.
     pub fn highlight_lines_of_selected_event(
         &mut self,
         state: &State,
@@ -43,7 +44,8 @@ impl ExecutedLineHighlights {
         self.line_numbers.first().copied().filter(|_| reveals)
     }
 
-    /// Keeps the next change of event from scrolling the editor.
+    /// Prevents the editor from scrolling to the highlighted lines on their next update, so that it can show another line
+    /// instead.
     pub fn skip_next_auto_scroll(&mut self) {
         self.skips_next_auto_scroll = true;
     }
@@ -52,13 +54,14 @@ impl ExecutedLineHighlights {
         &self.line_numbers
     }
 
-    /// A sentence that says where and when the lines ran, if any did.
+    /// Returns a sentence that says on which node and at what time the highlighted lines ran, or `None` if no lines are
+    /// highlighted.
     pub fn caption(&self) -> Option<&str> {
         self.caption.as_deref()
     }
 }
 
-/// The event that has just happened, if the run is paused at exactly its time.
+/// Returns the most recent event if playback is paused at exactly that event's time, and `None` otherwise.
 fn event_at_paused_playhead(state: &State) -> Option<EventId> {
     let playback = &state.playback;
     let latest = playback.shown_event_count().0.checked_sub(1).filter(|_| !state.pace.is_playing())?;

@@ -13,23 +13,25 @@ use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets;
 
-/// The maximum number of facts that one frame examines for log entries.
+/// The maximum number of trace facts that are searched for log entries in one UI frame, so that a long run does not stall the UI.
 const MAX_FACTS_SCANNED_PER_FRAME: usize = 20_000;
-/// The height of a row, unless controls are sized for touch.
+/// The height of a log row, in points. Touch mode uses the height of a touch control instead.
 const ROW_HEIGHT: f32 = 20.0;
 
 /// The state of the log pane.
 #[derive(Default)]
 pub(crate) struct LogPane {
-    /// The trace's revision ([`Playback::trace_version`]) when the index was started.
+    /// The value of [`Playback::trace_version`] for which the log entries were indexed. If it changes, indexing starts again.
     trace_version: u64,
-    /// How many facts have been examined.
+    /// The number of facts, from the start of the trace, that have already been searched for log entries.
     scanned_fact_count: usize,
-    /// The positions of the log's entries among the trace's facts.
+    /// For each log entry, its index in the trace's list of facts.
     fact_index_per_log_entry: Vec<usize>,
-    /// The number of entries up to the playback position, and the pane's height, when the pane last scrolled to that position.
+    /// The number of log entries up to the playback position and the pane's height, as of the previous frame. The log scrolls to
+    /// the playback position only when one of them changes.
     auto_scroll_cache_key: Option<(usize, f32)>,
-    /// An entry was clicked, so the list should stay where it is while the playback position moves there.
+    /// Whether automatic scrolling is suspended because the user clicked an entry. It keeps the log still while playback moves to
+    /// that entry.
     skip_autoscroll_after_click: bool,
 }
 
@@ -63,7 +65,8 @@ impl LogEntry {
 }
 
 impl LogPane {
-    /// Indexes some more of the trace. Returns whether the index is complete.
+    /// Searches the next batch of the trace's facts for log entries and records their indices. Returns true once the whole trace
+    /// has been searched.
     fn index_facts_and_check_done(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
         if self.trace_version != playback.trace_version() || self.scanned_fact_count > facts.len() {
@@ -78,7 +81,8 @@ impl LogPane {
         end == facts.len()
     }
 
-    /// Shows the log, scrolled to the playback position. Later entries are pale. Returns the line of an entry that was clicked.
+    /// Shows the program's log, scrolled to the playback position, with later entries dimmed. If the user clicks an entry,
+    /// returns the number of the source line that logged it.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> Option<u32> {
         let playback = &state.playback;
         if !self.index_facts_and_check_done(playback) {
@@ -130,8 +134,8 @@ impl LogPane {
     }
 }
 
-/// Shows one log entry with its time, node, text and source line. `relative_to_playhead` compares the entry with the latest one at the
-/// playback position.
+/// Shows one log entry with its time, node, text and source line. `relative_to_playhead` is `Equal` for the most recent entry at
+/// the playback position, `Less` for earlier entries and `Greater` for later ones.
 fn show_entry_row(
     ui: &mut Ui,
     entry: &LogEntry,

@@ -15,7 +15,8 @@ use crate::widgets;
 const REFERENCE_MARKDOWN: DownloadableText = text_file!("RHAI.md");
 /// The languages that a table can compare with Rhai, in the order of its columns.
 const LANGUAGES_COMPARED_WITH_RHAI: [&str; 2] = ["Python", "JavaScript"];
-/// The minimum page width for showing both compared languages. A narrower page shows one at a time.
+/// The minimum page width, in points, at which the reference compares Rhai with both other languages side by side. A narrower
+/// page shows one at a time.
 const MIN_WIDTH_FOR_BOTH_LANGUAGES: f32 = 680.0;
 const MAX_PAGE_WIDTH: f32 = 900.0;
 

@@ -37,7 +37,7 @@ const SUGGESTED_QUERIES: &[&str] =
     &["failover", "split brain", "vector clocks", "retry storm", "Kafka", "Redis", "Paxos"];
 /// The maximum width of the page, in points.
 const MAX_PAGE_WIDTH: f32 = 1_080.0;
-/// The minimum page width at which the "Continue" card goes beside the search field.
+/// The minimum width of the home page, in points, at which the "Continue" card is placed beside the search field.
 const MIN_TWO_COLUMN_WIDTH: f32 = 860.0;
 /// The maximum number of lines of description on a failure's card.
 const MAX_DESCRIPTION_LINES: usize = 5;
@@ -51,7 +51,8 @@ pub struct HomePage {
 }
 
 impl HomePage {
-    /// Focuses the search field and passes it the input that was already typed.
+    /// Focuses the home page's search field and applies `typed_events`, the key presses and text that arrived before it had the
+    /// focus.
     pub fn focus_search(&mut self, typed_events: &[Event]) {
         self.search_field.focus_and_type(typed_events);
     }
@@ -63,7 +64,7 @@ impl HomePage {
         }
     }
 
-    /// Shows the page, and scrolls to the section `section` when it changes.
+    /// Shows the home page, and scrolls to `section` if it differs from the section that was last scrolled to.
     pub fn show(
         &mut self,
         ui: &mut Ui,
@@ -263,7 +264,8 @@ impl HomePage {
         });
     }
 
-    /// Shows the lesson paths with the learner's progress. Returns the section's top y coordinate.
+    /// Shows the home page's lessons, grouped by learning path and marked with the learner's progress. Returns the section's top
+    /// y coordinate.
     fn show_lessons_section(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> f32 {
         if !downloads::are_downloaded_texts_ready() {
             let top = show_section_heading(ui, "Lessons", "");
@@ -383,7 +385,9 @@ fn show_section_heading(ui: &mut Ui, name: &str, note: &str) -> f32 {
     top
 }
 
-/// Shows named groups of tiles. If `connects_tiles` is set, lines connect consecutive tiles in a group.
+/// Lays out groups of tiles in a grid. `groups` gives each group's heading and number of tiles, and `show_tile` draws one tile,
+/// given its rectangle, its group's index and its index within the group. If `connects_tiles` is set, lines connect consecutive
+/// tiles in a group.
 fn show_tile_groups(
     ui: &mut Ui,
     groups: &[(&str, usize)],
@@ -529,7 +533,8 @@ fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, action
     }
 }
 
-/// Shows links to the field guide and the other pages.
+/// Shows the home page's "More" section, which links to the failures that the user has caused, the consistency models, the
+/// figures and the welcome screen.
 fn show_other_page_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let notes = state.saved.field_guide.len();
     show_section_heading(ui, "More", "");
