@@ -9,7 +9,8 @@ use crate::state::State;
 
 pub use crate::shell::SCREENSHOT_SETTLE_FRAMES;
 
-/// The default time for a screenshot of the welcome screen, when the write of milk is in flight to the followers.
+/// The default simulated time for a screenshot of the welcome screen. At this time the demo's write of "milk" is on its way to
+/// the followers.
 pub const WELCOME_SCREENSHOT_TIME: Time = Time::millis(520);
 
 /// Renders the window for `state`, with playback paused.

@@ -9,7 +9,7 @@ use crate::persistence::{Here, Place};
 use crate::state::deferred;
 use crate::state::saved_state::{STATE_STORAGE_KEY, SavedState};
 
-/// The result of a request.
+/// The result of a request to the server that hosts the web app: a file download or an assignment submission.
 pub enum ServerResponse {
     /// A downloaded file, or the reason the download failed.
     File { name: String, bytes: Result<Vec<u8>, String> },
@@ -31,8 +31,8 @@ fn push_fetch_result(context: &Context, result: ServerResponse) {
     context.request_repaint();
 }
 
-/// Whether the window must wait for [`crate::reading`] before it starts, because the link or the saved state opens a lesson
-/// whose text is missing. A window that started without the text would forget the learner's place in the lesson.
+/// Whether the app must wait for the texts in [`crate::reading`] before it starts, because `link` or the saved state opens a
+/// lesson that has not been downloaded. Starting without the text would lose the learner's place in the lesson.
 pub fn must_await_lesson_download(link: &str) -> bool {
     let saved = Here::default()
         .read(STATE_STORAGE_KEY)
@@ -80,7 +80,7 @@ mod inner {
         let (context, name) = (context.clone(), name.to_owned());
         spawn_local(async move {
             let address = String::from(js_sys::encode_uri_component(&name));
-            let bytes = match ask(&address, None).await {
+            let bytes = match send_request(&address, None).await {
                 Ok((true, bytes)) => Ok(bytes),
                 Ok((false, _)) => Err("the file was not found on the server".to_owned()),
                 Err(_) => Err("the server is not responding".to_owned()),
@@ -94,7 +94,7 @@ mod inner {
         let context = context.clone();
         let body = serde_json::json!({ "name": name, "link": link }).to_string();
         spawn_local(async move {
-            let said = match ask("hand-in", Some(body)).await {
+            let said = match send_request("hand-in", Some(body)).await {
                 Ok((_, said)) => String::from_utf8_lossy(&said).into_owned(),
                 Err(_) => {
                     "Your submission was not sent, because your teacher's server is not responding. Try again, or \
@@ -107,7 +107,7 @@ mod inner {
     }
 
     /// Sends a GET, or a POST if there is a body. Returns whether the status is 2xx, and the response body.
-    async fn ask(address: &str, body: Option<String>) -> Result<(bool, Vec<u8>), JsValue> {
+    async fn send_request(address: &str, body: Option<String>) -> Result<(bool, Vec<u8>), JsValue> {
         let window = web_sys::window().ok_or(JsValue::NULL)?;
         let asked = match body {
             Some(body) => {

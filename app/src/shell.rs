@@ -60,7 +60,7 @@ pub enum WidthClass {
     Wide,
 }
 
-/// The size of one em, in points.
+/// The size of one em, in points. Layout breakpoints are measured in ems.
 const POINTS_PER_EM: f32 = 12.5;
 
 /// Whether the window is too short to stack panels, like a phone in landscape. Panels then go side by side.
@@ -138,17 +138,20 @@ pub struct App {
     file_watcher: Option<FileWatcher>,
 }
 
-/// The longest press that counts as a click, in seconds, before allowing for slow frames. This is egui's default.
+/// The longest press that counts as a click, in seconds. This is egui's default, to which the app adds two frame times to allow
+/// for slow frames.
 const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
-/// How far a tab's scroll bar extends into the margin.
+/// How far the scroll bar of a side panel's tab extends into the right margin, in points.
 const SCROLL_BAR_OVERHANG: f32 = 9.0;
-/// The heights of a phone's top bar and bottom bar.
+/// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
+/// The height of the playback bar at the bottom of the phone layout, in points.
 const PHONE_BOTTOM_BAR_HEIGHT: f32 = 60.0;
-/// Below this height, the middle of the window cannot show all its parts.
+/// The height, in points, below which a layout is too cramped to show everything. While the learner answers a prediction
+/// question, it then hides the panes or tabs that the question does not need.
 const MIN_FULL_LAYOUT_HEIGHT: f32 = 420.0;
 
-/// The height of the row of chips above the canvas, including its margins.
+/// The height, in points, of the row above the cluster diagram that shows a chip for each active fault. It includes the margins.
 fn chip_row_height(ui: &Ui) -> f32 {
     theme::control_height(ui) + 16.0
 }
@@ -234,7 +237,7 @@ impl App {
         self.panel_states.below_canvas_pane.timeline()
     }
 
-    /// The lab's picture as it was painted last, for tests.
+    /// The state of the Overview tab, which shows the lab's diagram, as of the last frame. For tests.
     pub fn last_painted_overview_tab(&self) -> &crate::whiteboard::OverviewTab {
         self.panel_states.below_canvas_pane.overview_tab()
     }
@@ -249,7 +252,7 @@ impl App {
         self.state.playback.shareable_link()
     }
 
-    /// The run, the moment, the selection and the verdicts, as JSON.
+    /// Returns the open run, its playback position, the selection and the verdicts as JSON.
     pub fn state_json(&self) -> String {
         self.state.state_json()
     }
@@ -327,7 +330,8 @@ impl App {
         }
     }
 
-    /// Focuses the home page's search field, or opens the palette elsewhere, and passes on the input that was already typed.
+    /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
+    /// was typed right after the shortcut, and is passed on.
     fn focus_search_or_palette(&mut self, typed_events: &[egui::Event]) {
         if self.state.home.is_some() && self.state.page.is_none() {
             self.panel_states.home_page.focus_search(typed_events);
@@ -678,7 +682,8 @@ impl App {
         }
     }
 
-    /// Shows the canvas, with the chips above it and the narration below it. Both shrink or disappear when height is scarce.
+    /// Shows the cluster diagram, with the row of status chips above it and the narration line below it. Those two shrink or
+    /// disappear if `rect` is short.
     fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
@@ -732,9 +737,10 @@ impl App {
 
 /// The height of the narration line below the cluster.
 const NARRATION_HEIGHT: f32 = 24.0;
-/// A cluster diagram shorter than this has no narration line, and reserves no space for chips while there are none.
+/// The minimum height of the cluster diagram, in points, at which the narration line is shown below it. A shorter diagram also
+/// reserves no space for an empty row of status chips.
 const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
-/// If the cluster diagram is shorter than this, the chips above it get narrower margins.
+/// The minimum height of the cluster diagram, in points, at which the row of status chips above it has its full margins.
 const MIN_HEIGHT_FOR_NORMAL_CHIPS: f32 = 300.0;
 
 impl App {
@@ -752,7 +758,7 @@ impl App {
         }
     }
 
-    /// In a browser, a panic ends the app and the page reports it.
+    /// Runs a frame. Panics cannot be caught in a browser, so there a panic ends the app and the web page reports it.
     #[cfg(target_arch = "wasm32")]
     fn run_frame_catching_panics(&mut self, ui: &mut Ui, frame: fn(&mut App, &mut Ui)) {
         frame(self, ui);
@@ -826,7 +832,8 @@ fn with_clipped_ui<R>(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl
     add_contents(&mut child)
 }
 
-/// Shows the cluster. `above` and `below` are the heights reserved for other elements.
+/// Shows the cluster diagram. `above` and `below` are the heights, in points, to keep clear at its top and bottom for the status
+/// chips and the narration line.
 fn canvas_ui(
     ui: &mut Ui,
     canvas: &mut Canvas,

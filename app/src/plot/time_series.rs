@@ -35,7 +35,7 @@ pub struct TimeSeriesInputs<'a> {
     pub playback: &'a Playback,
     /// The IDs of the charts to draw.
     pub chosen: &'a [String],
-    /// The IDs of all views that can be shown here.
+    /// The IDs of the tabs in the panel's header, which switch between the charts and the lab's other views.
     pub tabs: &'a [&'a str],
     /// The timeline's inputs, which determine the shared time axis.
     pub time: timeline::TimelineInputs<'a>,
@@ -54,24 +54,27 @@ pub struct TimeSeriesPanel {
     label_cache: LabelCache,
 }
 
-/// The number of events per frame that the background replay for measures may process.
+/// The approximate number of events per frame for the second simulation that computes the charts of metrics.
 const MAX_REPLAYED_EVENTS_PER_FRAME: u64 = 5_000;
-/// The minimum and maximum height of a chart.
+/// The minimum and maximum height of a chart, in points.
 const PLOT_HEIGHT_RANGE: [f32; 2] = [78.0, 150.0];
-/// The panel's preferred height covers at most this many charts.
+/// The panel asks for enough height to show at most this many charts. Any further charts may need scrolling.
 const MAX_PLOTS_WITHOUT_SCROLLING: usize = 2;
-/// The height of a chart's title and legend.
+/// The height of the row that holds a chart's title and legend, in points.
 const TITLE_HEIGHT: f32 = 22.0;
-/// The height of the time labels under the charts, used when the timeline's are not visible.
+/// The height of the time axis labels below the charts, in points. They are drawn only if the timeline's own labels are not
+/// visible.
 const TIME_LABEL_HEIGHT: f32 = 18.0;
-/// The target distance between ticks on the y-axis.
+/// The target distance between ticks on the y-axis, in points.
 const Y_TICK_SPACING: f32 = 26.0;
 /// An arrow key seeks by this fraction of the visible range.
 const ARROW_KEY_SEEK_FRACTION: f64 = 0.01;
 
-/// The labels of the two links at the right end of the header, and the margin after them.
+/// The label of the link in the panel's header that lets the user choose which charts to show.
 const CHOOSE_CHARTS_LABEL: &str = "Choose …";
+/// The label of the link in the panel's header that opens the figures page.
 const PARAMETER_SWEEP_LINK_LABEL: &str = "Sweep …";
+/// The margin to the right of the header's links, in points.
 const HEADER_RIGHT_MARGIN: f32 = 14.0;
 /// The placeholder text for a chart without curves.
 const NO_DATA_TEXT: &str = "No data yet";
@@ -85,12 +88,12 @@ pub fn preferred_height(plot_count: usize) -> f32 {
 struct LaidOutCurve {
     name: String,
     line_style: LineStyle,
-    /// The screen points up to the current moment. `future` has the rest.
+    /// The curve's screen positions up to the current playback time. Later ones are in `future_points`.
     points_up_to_playhead: Vec<Pos2>,
     future_points: Vec<Pos2>,
     /// The value at the current moment.
     current_value: Option<f64>,
-    /// The minimum and maximum of the values that may be shown.
+    /// The curve's minimum and maximum value, ignoring future values while those are hidden. `None` if it has no values.
     value_range: Option<(f64, f64)>,
 }
 
@@ -98,7 +101,7 @@ struct LaidOutCurve {
 struct PlotLayout {
     /// The whole chart, including its title.
     rect: Rect,
-    /// The plot area.
+    /// The part of the chart in which the curves are drawn, without the title and the axis labels.
     plot_area: Rect,
     y_scale: AxisScale,
     curves: Vec<LaidOutCurve>,
@@ -113,7 +116,7 @@ struct SharedPlotContext<'a> {
     palette: &'static Palette,
 }
 
-/// A curve's value at `seconds` seconds, which may be after its last recorded point.
+/// Returns a curve's value at the simulated time `seconds`, which may be later than its last recorded point.
 fn value_at(line: &PlotLine<'_>, seconds: f64) -> Option<f64> {
     match (line.tail, line.series.points().last()) {
         (Some((end, value)), Some(last)) if seconds > last.0 => {
@@ -358,7 +361,8 @@ impl TimeSeriesPanel {
         actions
     }
 
-    /// Resolves the chosen chart IDs. A chart of a fact appears only once such a fact has been recorded.
+    /// Looks up the chart for each ID in `inputs.chosen` and caches the result. A chart that plots a kind of trace fact is
+    /// missing until the run has recorded one.
     fn resolve_chosen_plot_ids(&mut self, inputs: &TimeSeriesInputs<'_>) {
         let lab = inputs.playback.lab();
         let known =
@@ -495,7 +499,8 @@ fn paint_title_and_legend(paint: &mut ChartPainter<'_>, plot: &Plot, layout: &Pl
     }
 }
 
-/// Paints the cursor at the current moment, in line with the timeline's playhead. It skips the titles.
+/// Paints a vertical line at the current playback time, aligned with the timeline's playhead. It crosses each plot area but not
+/// the chart titles.
 fn paint_time_cursor(
     paint: &mut ChartPainter<'_>,
     viewport: &SharedPlotContext<'_>,

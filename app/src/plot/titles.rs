@@ -9,7 +9,7 @@ use super::chart::{Chart, ProvenanceByCurve};
 
 /// The title of each curve of one figure.
 pub(crate) struct CurveTitles {
-    /// Each curve's name and title.
+    /// Pairs of a curve's stable name and its display title.
     curve_names_and_titles: Vec<(String, String)>,
 }
 
@@ -32,7 +32,8 @@ impl CurveTitles {
         self.curve_names_and_titles.iter().find(|(known, _)| known == name).map_or(name, |(_, title)| title)
     }
 
-    /// Replaces the curves' names with their titles, both in a chart and in the provenance of its reference curves.
+    /// Returns `chart` and `sources` with each curve's stable name replaced by its display title. `sources` says where each
+    /// reference curve's numbers come from.
     pub(crate) fn replace_curve_names_with_titles<'a>(
         &'a self,
         mut chart: Chart<'a>,

@@ -88,7 +88,8 @@ fn lerp_channels(from: RgbaChannels, to: RgbaChannels, fraction: f32) -> RgbaCha
     std::array::from_fn(|at| from[at] + (to[at] - from[at]) * fraction)
 }
 
-/// A triangle's vertex: its position in [`SUBPIXELS_PER_PIXEL`], its texture coordinates in texels, and its colour.
+/// A triangle's vertex: its position in subpixels (see [`SUBPIXELS_PER_PIXEL`]), its texture coordinates in texels, and its
+/// colour.
 #[derive(Clone, Copy)]
 pub(super) struct Vertex {
     x: i64,
@@ -113,13 +114,14 @@ impl Vertex {
     }
 }
 
-/// The edge function `x_coeff * x + y_coeff * y + rest`, which is positive inside the triangle. A pixel exactly on the edge
-/// is inside only if this is a top or left edge.
+/// The edge function `x_coeff * x + y_coeff * y + constant_term`, which is positive inside the triangle. A pixel exactly on the
+/// edge is inside only if this is a top or left edge.
 struct EdgeFunction {
     x_coeff: i64,
     y_coeff: i64,
     constant_term: i64,
-    /// The smallest value that counts as inside.
+    /// The smallest value of the edge function at which a pixel is inside the triangle: 0 for a top or left edge, and 1
+    /// otherwise.
     inside_triangle_threshold: i64,
 }
 
@@ -230,7 +232,7 @@ enum Shader<'a> {
     VaryingColour { colours: BarycentricInterpolator<4> },
     /// Constant colour and varying texel, as in glyphs and discs.
     Textured { texture: &'a Texture, texel_positions: BarycentricInterpolator<2>, tint: RgbaChannels },
-    /// Varying colour and texel.
+    /// The general case, in which both the colour and the texture coordinates vary across the triangle.
     VaryingColourAndTexel {
         texture: &'a Texture,
         texel_positions: BarycentricInterpolator<2>,

@@ -11,13 +11,14 @@ use crate::timeline;
 use crate::widgets;
 use crate::within::Within;
 
-/// The height that the lab's view keeps when the timeline needs space: its header and a few lines.
+/// The height, in points, that the lab's own view below the cluster diagram keeps when the timeline needs more space. It fits the
+/// header and a few lines.
 const MIN_LAB_VIEW_HEIGHT: f32 = 110.0;
-/// The fraction of the height that the lab's whiteboard gets.
+/// The minimum fraction of the centre column's height that the lab's overview diagram gets by default.
 const OVERVIEW_HEIGHT_FRACTION: f32 = 0.41;
-/// The largest fraction of the height that the timeline gets below the whiteboard.
+/// The largest fraction of the centre column's height that the timeline gets while the lab's overview diagram is shown.
 const MAX_TIMELINE_HEIGHT_FRACTION: f32 = 0.285;
-/// The minimum height to which dragging a divider can shrink a part.
+/// The minimum height, in points, to which dragging a divider can shrink a pane.
 const MIN_DRAGGED_PANE_HEIGHT: f32 = 100.0;
 
 impl App {
@@ -33,8 +34,8 @@ impl App {
             return self.side_by_side_ui(ui, area, actions);
         }
         let layout = self.state.saved.layout.clone();
-        let has_strip = !self.state.view_tab_ids().is_empty();
-        let (mut logs, mut time) = (layout.logs && has_strip, layout.time);
+        let has_lab_view = !self.state.view_tab_ids().is_empty();
+        let (mut logs, mut time) = (layout.logs && has_lab_view, layout.time);
         if self.state.is_prediction_pending() && area.height() < MIN_FULL_LAYOUT_HEIGHT {
             // Prediction questions are about the cluster, so hide the other parts until the learner has answered.
             (logs, time) = (false, false);
@@ -96,23 +97,23 @@ pub(super) struct PaneHeights {
     pub timeline: f32,
 }
 
-/// Shares `height` between the canvas and those of the other parts that are shown.
+/// Divides `height` among the cluster diagram, the lab's own view (if `has_lab_view`) and the timeline (if `has_timeline`).
 pub(super) fn pane_heights_for(
     state: &State,
     height: f32,
-    has_strip: bool,
+    has_lab_view: bool,
     has_timeline: bool,
 ) -> PaneHeights {
     let time = has_timeline.then(|| preferred_timeline_height(state));
-    if has_strip && (state.is_overview_shown() || state.active_view_id() == RULES_TAB_ID) {
+    if has_lab_view && (state.is_overview_shown() || state.active_view_id() == RULES_TAB_ID) {
         return heights_with_overview(height, time.unwrap_or(0.0));
     }
     let min_timeline_height = timeline::min_height(state.playback.timeline());
-    split_height(height, has_strip.then(|| preferred_lab_view_height(state)), time, min_timeline_height)
+    split_height(height, has_lab_view.then(|| preferred_lab_view_height(state)), time, min_timeline_height)
 }
 
-/// Divides the height so that the lab's whiteboard is the largest part. Height that the timeline does not need goes equally to
-/// the whiteboard and the canvas.
+/// Divides `height` among the three panes so that the lab's overview diagram is the largest. `timeline_height` is the timeline's
+/// preferred height. Any of its share that it does not need goes equally to the overview and the cluster diagram.
 fn heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
     let height = height.max(0.0);
     let timeline_height = timeline_height.min(height * MAX_TIMELINE_HEIGHT_FRACTION).floor();
@@ -122,8 +123,9 @@ fn heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
     PaneHeights { canvas: height - lab_view - timeline_height, lab_view, timeline: timeline_height }
 }
 
-/// Divides the height so that the canvas keeps at least two fifths, and the strip and the timeline share the rest. The strip
-/// shrinks if the timeline would otherwise be too short to show all its lanes.
+/// Divides `height` so that the cluster diagram keeps at least two fifths, and the lab's view and the timeline share the rest.
+/// `lab_view` and `timeline_height` are their preferred heights, or `None` if hidden. The lab's view shrinks if the timeline
+/// would otherwise be too short to show all its lanes.
 fn split_height(
     height: f32,
     lab_view: Option<f32>,

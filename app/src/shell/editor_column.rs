@@ -14,23 +14,28 @@ use crate::theme::{self, spacing};
 use crate::widgets;
 use crate::within::Within;
 
-/// The column's default share of the width beside the lesson, and the range of its default width.
+/// The editor column's default width, as a fraction of the width that the lesson column leaves.
 const EDITOR_WIDTH_FRACTION: f32 = 0.56;
+/// The lower and upper limit of the editor column's default width, in points.
 const DEFAULT_EDITOR_WIDTH_RANGE: [f32; 2] = [spacing::MIN_EDITOR_WIDTH, 700.0];
-/// Dragging the column's edge leaves at least this much for the column and for the cluster diagram.
+/// The minimum width of the editor column, in points, however far its edge is dragged.
 const MIN_EDITOR_WIDTH: f32 = 300.0;
+/// The width, in points, that widening the editor column must leave for the cluster diagram.
 const MIN_CENTER_WIDTH: f32 = 220.0;
-/// In a narrower window, the lesson is a tab below the editor instead of a column.
+/// The minimum window width, in points, at which a lesson gets its own column next to the editor. In a narrower window it is a
+/// tab below the editor.
 pub(super) const MIN_WIDTH_FOR_LESSON_COLUMN: f32 = 1_000.0;
-/// The default shares of the height for the log and for a side panel.
+/// The default height of the pane below the editor, as a fraction of the column's height: first when it shows the log, then when
+/// it shows any other tab.
 const DEFAULT_LOG_PANEL_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
-/// A divider can be grabbed this far from its line. A drag that missed it would start on the canvas and partition the network.
+/// How far from its line, in points, the editor column's divider can be grabbed. A drag that missed it would start on the cluster
+/// diagram and partition the network.
 const DIVIDER_GRAB_DISTANCE: f32 = 7.0;
-/// How far an arrow key moves a divider.
+/// How far one press of an arrow key moves a focused pane divider, in points.
 const DIVIDER_ARROW_KEY_STEP: f32 = 24.0;
 
-/// The sizes that the user has chosen by dragging.
+/// The editor column's width and the height of its lower pane, as dragged by the user. `None` means the default size.
 #[derive(Default)]
 pub(super) struct EditorColumnSizes {
     width: Option<f32>,
@@ -46,7 +51,8 @@ impl App {
                 || self.state.saved.layout.tab == SidePanelTab::CodeEditor)
     }
 
-    /// Shows the editor's column and the middle of the window. `has_lesson_tab` says that the lesson has no column of its own.
+    /// Shows the editor column on the right and the centre column beside it. If `has_lesson_tab` is true, the lesson appears as a
+    /// tab below the editor because it has no column of its own.
     pub(super) fn editor_layout_ui(
         &mut self,
         ui: &mut Ui,
@@ -187,7 +193,8 @@ impl App {
         });
     }
 
-    /// Opens the language reference if the action requests it, and closes it if the action needs the run or another page in view.
+    /// Opens the Rhai language reference if `action` asks for it, and closes it if `action` shows something that the reference
+    /// would cover.
     pub(super) fn toggle_language_reference_for_action(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
@@ -216,8 +223,8 @@ impl App {
     }
 }
 
-/// A divider along `line`, on the left or top edge of a part that is `size` wide or high. Dragging it or pressing the arrow
-/// keys sets `chosen_size`, and a double click resets it.
+/// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `size`. Dragging it or
+/// pressing the arrow keys sets `chosen_size`, and a double click resets it. `name` is its label for screen readers.
 fn resize_handle_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mut Option<f32>) {
     let (axis, cursor, [grow, shrink]) = if line.width() == 0.0 {
         (Vec2::X, CursorIcon::ResizeHorizontal, [Key::ArrowLeft, Key::ArrowRight])

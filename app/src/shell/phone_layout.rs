@@ -15,22 +15,27 @@ use crate::timeline;
 use crate::widgets;
 use crate::within::Within;
 
-/// Which parts have their own area in a small window. The others are tabs in the sheet.
+/// Whether the cluster diagram and the timeline each have their own area in a small window. One that does not becomes a tab in
+/// the bottom sheet.
 #[derive(Clone, Copy)]
 struct PanesWithOwnArea {
     shows_cluster_pane: bool,
     has_timeline: bool,
 }
 
-/// The height of the sheet's tab row, and the total vertical margin around its content.
+/// The height of the row of tabs at the top of the bottom sheet, in points.
 const SHEET_TAB_ROW_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
+/// The sum of the margins above and below the bottom sheet's content, in points.
 const SHEET_MARGIN: f32 = 8.0;
-/// Minimum heights on a phone: the cluster's without and with a timeline, and the timeline's. A shorter timeline is hidden.
+/// The minimum height of the cluster diagram on a phone when no timeline is shown below it, in points.
 const MIN_CLUSTER_HEIGHT: f32 = 210.0;
+/// The minimum height of the cluster diagram on a phone when the timeline is shown below it, in points.
 const MIN_CLUSTER_HEIGHT_WITH_TIMELINE: f32 = 250.0;
+/// The minimum height of the timeline's pane on a phone, in points. With less room, the pane is hidden.
 const MIN_TIMELINE_HEIGHT: f32 = 110.0;
-/// The minimum available heights at which the cluster and the timeline get their own areas.
+/// The available height, in points, above which the cluster diagram gets its own pane on a phone instead of a tab.
 const MIN_HEIGHT_FOR_CLUSTER_PANE: f32 = 260.0;
+/// The available height, in points, above which the timeline gets its own pane on a phone instead of a tab.
 const MIN_HEIGHT_FOR_TIMELINE_PANE: f32 = 640.0;
 /// The cluster's share of the width in landscape.
 const LANDSCAPE_CLUSTER_WIDTH_FRACTION: f32 = 0.54;
@@ -105,7 +110,7 @@ impl App {
         });
     }
 
-    /// Shows the landscape layout: a top bar, the cluster on the left and the sheet on the right.
+    /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
     pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, is_touch: bool, actions: &mut Vec<UiAction>) {
         if is_touch || ui.available_width() < top_bar::MIN_TOP_BAR_WIDTH {
             let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
@@ -149,8 +154,8 @@ impl App {
         told && self.state.saved.layout.sheet == SidePanelTab::Lesson
     }
 
-    /// The height of the phone's sheet. It grows to fit a lesson's step as long as the cluster stays visible, so that the learner
-    /// sees a question, all its choices and the cluster together.
+    /// The height of the bottom sheet on a phone, in points. It grows to fit the current lesson step as long as the cluster
+    /// diagram stays visible, so that a question, its choices and the cluster are on screen together.
     fn bottom_sheet_height(&self, ui: &Ui, available_height: f32, areas: PanesWithOwnArea) -> f32 {
         if self.is_summary_in_bottom_sheet() {
             return available_height * 0.56;
@@ -184,7 +189,7 @@ impl App {
         (wanted + tabs + SHEET_MARGIN).within(120.0, (available_height - MIN_CLUSTER_HEIGHT).max(usual))
     }
 
-    /// Shows the phone's sheet, with a tab for each part that has no area of its own.
+    /// Shows the tabbed sheet of a small window in `rect`. `areas` says which panes are displayed elsewhere and so need no tab.
     fn bottom_sheet_ui(
         &mut self,
         ui: &mut Ui,

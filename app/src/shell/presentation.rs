@@ -20,11 +20,13 @@ use crate::widgets;
 pub(super) const PRESENTATION_ZOOM: f32 = 1.5;
 /// The height of the bottom bar, which holds the controls or the narration.
 const BOTTOM_BAR_HEIGHT: f32 = 52.0;
-/// The timeline's usual share of the height, and the largest share it may take to show every lane.
+/// Two fractions of the available height: the timeline's usual maximum, and the larger maximum that applies if it needs more room
+/// to show every lane.
 const TIMELINE_HEIGHT_FRACTION_RANGE: [f32; 2] = [0.42, 0.55];
 
 impl App {
-    /// Shows the cluster, optionally the lab's view and the timeline, and the bottom bar.
+    /// Shows the layout for an embedded run or a presentation: the cluster diagram, a bottom bar and, if enabled, the lab's own
+    /// view and the timeline.
     pub(super) fn embedded_or_presentation_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let bar = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(14, 0));
         let presents = self.state.stage == WindowLayoutMode::Presentation;
@@ -126,7 +128,8 @@ impl App {
         });
     }
 
-    /// Handles a presentation remote's keys, which go to the next or previous stop, or to a key event if there are no stops.
+    /// Handles the keys of a presentation clicker, such as Page Up and Page Down. They go to the lecture's previous or next pause
+    /// point or, if it has none, to the previous or next important event.
     pub(super) fn handle_presenter_remote_keys(&mut self, context: &Context) {
         const PRESENTER_FORWARD_KEYS: [Key; 4] = [Key::PageDown, Key::ArrowRight, Key::Space, Key::Enter];
         const PREVIOUS_LECTURE_STOP_KEYS: [Key; 2] = [Key::PageUp, Key::ArrowLeft];

@@ -12,9 +12,10 @@ use crate::state::saved_state::ThemeChoice;
 /// The number of frames to render so that interdependent sizes can settle.
 pub const SCREENSHOT_SETTLE_FRAMES: u32 = 10;
 
-/// The budget for finding a violation's cause by simulating other runs: slices, and events per slice. It takes a few seconds at
-/// most.
+/// The maximum number of batches of simulation that a screenshot spends on finding a violation's cause. Together they take a few
+/// seconds at most.
 const MAX_COUNTERFACTUAL_SEARCH_SLICES: u32 = 20;
+/// The approximate number of events simulated in each batch of the search for a violation's cause.
 const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
 
 impl App {
@@ -23,7 +24,8 @@ impl App {
         Self::render_screenshot_with_captions(state, shot, true)
     }
 
-    /// Like [`App::render_screenshot`]. Without `show_captions`, the image has only the canvas, the lab's view and the timeline.
+    /// Renders a screenshot of the window for `state`, with playback paused. If `show_captions` is false, the image has only the
+    /// cluster diagram, the lab's own view and the timeline.
     pub(crate) fn render_screenshot_with_captions(
         mut state: State,
         shot: ScreenshotOptions,
@@ -47,7 +49,7 @@ impl App {
         raster::take_screenshot(shot, |ui| app.run_frame(ui))
     }
 
-    /// Saves a PNG of both compared runs and their story, as they appear in presentation mode.
+    /// Saves a PNG of the side-by-side comparison and the run summary's headline, as they appear in presentation mode.
     pub(super) fn save_comparison_screenshot(&mut self, theme: Theme) {
         match State::from_link(
             &format!("{}&present", self.state.share_link()),

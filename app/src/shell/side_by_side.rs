@@ -81,7 +81,7 @@ impl App {
         }
     }
 
-    /// Shows only the whiteboards of the two compared runs, one above the other.
+    /// Shows only the overview diagrams of the two compared runs, one above the other, each under its title.
     pub(super) fn stacked_overviews_ui(&mut self, ui: &mut Ui, area: Rect, actions: &mut Vec<UiAction>) {
         let Self { state, panel_states, .. } = self;
         let Some(comparison) = &state.beside else { return };
@@ -113,7 +113,8 @@ impl App {
     }
 }
 
-/// Shows the title of one side of the comparison and, if `playback` is given, that run's verdict.
+/// Shows the title of one of the two compared runs and, if `playback` is given, its verdict. `side_index` is 0 for the original
+/// run and 1 for the variant.
 fn compared_run_header_ui(
     ui: &mut Ui,
     rect: Rect,
@@ -127,8 +128,8 @@ fn compared_run_header_ui(
     });
 }
 
-/// Drops the actions from index `start_index` on that refer to an event, message, operation or violation by ID. The second run's IDs
-/// would identify something else in the main run.
+/// Removes the actions in `actions[start_index..]` that refer to an event, message, operation or violation by ID. They come from
+/// the second run of a comparison, whose IDs would mean something else in the main run.
 fn drop_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
     let has_id = |action: &mut UiAction| {
         use Selection::{Event, Message, Operation, Violation};

@@ -27,7 +27,8 @@ impl AlertsAlreadyShown {
         }
     }
 
-    /// Says once why a run of an external program cannot continue, which is usually that a branch needs the program.
+    /// Shows a toast, once, that says why a run with an external program has stopped. The usual reason is that a new branch needs
+    /// the program, but only its recorded output is available.
     pub fn warn_of_stopped_program(&mut self, playback: &Playback, toasts: &mut ToastQueue) {
         let reason = playback.stop_reason().filter(|_| playback.run().has_external_program());
         if let (Some(reason), false) = (reason, self.has_warned_stopped_program) {
@@ -62,7 +63,8 @@ impl AlertsAlreadyShown {
     }
 }
 
-/// Adds the run's violation to the field guide with a link to it, unless it is already listed.
+/// Adds the run's violation, with a link to the run, to the field guide: the saved list of violations that the user has caused.
+/// Does nothing if it is already listed.
 fn add_violation_to_field_guide(saved: &mut SavedState, playback: &Playback) {
     let sentence = match (playback.counterexample(), playback.trace().violations.last()) {
         (Some(evidence), _) => evidence.headline.clone(),
@@ -84,8 +86,9 @@ fn add_violation_to_field_guide(saved: &mut SavedState, playback: &Playback) {
 }
 
 impl State {
-    /// Pauses at the first violation since event `since_event`, once per violation, and adds it to the field guide. An unfinished lesson
-    /// step and a lecture choose their own stops, so they are not paused.
+    /// Pauses playback at the first new violation at or after `since_event`, and adds it to the field guide (the user's list of
+    /// violations). Playback is not paused during a lecture or an unfinished lesson step, which decide for themselves where to
+    /// stop.
     pub fn pause_at_violation(&mut self, since_event: EventId) {
         let Some(event) = self.shown_alerts.take_new_violation(&self.playback, since_event) else { return };
         let lesson_waits =
@@ -103,7 +106,8 @@ impl State {
         add_violation_to_field_guide(&mut self.saved, &self.playback);
     }
 
-    /// Resets what depends on the run's future, after a change to the run. Its violations will pause playback again.
+    /// Call this after the run has been edited. It lets violations pause playback again, re-enables the warning about a stopped
+    /// program, and resets the smoothing of the playback speed.
     pub(super) fn reset_after_run_edit(&mut self) {
         self.shown_alerts.paused_violation_events.clear();
         self.shown_alerts.has_warned_stopped_program = false;

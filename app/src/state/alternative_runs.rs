@@ -10,18 +10,21 @@ use super::State;
 use crate::action;
 use crate::background;
 
-/// The approximate number of events simulated per frame, for a compared branch and, in the web app, for futures.
+/// The approximate number of events simulated per frame for each of the branch comparison, the search for a violation's causes
+/// and, in the web app, the failure forecast.
 const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 /// A comparison of another branch with the current one.
 struct BranchComparison {
     branch_name: String,
     run_comparison: RunComparison,
-    /// The value of `Playback::trace_version` when the comparison started. It restarts if the trace has been rewritten since.
+    /// The value of `Playback::trace_version` when the comparison started. If the version changes, the trace has been rewritten
+    /// and the comparison restarts.
     trace_version_at_start: u64,
 }
 
-/// The background work on alternatives to the current run.
+/// The state of the two analyses that simulate alternatives to the current run: the failure forecast and the comparison with
+/// another branch.
 #[derive(Default)]
 pub struct AlternativeRunsState {
     failure_forecast: Option<background::BackgroundFailureForecast>,
@@ -29,7 +32,8 @@ pub struct AlternativeRunsState {
 }
 
 impl AlternativeRunsState {
-    /// Compares the branch with this index with the current branch, or ends the comparison.
+    /// Starts comparing the branch at `branch_index` with the current branch. Ends the comparison if the index is `None`, out of
+    /// range or that of the current branch.
     fn compare_with_branch(&mut self, playback: &Playback, branch_index: Option<usize>) {
         let chosen =
             branch_index.and_then(|at| playback.branches().get(at).map(|branch_index| (at, branch_index)));
@@ -43,7 +47,7 @@ impl AlternativeRunsState {
             });
     }
 
-    /// Does one frame's work on the futures and the comparison. Returns whether more work remains.
+    /// Does one frame's work on the failure forecast and the branch comparison. Returns whether more work remains.
     fn advance_forecast_and_comparison(&mut self, playback: &Playback) -> bool {
         let replaying =
             self.failure_forecast.as_mut().is_some_and(|futures| futures.advance(SIM_EVENTS_PER_FRAME));
@@ -149,8 +153,8 @@ impl State {
         self.reset_after_run_edit();
     }
 
-    /// Does one frame's work on the futures, the branch comparison and the search for the decisive faults. Returns whether more
-    /// work remains.
+    /// Does one frame's work on the failure forecast, the branch comparison and the search for the faults that caused a
+    /// violation. Returns whether more work remains.
     pub(super) fn advance_what_if_analyses(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
@@ -160,12 +164,13 @@ impl State {
         self.alternative_runs.advance_forecast_and_comparison(&self.playback) || deciding
     }
 
-    /// The search for the point of no return, if one has been started.
+    /// The failure forecast, if one has been started. It replays the run from several points with new random seeds, to find where
+    /// a violation became likely.
     pub fn failure_forecast(&self) -> Option<&background::BackgroundFailureForecast> {
         self.alternative_runs.failure_forecast.as_ref()
     }
 
-    /// Whether the futures were computed for the current run.
+    /// Whether a failure forecast exists and was computed for the current run's seed, settings, chaos level and commands.
     pub fn forecast_matches_current_run(&self) -> bool {
         self.failure_forecast().is_some_and(|futures| {
             let (base, run) = (futures.estimator().plan().base_run(), self.playback.run());
@@ -182,8 +187,9 @@ impl State {
         Some((comparison.branch_name.as_str(), comparison.run_comparison.divergence()))
     }
 
-    /// The timeline's markers: the summary's steps, the divergence from a compared branch, and the point of no return. Empty
-    /// while a prediction is pending.
+    /// Returns the time and label of each timeline marker: the run summary's steps, the divergence from a compared branch, and
+    /// the "point of no return", where the forecast probability of failure rises most. Empty while the learner has a prediction
+    /// question to answer.
     pub fn timeline_markers(&self) -> Vec<(Time, String)> {
         if self.is_prediction_pending() {
             return Vec::new();

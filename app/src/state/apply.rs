@@ -6,16 +6,18 @@ use sim::{ActorId, Command, RunPosition, Time};
 use super::{AppShellRequest, State, condition};
 use crate::action::{RunEdit, Selection, SidePanelTab, UiAction};
 
-/// "Run until" checks its budget after each batch of this many events.
+/// The number of events that "Run until" simulates between checks of its work limit.
 const RUN_UNTIL_BATCH_EVENTS: u64 = 500;
-/// The budget of one "Run until", in trace records examined. It takes less than a second, so the window stays responsive. The
-/// condition is evaluated at every event, which examines the cluster and, at worst, every record so far.
+/// The work limit for one "Run until", in trace records examined. It amounts to less than a second, so the window stays
+/// responsive. The condition is evaluated after every event, and each evaluation inspects the cluster and, at worst, every record
+/// so far.
 const RUN_UNTIL_MAX_RECORDS_EXAMINED: u64 = 400_000_000;
-/// The cost of examining the cluster once, in trace records.
+/// The estimated cost of inspecting the cluster's state once during "Run until", as the number of trace records that take as long
+/// to examine.
 const CLUSTER_INSPECTION_COST_IN_RECORDS: u64 = 10_000;
 
 impl State {
-    /// Carries out an action.
+    /// Updates the state in response to a user action, then refreshes the highlighting.
     pub fn apply_action(&mut self, action: UiAction) {
         self.crash_link_refresher.force_refresh_next_frame();
         self.leave_home_on_run_action(&action);
@@ -81,7 +83,8 @@ impl State {
         }
     }
 
-    /// Confirms a copy. Without a clipboard the shell shows the text for copying by hand, so there is nothing to confirm.
+    /// Shows `message` to confirm that text was copied to the clipboard. Does nothing if there is no clipboard, because the text
+    /// is then displayed for the user to copy by hand.
     pub(super) fn show_copied_toast(&mut self, message: &str) {
         if self.clipboard {
             self.toasts.show_message(message);

@@ -26,9 +26,9 @@ pub struct ActiveAssignment {
 enum GradingStatus {
     /// No run has passed, and none is being graded.
     Unsolved,
-    /// This run appeared to meet the goal at this moment, and is being graded.
+    /// A run that appeared to meet the goal and is being graded, the position at which it did so, and the grader.
     Grading(Run, RunPosition, Box<Grader>),
-    /// This run passed, and is submitted at this moment.
+    /// This run passed grading. The position is the one at which the submission link opens it.
     Passed(Run, RunPosition),
 }
 

@@ -6,7 +6,8 @@ use super::{AppShellRequest, SavedState, State};
 use crate::action::{RecoveryBackupAction, UiAction};
 
 impl State {
-    /// Keeps `backup_json` as the backup, and shows the message `message` with buttons for recovering it.
+    /// Stores `backup_json`, a saved state that crashed the app or could not be read. Shows `message` in a toast with buttons to
+    /// save the backup as a file and, if it contains a run, to reopen that run.
     pub fn offer_backup_recovery(&mut self, message: &str, backup_json: String) {
         let open = SavedState::from_json(&backup_json).is_ok_and(|saved| saved.has_open_run());
         self.aside = Some(backup_json);

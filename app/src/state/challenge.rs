@@ -10,17 +10,18 @@ use run::failure_search::{ExecutionUntilViolation, FoundViolation, SearchGoal};
 
 use super::State;
 
-/// The number of earlier failures that each search replays.
+/// The maximum number of failing runs that are kept for an exercise, to be replayed against each new program.
 const MAX_REMEMBERED_FAILURES: usize = 8;
-/// The number of events replayed per frame.
+/// The number of events simulated per frame when an earlier failing run is replayed with a new program.
 const REPLAY_EVENTS_PER_FRAME: u64 = 4_000;
 
-/// Identifies a lesson step among all exercises.
+/// Returns the ID under which a lesson step's drafts and failing runs are stored: `lesson LESSON#STEP`.
 pub(super) fn step_exercise_id(lesson: &str, step: &str) -> String {
     format!("lesson {lesson}#{step}")
 }
 
-/// The failures found in one challenge, oldest first.
+/// The runs in which the learner's programs have failed one programming exercise, oldest first. They are replayed as regression
+/// tests for each new program.
 #[derive(Default)]
 pub(super) struct ExerciseFailingRuns {
     exercise_id: String,
@@ -45,8 +46,8 @@ impl ExerciseFailingRuns {
     }
 }
 
-/// Earlier failures that are being replayed with a new program. The mutex is never contended: it only keeps the public types
-/// that contain this one `Sync`, which a running simulation is not.
+/// Earlier failing runs that are being replayed with a new program. The mutex is never contended. It is there because a running
+/// simulation is not `Sync`, and the public types that contain this one must be.
 #[derive(Default)]
 pub(super) struct RegressionReplays(Mutex<Vec<ExecutionUntilViolation>>);
 
@@ -55,7 +56,8 @@ impl RegressionReplays {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
     }
 
-    /// Does one frame's work. Returns a run that still fails, once there is one.
+    /// Advances the current replay by one frame's worth of events. Returns its run and violation if it has just finished and
+    /// still fails.
     pub fn poll_failing_run(&mut self) -> Option<(Run, FoundViolation)> {
         let (run, violation) = self
             .0
@@ -68,7 +70,7 @@ impl RegressionReplays {
 }
 
 impl State {
-    /// Identifies the open assignment or lesson step.
+    /// Returns an ID for the open assignment or lesson step, such as `lesson LESSON#STEP`, or `None` if neither is open.
     pub(super) fn exercise_id(&self) -> Option<String> {
         match (&self.assignment, &self.lesson) {
             (Some(open), _) => Some(format!("assignment {}", open.definition().title)),
@@ -77,7 +79,8 @@ impl State {
         }
     }
 
-    /// If a challenge is open, the run that its searches start from: its own settings, with the learner's program.
+    /// If a programming exercise is open, returns the run from which to search for violations: the exercise's own settings with
+    /// the learner's program.
     pub(super) fn exercise_search_base_run(&self) -> Option<Run> {
         match (&self.assignment, &self.lesson) {
             (Some(open), _) => open.definition().base_run_for_survival_search(self.playback.run()),
@@ -86,8 +89,8 @@ impl State {
         }
     }
 
-    /// The replays that a search in the open challenge starts with: the run on screen if it has a violation, then earlier
-    /// failures.
+    /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, and then
+    /// of this exercise's earlier failing runs.
     pub(super) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> RegressionReplays {
         let (Some(challenge), Some(exercise_id)) = (self.exercise_search_base_run(), self.exercise_id())
         else {

@@ -9,7 +9,7 @@ use super::State;
 use super::playback_speed::PlaybackDirection;
 use super::saved_state::SavedProgram;
 
-/// If a new program is run before this time, playback starts. After it, playback is left as it is.
+/// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
 const MAX_TIME_FOR_AUTOPLAY: Time = Time::millis(1_000);
 
 impl State {

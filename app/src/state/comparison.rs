@@ -15,24 +15,26 @@ use crate::action::{self, ComparedRunDifference};
 #[derive(Clone, Debug, PartialEq)]
 pub struct FirstDifferenceBetweenRuns {
     pub at: Time,
-    /// What happens in the open run.
+    /// A description of what happens at this point in the original run.
     pub here: String,
-    /// What happens in the variant.
+    /// A description of what happens at this point in the second (variant) run.
     pub there: String,
 }
 
-/// A side-by-side comparison: the variant's playback, and the differences found so far.
+/// A comparison of the open run with a variant that has another lab or one changed setting. It holds the variant's playback and
+/// the differences found so far.
 pub struct SideBySideComparison {
     variation: ComparedRunDifference,
     /// The run that the variant was derived from.
     original_run: Run,
     variant_playback: Playback,
-    /// The number of commands that the variant's lab does not support.
+    /// The number of the original run's commands that the second run leaves out because its lab does not support them.
     omitted_command_count: usize,
     /// The progress and result of comparing the two traces.
     trace_comparison: TraceComparison,
     first_client_difference: Option<FirstDifferenceBetweenRuns>,
-    /// The two operation counts and the moment for which the clients' difference was last computed.
+    /// The inputs from which `first_client_difference` was last computed: each run's number of client operations, and the
+    /// position to which both had been simulated.
     client_difference_cache_key: (usize, usize, RunPosition),
 }
 
@@ -41,16 +43,17 @@ pub struct SideBySideComparison {
 struct TraceComparison {
     compared_event_count: u64,
     first_differing_event: Option<u64>,
-    /// Whether a fact differed while the events were still the same.
+    /// Whether the two runs recorded different facts while their events were still identical. That is then the first difference,
+    /// so the comparison stops.
     has_found_differing_fact: bool,
     first_difference: Option<FirstDifferenceBetweenRuns>,
 }
 
-/// The number of the variant's events simulated per frame.
+/// The maximum number of events that the second run of a side-by-side comparison simulates per frame.
 const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 
 impl SideBySideComparison {
-    /// How the variant differs from the open run.
+    /// The setting or lab in which the second run differs from the original.
     pub fn variation(&self) -> &ComparedRunDifference {
         &self.variation
     }
@@ -59,7 +62,8 @@ impl SideBySideComparison {
         &self.variant_playback
     }
 
-    /// The titles of this run and of the other run: "Without fencing" and "With fencing", or the titles of two labs.
+    /// The titles of the original run and the variant run, in that order: for example "Without fencing" and "With fencing", or
+    /// the titles of two labs.
     pub fn run_titles(&self) -> [String; 2] {
         [&self.original_run, self.variant_playback.run()].map(|run| {
             let setting = match &self.variation {
@@ -89,7 +93,8 @@ impl SideBySideComparison {
     }
 }
 
-/// Derives the variant of `run`. Also returns the number of commands that had to be left out.
+/// Returns the second run of a side-by-side comparison, which is `run` changed by `variation`, and the number of commands left
+/// out because the new lab does not support them.
 ///
 /// # Errors
 /// A message for the user, if the change is invalid or changes nothing.
@@ -117,7 +122,8 @@ pub fn derive_variant_run(run: &Run, variation: &ComparedRunDifference) -> Resul
     }
 }
 
-/// The variant's title. `variant_lab` is its lab.
+/// Returns the title of the second run in a side-by-side comparison: the changed setting, such as "With fencing", or the title of
+/// the other lab. `variant_lab` is that run's lab.
 pub fn variant_title(variation: &ComparedRunDifference, variant_lab: &'static dyn Lab) -> String {
     match variation {
         ComparedRunDifference::Setting(assignment) => {
@@ -130,13 +136,15 @@ pub fn variant_title(variation: &ComparedRunDifference, variant_lab: &'static dy
     }
 }
 
-/// The ID of the setting that an assignment names, and the value that this setting has in `run`.
+/// Returns the ID of the setting named in `assignment`, which has the form `name=value`, and the value that the setting has in
+/// `run`. `None` if there is no such setting.
 fn setting_id_and_value(run: &Run, assignment: &str) -> Option<(&'static str, String)> {
     let (at, spec) = run.parameters.find(assignment.split('=').next()?.trim()).ok()?;
     Some((spec.id, spec.format_value(run.parameters.value_at(at)?)))
 }
 
-/// Replaces the aliases in a change with IDs, which are what links contain. `variant_run` is the run that the change produced.
+/// Rewrites a `name=value` variation to use IDs instead of aliases, because links contain IDs. `variant_run` is the run that the
+/// variation produced.
 fn resolve_setting_aliases(variation: ComparedRunDifference, variant_run: &Run) -> ComparedRunDifference {
     let ComparedRunDifference::Setting(assignment) = &variation else { return variation };
     setting_id_and_value(variant_run, assignment)
@@ -197,7 +205,8 @@ impl SideBySideComparison {
         })
     }
 
-    /// Keeps the variant in step with the open run's commands and moment. Returns whether more work remains.
+    /// Applies any edits of the original run to the variant run, and moves the variant to the same playback time. Returns whether
+    /// more work remains, or an error message if the variant can no longer be derived.
     fn catch_up_variant_with_original(&mut self, playback: &Playback) -> Result<bool, String> {
         if *playback.run() != self.original_run {
             self.rebuild_variant_from_original(playback.run())?;
@@ -217,7 +226,7 @@ impl SideBySideComparison {
         Ok(working)
     }
 
-    /// Derives the variant again after the open run has changed.
+    /// Recreates the variant run from `run`, the edited original, and discards the differences found so far.
     fn rebuild_variant_from_original(&mut self, run: &Run) -> Result<(), String> {
         let (other, omitted_count) = derive_variant_run(run, &self.variation)?;
         (self.original_run, self.omitted_command_count) = (run.clone(), omitted_count);
@@ -296,7 +305,8 @@ impl TraceComparison {
     }
 }
 
-/// Describes the first significant fact at or after an event.
+/// Describes the first fact that the trace marks as significant at or after the event `from`, with its time. Returns a
+/// placeholder text if there is none yet.
 fn describe_next_significant_fact(trace: &Trace, from: EventId) -> String {
     let fact = trace.facts.next_significant_fact_index(trace.facts.first_index_at_or_after(from));
     let fact = fact.and_then(|index| trace.facts.get(index));
@@ -347,7 +357,8 @@ fn first_client_difference(
     first
 }
 
-/// Describes an operation's status at the time `now`, and returns when it reached that status.
+/// Returns a phrase for a client operation's status at `now`, such as "is waiting for a response to …", and the time at which it
+/// reached that status. `None` if the operation is absent or has not been invoked yet.
 fn describe_operation_status(operation: Option<&OperationRecord>, now: Time) -> Option<(String, Time)> {
     let operation = operation.filter(|operation| operation.invoked <= now)?;
     let done = operation.completed.filter(|at| *at <= now);

@@ -8,7 +8,7 @@ use sim::EventId;
 pub const EXAMPLE_CONDITIONS: &[&str] =
     &["leads(n3)", "down(n1)", "broken(linearizable)", "field(n1, committed) >= 3"];
 
-/// A condition, together with the first event that it takes into account.
+/// The condition at which "Run until" stops, together with the first event that counts towards it.
 #[derive(Clone, Debug)]
 pub struct RunUntilCondition {
     condition: lessons::Condition,

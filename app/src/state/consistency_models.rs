@@ -12,11 +12,11 @@ use super::State;
 use super::history_check::IncrementalHistoryCheck;
 use crate::action;
 
-/// The source of the map.
+/// Where the page gets each consistency model's status from.
 enum ModelStatusSource {
-    /// A check of the run's history.
+    /// The statuses come from checking the run's history, a little in each frame.
     FromHistoryCheck(Box<IncrementalHistoryCheck>),
-    /// The map that follows from the lab's own guarantees.
+    /// The statuses are inferred from the lab's own guarantees, because its history cannot be checked.
     FromLabGuarantees(ModelStatusMap),
 }
 
@@ -52,7 +52,8 @@ impl ModelStatusSource {
 /// The state of the page of consistency models.
 #[derive(Default)]
 pub struct ConsistencyModelsPage {
-    /// The digest and event count of the run that `model_status_source` describes.
+    /// The trace hash and the event count of the run when `model_status_source` was created. If either changes, the check starts
+    /// again.
     checked_digest_and_event_count: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,
     selected_model: Option<Model>,
@@ -69,7 +70,8 @@ impl ConsistencyModelsPage {
         }
     }
 
-    /// Does one frame's work on the map for the run's current moment. Returns whether more work remains.
+    /// Does one frame's work on checking the run's history, up to the playback position, against the consistency models. Returns
+    /// whether more work remains.
     pub(super) fn advance_check(&mut self, playback: &Playback) -> bool {
         let current = (playback.trace_digest(), playback.shown_event_count());
         if self.checked_digest_and_event_count != Some(current) {
@@ -84,7 +86,8 @@ impl ConsistencyModelsPage {
 }
 
 impl State {
-    /// The map for the imported history if one is open, and otherwise for the run.
+    /// The status of each consistency model for the imported history if one is open, and otherwise for the open run. `None` if no
+    /// check has started.
     pub fn model_status_map(&self) -> Option<&ModelStatusMap> {
         match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.consistency_check().map(IncrementalHistoryCheck::model_status_map),
@@ -94,7 +97,7 @@ impl State {
         }
     }
 
-    /// The progress of the map's check, from 0 to 1.
+    /// The fraction of the history's consistency check that is done, from 0 to 1. It is 1 if no check is running.
     pub fn model_check_progress(&self) -> f32 {
         match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => {
@@ -105,7 +108,8 @@ impl State {
         }
     }
 
-    /// Whether the map shows single-object models or transactional models.
+    /// Whether the consistency models page shows the models for single-object operations or those for transactions. The user's
+    /// choice overrides the default for the open history.
     pub fn history_kind_of_model_map(&self) -> ModelHistoryKind {
         let usual = || match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.history_kind(),
@@ -115,7 +119,7 @@ impl State {
         self.models.selected_history_kind.unwrap_or_else(usual)
     }
 
-    /// The model that the user has selected for an explanation.
+    /// The consistency model that the user has selected on the models page, together with its status. `None` if none is selected.
     pub fn selected_model_entry(&self) -> Option<&ConsistencyModelWithStatus> {
         let chosen = self.models.selected_model?;
         self.model_status_map()?.nodes.iter().find(|node| node.model == chosen)

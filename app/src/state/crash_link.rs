@@ -4,15 +4,15 @@ use std::cell::RefCell;
 
 use run::Playback;
 
-/// How often the link is refreshed while the user does nothing, in seconds.
+/// How often the crash recovery link is refreshed while the user is idle, in seconds.
 const REFRESH_INTERVAL_SECONDS: f64 = 1.0;
 
 thread_local! {
     static LATEST_CRASH_RECOVERY_LINK: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// A recent link to the open run and moment, without the leading `#`. The page offers it after a crash, when the state can no
-/// longer be reached.
+/// Returns a recently saved link to the open run and its playback position, without the leading `#`. The web page offers it after
+/// the app has crashed, when the app's state can no longer be read.
 pub fn crash_recovery_link() -> String {
     LATEST_CRASH_RECOVERY_LINK.with(|link| link.try_borrow().map(|link| link.clone()).unwrap_or_default())
 }
@@ -24,12 +24,13 @@ pub(super) struct CrashRecoveryLinkTimer {
 }
 
 impl CrashRecoveryLinkTimer {
-    /// Makes the next frame refresh the link.
+    /// Makes the next frame refresh the crash recovery link, without waiting for the timer.
     pub fn force_refresh_next_frame(&mut self) {
         self.seconds_until_refresh = 0.0;
     }
 
-    /// Counts a frame of `seconds`, and refreshes the link if it is due.
+    /// Advances the timer by `seconds`, the duration of the last frame. If it expires, saves a new crash recovery link for
+    /// `playback`.
     pub fn refresh_link_if_due(&mut self, seconds: f64, playback: &Playback) {
         self.seconds_until_refresh -= seconds;
         if self.seconds_until_refresh > 0.0 {

@@ -12,10 +12,11 @@ use crate::downloads::{self, LoadState};
 const LESSON_LOADING_MESSAGE: &str = "Loading the lesson…";
 const DOWNLOAD_FAILED_MESSAGE: &str = "Could not download the lesson. Check your connection.";
 
-/// An action that is waiting for the download.
+/// A user action that is postponed until the web app has downloaded the lesson texts.
 pub(super) struct ActionAwaitingDownload {
     action: UiAction,
-    /// The [`State::run_navigation_index`] at the time. Opening another run cancels the action.
+    /// The [`State::run_navigation_index`] when the action was deferred. If it changes, the user has opened another run and the
+    /// action is dropped.
     navigation_index_when_requested: u32,
 }
 
@@ -39,7 +40,7 @@ pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
 }
 
 impl State {
-    /// Applies an action once the download has finished. If the download has failed, it is started again.
+    /// Postpones `action` until the lesson texts have been downloaded. If the download has failed, retries it.
     pub(super) fn defer_until_downloaded(&mut self, action: UiAction) {
         downloads::retry_text_download();
         self.deferred_action = Some(ActionAwaitingDownload {
@@ -48,7 +49,8 @@ impl State {
         });
     }
 
-    /// Applies the deferred action if it can be, and otherwise tells the user why not. Called in every frame.
+    /// Applies the postponed action if the lesson texts have arrived, and otherwise tells the user that they are loading or have
+    /// failed to load. Called in every frame.
     pub(super) fn poll_deferred_action(&mut self) {
         let Some(deferred) = self.deferred_action.take() else { return };
         if let Some(index) =

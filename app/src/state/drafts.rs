@@ -17,10 +17,11 @@ use crate::action::SidePanelTab;
 const MAX_PROGRAM_FILE_BYTES: usize = run::text_format::MAX_TEXT_BYTES;
 /// The number of replaced drafts that are kept for each lesson step or assignment.
 const MAX_DRAFT_BACKUPS: u32 = 4;
-/// An edit that removes fewer bytes than this never causes a backup.
+/// The minimum number of bytes that a single edit must remove from a draft program before the old text is backed up.
 const MIN_REMOVED_BYTES_FOR_BACKUP: usize = 100;
 
-/// Whether `new` replaces most of `old` at once, as it does after typing into a model solution or opening a file.
+/// Whether `new` replaces at least half of `old` in one edit, as when the user opens a file or starts editing the sample
+/// solution. Small edits never count.
 fn is_mostly_rewritten(old: &str, new: &str) -> bool {
     let (old, new) = (old.as_bytes(), new.as_bytes());
     let prefix = old.iter().zip(new).take_while(|(a, b)| a == b).count();
@@ -53,7 +54,8 @@ impl State {
         }
     }
 
-    /// The drafts of the open step or assignment that a single edit has replaced, newest first.
+    /// Returns the backups of the open lesson step's or assignment's draft program, newest first. A backup is made when a single
+    /// edit replaces most of the text.
     pub fn draft_backups(&self) -> Vec<&str> {
         let Some(key) = self.editor_draft_storage_key() else { return Vec::new() };
         let mut backups: Vec<&SavedProgram> = (0..MAX_DRAFT_BACKUPS)
@@ -68,15 +70,15 @@ impl State {
         Some(&self.saved.programs.get(&self.editor_draft_storage_key()?)?.run)
     }
 
-    /// The learner's program from the step that the open step continues.
+    /// The learner's saved program from the earlier lesson step that the current step builds on, if there is one.
     pub fn program_from_previous_step(&self) -> Option<&str> {
         let course = self.lesson.as_ref()?;
         let (lesson, step) = course.current_step().continued_lesson_and_step_ids(course.lesson())?;
         Some(&self.saved.programs.get(&format!("draft of {}", step_exercise_id(lesson, step)))?.run)
     }
 
-    /// When a continuing step is entered, has the nodes run the learner's program in place of the starter. A program that does
-    /// not compile appears only in the editor.
+    /// Replaces the starter program with the learner's own on entering a lesson step that builds on an earlier one. A program
+    /// that does not compile is not run, and appears only in the editor.
     pub(super) fn load_previous_step_program(&mut self) {
         if !self.lesson.as_mut().is_some_and(ActiveLesson::take_learner_program_load_flag) {
             return;
@@ -88,7 +90,8 @@ impl State {
         }
     }
 
-    /// Saves a program that passed a challenge without being typed there, so that the next stage can continue from it.
+    /// If the learner's program has completed the lesson step but the step has no draft, saves it as the draft so that the next
+    /// step can build on it. Programs supplied by the lesson are not saved.
     pub(super) fn save_passing_program(&mut self) {
         let Some(course) = self.lesson.as_ref().filter(|course| course.phase() == StepPhase::Done) else {
             return;
@@ -100,8 +103,8 @@ impl State {
         }
     }
 
-    /// The saved draft, if the nodes are running the starter program in its place: after a reload, a visit to another lesson
-    /// or "Take me back".
+    /// Returns the learner's saved draft if the nodes are running the starter program instead, as they do after a reload, a visit
+    /// to another lesson or a restart of the step. Without a draft, returns the previous step's program if that does not compile.
     pub fn draft_to_restore(&self) -> Option<&str> {
         let start = match (&self.assignment, &self.lesson) {
             (Some(open), _) => &open.definition().given.as_ref()?.run,

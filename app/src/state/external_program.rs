@@ -8,7 +8,8 @@ const MISSING_PROGRAM_MESSAGE: &str =
     "A search needs the program. Open the run with “potholes FILE --bin PROGRAM”";
 
 impl State {
-    /// Tells the user if a search is impossible because the run has only recorded output. Returns whether it is.
+    /// Returns true, and shows a toast, if the run uses an external program of which only recorded output is available. A search
+    /// for violations needs the program itself.
     pub(super) fn warn_if_program_missing(&mut self) -> bool {
         let is_missing = self.playback.run().parameters.code().is_some_and(external::is_program_missing);
         if is_missing {

@@ -17,7 +17,7 @@ pub const DEFAULT_CLOCK_JUMP: Span = Span::millis(200);
 /// The default clock drift, in parts per billion.
 pub const DEFAULT_CLOCK_DRIFT_PPB: i64 = 200_000;
 
-/// The message shown when a fault's key is pressed with nothing selected.
+/// The message shown when the user presses the shortcut for a fault with nothing selected.
 pub const NO_SELECTION_MESSAGE: &str = "Select a node first by clicking it or pressing its number";
 
 /// The selector that names this actor in a command.
@@ -25,7 +25,7 @@ pub fn actor_selector(actor: ActorId) -> ActorSelector {
     ActorSelector::Actor(actor)
 }
 
-/// The commands that a fault's key runs for this selection.
+/// Returns the simulator commands that inject or heal the fault chosen by `key` for the selected actors or link.
 ///
 /// # Errors
 /// A message for the user, if the fault applies to nothing in the selection.
@@ -60,7 +60,8 @@ pub fn commands_for_fault_key(
     }
 }
 
-/// The command that injects a fault into one actor, or heals it if it is active. `None` if the fault does not apply.
+/// Returns the command that injects the fault chosen by `key` into `actor`, or that undoes it if it is already active. `None` if
+/// the fault does not apply to this actor.
 pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Option<Command> {
     let who = actor_selector(actor.id);
     let is_down = matches!(actor.status, ActorStatus::Down | ActorStatus::NotStarted);
@@ -92,7 +93,8 @@ pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Optio
     })
 }
 
-/// The label of a fault's button, which says what pressing it would do to this actor now.
+/// Returns the label for the button of the fault chosen by `key`. It says what the button would do to `actor` now, such as
+/// "Restart" for a crashed node.
 pub fn fault_button_label(key: Key, actor: &ActorView) -> &'static str {
     match key {
         Key::CrashNode if matches!(actor.status, ActorStatus::Down) => "Restart",
@@ -127,7 +129,7 @@ pub fn partition_link_command(from: ActorId, to: ActorId) -> Command {
 pub struct FaultMenuItem {
     /// The item's text.
     pub label: String,
-    /// The command that it runs.
+    /// The simulator command to run when the user chooses this item.
     pub command: Command,
 }
 
@@ -171,7 +173,8 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
     ]
 }
 
-/// The menu of all other faults for an actor.
+/// Returns the items of an actor's menu of miscellaneous faults, such as special crashes, timers, timed pauses, held messages and
+/// Byzantine behaviour. Clock and disk faults have their own menus.
 pub fn other_faults_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut choices = Vec::new();
     let me = || actor_selector(actor);

@@ -14,7 +14,7 @@ use crate::background;
 pub const SELECTABLE_RUN_COUNTS: [u64; 4] = [20, 100, 500, 2_000];
 /// The statistics plotted when a setting is varied: the median and the 99th percentile.
 pub const PLOTTED_STATISTICS: [Statistic; 2] = [Statistic::Percentile(5_000), Statistic::Percentile(9_900)];
-/// The approximate number of events simulated per frame in the web app.
+/// The approximate number of events that the web app simulates per frame to compute a figure.
 const SIM_EVENTS_PER_FRAME: u64 = 6_000;
 /// The number of computed figures that are cached.
 const MAX_CACHED_FIGURES: usize = 16;
@@ -23,14 +23,14 @@ const MAX_CACHED_FIGURES: usize = 16;
 pub struct FigureResult {
     lab_id: &'static str,
     figure_choice: FigureChoice,
-    /// The form that requested it, if it is a custom figure.
+    /// The form contents that define the figure, if it is a custom figure.
     pub form: Option<CustomFigureForm>,
-    /// The run that a custom figure is based on.
+    /// The run whose lab and settings a custom figure uses. `None` for a published figure.
     pub run: Option<Run>,
     background_task: background::BackgroundFigureComputation,
     /// The curves computed so far.
     pub curves: Vec<SimulatedCurve>,
-    /// Whether the user cancelled it before it was complete.
+    /// Whether the user cancelled the figure's computation before it finished.
     pub cancelled: bool,
 }
 
@@ -73,7 +73,7 @@ impl FiguresPageState {
         }
     }
 
-    /// The form's contents, or its defaults if it has not been filled in for this lab.
+    /// The contents of the custom figure's form, or the defaults if it has not been filled in for the lab of `run`.
     pub fn custom_figure_form(&self, run: &Run) -> CustomFigureForm {
         let measures = run.lab().measures();
         let first = || measures.first().map_or_else(String::new, |measure| measure.id.to_owned());
@@ -97,8 +97,8 @@ impl FiguresPageState {
             .find(|computed| computed.lab_id == lab.about().id && computed.figure_choice == choice)
     }
 
-    /// Collects new results, and returns whether any figure is still being computed. The web app computes only while the page is
-    /// `is_page_open`.
+    /// Collects new results from the figures being computed, and returns whether any is still making progress. The web app
+    /// computes only while `is_page_open` is true.
     pub fn poll_computations(&mut self, is_page_open: bool) -> bool {
         let mut working = false;
         for computed in self.cached_figures.iter_mut().filter(|computed| computed.is_computing()) {
@@ -142,7 +142,8 @@ pub fn run_count_options(figure: &Figure) -> Vec<u64> {
     }
 }
 
-/// The plan for the custom figure that the form describes.
+/// Builds the plan of simulations for the custom figure described by `form`, based on `run`: either a distribution over seeds or
+/// a sweep of one setting.
 fn custom_figure_plan(form: &CustomFigureForm, run: &Run) -> Result<FigurePlan, FigurePlanError> {
     match &form.along {
         None => FigurePlan::for_distribution_over_seeds(run, &form.measure, form.runs),
@@ -166,7 +167,8 @@ fn custom_figure_plan(form: &CustomFigureForm, run: &Run) -> Result<FigurePlan, 
 }
 
 impl FiguresPageState {
-    /// Carries out an action of the page. `run` is the open run.
+    /// Applies a user action on the figures page, such as selecting or computing a figure. `run` is the open run. Fails if the
+    /// figure to compute is invalid.
     pub(super) fn apply_action(
         &mut self,
         action: action::FiguresAction,
@@ -181,7 +183,8 @@ impl FiguresPageState {
         Ok(())
     }
 
-    /// Stores the form. If it varies another setting than before, suggests values for that setting.
+    /// Stores the contents of the custom figure's form. If the user has picked a different setting to sweep, fills in suggested
+    /// values for it.
     fn set_custom_figure_form(&mut self, mut form: CustomFigureForm, run: &Run) {
         let before = self.custom_figure_form(run);
         if let Some(parameter) = form.along.as_ref().filter(|_| form.along != before.along) {
@@ -194,7 +197,8 @@ impl FiguresPageState {
         self.custom_figure_form = Some(form);
     }
 
-    /// Starts computing the selected figure.
+    /// Starts computing the selected figure. `runs` overrides a published figure's number of runs per curve or point, and `run`
+    /// is the open run.
     fn start_computing(&mut self, runs: Option<u64>, run: &Run) -> Result<(), FigurePlanError> {
         let lab_id = run.lab();
         let figure_choice = self.displayed_figure(lab_id);

@@ -6,14 +6,17 @@ use sim::{ActorId, EventId, OperationId, Time};
 use super::State;
 use crate::action::TimelineAutoFitTarget;
 
-/// Commands up to this long before the last key event count as its causes, in nanoseconds.
+/// How far back from the event of interest, in nanoseconds, the timeline looks for commands that may have caused it.
 const MAX_CAUSING_COMMAND_AGE_NS: u64 = 8_000_000_000;
-/// This many recipients of a violating event's messages are kept in view.
+/// When an event violates an invariant or a guarantee, the timeline keeps at most this many recipients of that event's messages
+/// in view.
 const MAX_RECIPIENTS_KEPT_IN_VIEW: usize = 2;
-/// A range shorter than this shows a single instant, and so is not worth fitting to.
+/// The shortest time range, in nanoseconds, that the timeline zooms to automatically. A shorter one would show little more than
+/// an instant.
 const MIN_AUTO_FIT_RANGE_NS: u64 = 5_000_000;
 
-/// The range that ends at `to` and starts with the commands given shortly before it, or else with the last command.
+/// Returns a time range that ends at `to`. It starts at the earliest command within [`MAX_CAUSING_COMMAND_AGE_NS`] of `to` or, if
+/// there is none, at the last command before that.
 fn range_since_recent_commands(playback: &Playback, to: Time) -> (Time, Time) {
     let recent = Time(to.0.saturating_sub(MAX_CAUSING_COMMAND_AGE_NS));
     let given = playback.run().commands.iter().filter(|timed| !timed.disabled).map(|timed| timed.at.at);
@@ -23,7 +26,8 @@ fn range_since_recent_commands(playback: &Playback, to: Time) -> (Time, Time) {
     (first.or(given.max()).unwrap_or(recent), to)
 }
 
-/// Returns the time range and the actors that show a violation: the commands before it, and the operations in its proof.
+/// Returns the time range and the actors that the timeline should show for a violation at time `at`. They cover the commands
+/// shortly before it, the violating `event`, and the client operations in `proof`.
 pub(super) fn auto_fit_target_for_violation(
     playback: &Playback,
     at: Time,
@@ -49,7 +53,9 @@ pub(super) fn auto_fit_target_for_violation(
 }
 
 impl State {
-    /// What the timeline should keep in view: a story's steps, a lesson's latest events, a violation, or a link's commands.
+    /// Returns the time range and the actors that the timeline should keep in view. Depending on what is open, they cover the run
+    /// summary's steps, a lesson's latest events, the first violation, or the commands just before the time at which a link
+    /// opened.
     pub(crate) fn timeline_auto_fit_target(&self) -> TimelineAutoFitTarget {
         let playback = &self.playback;
         if let Some(summary) = self.visible_summary().filter(|summary| summary.is_summary_of(playback.run()))

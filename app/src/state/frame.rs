@@ -11,7 +11,7 @@ use crate::within::Within;
 
 /// The number of events simulated per frame, which takes a few milliseconds.
 const SIM_EVENTS_PER_FRAME: u64 = 8_000;
-/// Longer frames count as this long, so that playback does not jump after a stall.
+/// The most real time, in seconds, by which one frame can advance playback. It keeps playback from jumping after a stall.
 const MAX_FRAME_SECONDS: f64 = 0.1;
 
 impl State {

@@ -82,7 +82,7 @@ const GALLERY_FILES: &[DownloadableText] = &[
 /// Playback starts this long before the first fault.
 const LEAD_IN_BEFORE_FIRST_FAULT: Span = Span::millis(400);
 
-/// A failure in the gallery.
+/// An entry in the failure gallery: a failure from a real incident or a paper, with a run that reproduces it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GalleryEntry {
     /// The title, which names the failure and the system.
@@ -95,11 +95,12 @@ pub struct GalleryEntry {
     pub outcome: FailureSymptom,
     /// Other names that people search for, separated by commas.
     pub also: &'static str,
-    /// Topics that it illustrates, separated by commas.
+    /// The topics that this failure illustrates, separated by commas.
     pub(super) topics: &'static str,
-    /// What goes wrong, if the outcome is a measure.
+    /// A few words for what goes wrong, from the file's `result:` line. Used when the failure shows in a metric instead of
+    /// violating a guarantee.
     symptom_label_if_measured: &'static str,
-    /// The text of the run.
+    /// The run that reproduces the failure, in the text format that `Run::parse` reads.
     run_text: &'static str,
 }
 
@@ -123,7 +124,8 @@ impl std::fmt::Display for FailureSymptom {
     }
 }
 
-/// All the failures. The web app has none until it has downloaded them.
+/// Returns every entry of the failure gallery, in display order. In the web app this is empty until the gallery has been
+/// downloaded.
 pub fn all_gallery_failures() -> impl Iterator<Item = GalleryEntry> {
     GALLERY_FILES.iter().filter_map(|file| GalleryEntry::parse(file.text()))
 }
@@ -152,7 +154,7 @@ impl GalleryEntry {
         })
     }
 
-    /// The ID of the lab that it runs in.
+    /// The ID of the lab in which this failure is reproduced, or an empty string if its run names none.
     pub fn lab_id(&self) -> &'static str {
         self.run_text
             .lines()
@@ -176,7 +178,8 @@ impl GalleryEntry {
         Run::parse(self.run_text, catalog::labs()).map(|opened| opened.run).map_err(|error| error.to_string())
     }
 
-    /// The moment at which playback starts, shortly before the first fault. The timeline shows any earlier client requests.
+    /// Returns the position at which a gallery run starts playing, shortly before its first fault. Earlier client requests are
+    /// skipped, but remain visible on the timeline.
     fn moment_before_first_fault(run: &Run) -> RunPosition {
         let fault = run.commands.iter().find(|timed| timed.command.is_fault());
         let first = fault.or(run.commands.first()).map_or(Time::ZERO, |first| first.at.at);
@@ -190,7 +193,7 @@ impl GalleryEntry {
         Some(format!("{link}&say={}&play", super::percent_encoding::percent_encode(&self.caption())))
     }
 
-    /// The failure's title and description, and how the run differs from the real system.
+    /// Returns up to three lines: the failure's title, its description and any note on how the run differs from the real system.
     fn caption(&self) -> String {
         let caveat = self.source.find("This run ").map_or("", |offset| &self.source[offset..]);
         format!("{}\n{}\n{caveat}", self.title, self.told).trim_end().to_owned()
