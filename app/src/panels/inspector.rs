@@ -22,7 +22,7 @@ use crate::widgets::{self, Button};
 #[derive(Default)]
 pub struct Inspector {
     cached_explanation_steps: Option<(ExplanationCacheKey, Vec<run::ExplanationStep>)>,
-    /// For each of those causes, the rules that led to it.
+    /// For each step in `cached_explanation_steps`, the rule firings that led to that step.
     rule_firings_per_cause: Vec<Vec<RuleFiring>>,
     fired_rules: rules::RuleFiringsCache,
 }
@@ -64,7 +64,8 @@ impl Inspector {
         }
     }
 
-    /// Shows the chain of causes of the queried event, or else of the selected actor's current role.
+    /// Shows the chain of causes of the event that the user asked about or selected. For a selected actor, it explains how the
+    /// actor reached its current role or status.
     fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let Some((question, event)) = event_to_explain(state) else { return };
         // For an actor rather than an event, the answer refers to the current time.
@@ -137,7 +138,8 @@ impl Inspector {
     }
 }
 
-/// Shows how many events are in the causal past and future of the queried event. These are the highlighted events.
+/// Shows how many events are in the causal past and the causal future of the event that the user asked about, and how many are
+/// concurrent with it. The past and the future are the events that are highlighted.
 fn show_causal_cone_sizes(ui: &mut Ui, state: &State) {
     let Some(cone) = state.highlighted_causal_cone() else { return };
     let all = state.playback.trace().events.len() as u64;
@@ -155,7 +157,8 @@ fn show_causal_cone_sizes(ui: &mut Ui, state: &State) {
     ui.label(theme::secondary_text(ui, told));
 }
 
-/// Returns the "Why …?" heading for the selection, and the event that it asks about.
+/// Returns the question that the inspector answers for the selection, such as "Why is n1 down?", and the event whose causes
+/// answer it. Returns `None` if there is nothing to explain.
 fn event_to_explain(state: &State) -> Option<(String, EventId)> {
     if let Some(event) = state.why {
         return Some(("Why did this happen?".to_owned(), event));
@@ -194,7 +197,7 @@ fn event_to_explain(state: &State) -> Option<(String, EventId)> {
 }
 
 /// Whether any node takes on or gives up this role during the run.
-fn role_ever_changes(story: &TimelineData, role_label: &str) -> bool {
+fn role_ever_changes(timeline: &TimelineData, role_label: &str) -> bool {
     let changes = |lane: &TimelineLane| {
         let mut has_role = lane.bands.iter().filter_map(|band| match band.state {
             TimelineState::Role(role) => Some(role.label == role_label),
@@ -202,7 +205,7 @@ fn role_ever_changes(story: &TimelineData, role_label: &str) -> bool {
         });
         has_role.next().is_some_and(|first| has_role.any(|later| later != first))
     };
-    story.lanes.iter().any(changes)
+    timeline.lanes.iter().any(changes)
 }
 
 fn show_missing_selection_notice(ui: &mut Ui) {
@@ -257,7 +260,8 @@ fn theme_role_of(actor: &ActorView) -> NodeRole {
     }
 }
 
-/// The lab's headline for an actor, or else the title of its role.
+/// Returns the lab's one-line summary of an actor's state, such as `Leader of term 1`. Without one, returns the title of the
+/// actor's role if the actor is up.
 fn actor_headline(state: &State, actor: &ActorView) -> Option<String> {
     if !actor.headline.is_empty() {
         return Some(actor.headline.clone());
@@ -282,7 +286,7 @@ fn show_actor_details(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
     show_actor_fields(ui, state, actor, actions);
 }
 
-/// Shows the button that toggles this actor's point of view.
+/// Shows the button that switches between viewing the whole cluster and viewing only what `actor` can know.
 fn show_point_of_view_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
     let label = match state.point_of_view_actor() {
         None => format!("What can {} know?", state.actor_display_name(actor)),
@@ -308,7 +312,7 @@ const FAULT_BUTTON_COMMANDS: &[Key] = &[
     Key::InjectDiskFault,
 ];
 
-/// The width from which three fault buttons fit in a row without eliding a label such as "Reconnect".
+/// The minimum panel width, in points, at which three fault buttons fit in a row without truncating a label such as "Reconnect".
 const MIN_THREE_COLUMN_WIDTH: f32 = 380.0;
 
 /// Shows the fault buttons with their shortcuts, two or three per row.
@@ -528,7 +532,7 @@ fn show_link_details(ui: &mut Ui, state: &State, from: ActorId, to: ActorId, act
     }
 }
 
-/// Shows a full-width button for each command that is currently valid.
+/// Shows a full-width button for each of `choices` whose command can be applied to the run right now.
 fn show_command_buttons(
     ui: &mut Ui,
     state: &State,
@@ -572,7 +576,7 @@ fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut
     show_message_timing(ui, state, &arrow, actions);
 }
 
-/// Shows the title of a message's type, and the name that selects it in commands.
+/// Shows two rows for the message type `kind`: its display name, and the name to type for it in commands.
 fn show_message_type(ui: &mut Ui, state: &State, kind: &str) {
     let names = state.lab().names();
     widgets::key_value_row(ui, "message type", &names.title(NameKind::Message, kind));

@@ -6,7 +6,7 @@ use eframe::egui::{Align, Label, Layout, RichText, TextStyle, TextWrapMode, Ui, 
 use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
-/// The font shrinks until the bar takes at most this fraction of the window's height.
+/// The maximum fraction of the window's height for the caption bar. A smaller font is chosen if the bar would be taller.
 const MAX_WINDOW_HEIGHT_FRACTION: f32 = 0.24;
 
 fn caption_text(caption: &str, size: TextSize) -> RichText {
@@ -35,7 +35,7 @@ pub fn caption_bar_height(ui: &Ui, state: &State) -> f32 {
     bar_height_for_font(ui, state, fitting_font_size(ui, state))
 }
 
-/// Shows the current caption.
+/// Shows the bar with the lecturer's caption for the current simulated time.
 pub fn show_caption_bar(ui: &mut Ui, state: &State) {
     let size = fitting_font_size(ui, state);
     ui.with_layout(Layout::left_to_right(Align::Center), |ui| {

@@ -45,7 +45,7 @@ pub fn show_lesson_panel(
     show_footer(ui, active_lesson, actions);
 }
 
-/// Shows the lesson in a phone's sheet. The title is omitted because the top bar has it.
+/// Shows the lesson in the phone layout's bottom sheet. The title is omitted because the top bar shows it.
 pub fn show_in_phone_sheet(
     ui: &mut Ui,
     state: &State,
@@ -56,7 +56,8 @@ pub fn show_in_phone_sheet(
     LessonStepRenderer { state, active_lesson, is_compact: true }.show(ui, height, false, actions);
 }
 
-/// The height that a phone's sheet needs to show the whole step, as measured when it was last painted.
+/// Returns the height, in points, that a phone's bottom sheet needs to show the whole lesson step. It is the largest height
+/// measured in the step's phases so far, or `None` before the step is first painted.
 pub fn needed_bottom_sheet_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> {
     let phases = 0..=phase_ordinal(active_lesson.phase());
     ui.data(|data| {
@@ -89,7 +90,8 @@ pub fn show_title_and_step(ui: &mut Ui, active_lesson: &ActiveLesson) {
     });
 }
 
-/// The lesson's path and its position in it, such as `Getting started · 2 of 3`.
+/// Returns the title of the lesson's learning path and the lesson's position on that path, such as `Getting started · 2 of 3`.
+/// The text is empty if the lesson is on no path.
 fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
     let lesson = active_lesson.lesson();
     let path = lessons::lessons_on_learning_path(&lesson.path);
@@ -107,7 +109,8 @@ fn learning_path_position_text(active_lesson: &ActiveLesson) -> String {
 struct LessonStepRenderer<'a> {
     state: &'a State,
     active_lesson: &'a ActiveLesson,
-    /// Whether to use the compact layout.
+    /// Whether to use the layout for phones and short panels, which omits secondary text and puts Back and Skip in the same row
+    /// as the primary button.
     is_compact: bool,
 }
 
@@ -440,14 +443,15 @@ fn focus_request_id() -> Id {
     Id::unique("lesson by key")
 }
 
-/// If `pressed` was activated with the keyboard, passes the focus on to the next primary control.
+/// If `pressed` was activated with the keyboard, requests the focus for the next primary control that the lesson shows, so that
+/// the learner can continue without the mouse.
 fn pass_focus_if_keyboard_activated(ui: &Ui, pressed: &Response) {
     let by_key = pressed.has_focus();
     ui.data_mut(|data| data.insert_temp(focus_request_id(), by_key));
 }
 
-/// Makes `response` the first tab stop when nothing has the focus. It also takes the focus if the previous primary control was
-/// activated with the keyboard.
+/// Gives the focus to the widget of `response` when Tab is pressed while nothing has the focus. The widget also gets the focus if
+/// the lesson's previous primary control was activated with the keyboard.
 fn focus_on_first_tab_press(ui: &Ui, response: &Response) {
     let had_focus = Id::unique("lesson had focus");
     let tabbed = ui.input(|input| input.key_pressed(Key::Tab) && !input.modifiers.shift);
@@ -469,7 +473,7 @@ fn prediction_reminder(active_lesson: &ActiveLesson) -> Option<String> {
     }
 }
 
-/// Shows the end of a lesson: the takeaway, the recap, the source and links to related material.
+/// Shows the end of a lesson: the takeaway, the recap of its terms, the source that it cites and links to related material.
 fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     let lesson = active_lesson.lesson();
     widgets::full_width_separator(ui);
@@ -507,8 +511,9 @@ fn show_lesson_end(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
     }
 }
 
-/// Resolves an entry of a lesson's `next` list to a link label and an action. The entry is a lesson ID, `failure` followed by an
-/// alias of a gallery failure, or a lab ID with settings.
+/// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
+/// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
+/// matches nothing.
 fn resolve_whats_next_entry(entry: &str) -> Option<(String, UiAction)> {
     if let Some(asked) = entry.strip_prefix("failure ") {
         let failure =
@@ -543,7 +548,7 @@ fn resolve_whats_next_entry(entry: &str) -> Option<(String, UiAction)> {
     ))
 }
 
-/// Shows the footer: Back, Leave and Skip.
+/// Shows the lesson panel's footer, with the Back, Leave and Skip buttons.
 fn show_footer(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
     ui.horizontal(|ui| {
         show_back_button(ui, active_lesson, actions);
@@ -579,7 +584,8 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
     }
 }
 
-/// Shows a paragraph, with code and live values in a monospace font.
+/// Shows a paragraph of lesson text, with code and values from the run in a monospace font. Returns the label's response, or
+/// `None` if the paragraph is empty.
 pub(super) fn show_paragraph(ui: &mut Ui, spans: &[RenderedProseSpan]) -> Option<Response> {
     show_styled_spans(ui, spans, TextProminence::Normal)
 }

@@ -6,7 +6,8 @@ use crate::downloads::{self, LoadState};
 use crate::theme;
 use crate::widgets::Button;
 
-/// Shows the notice unless the text is ready, and returns whether it is ready. `content_name` names the text: "the lessons".
+/// Returns true if the app's downloadable text is ready. Otherwise shows a loading or error notice and returns false.
+/// `content_name` says in the notice what is missing, such as "the lessons".
 pub fn show_notice_unless_downloaded(ui: &mut Ui, content_name: &str) -> bool {
     match downloads::download_status() {
         LoadState::Ready(()) => return true,

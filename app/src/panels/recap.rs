@@ -70,7 +70,7 @@ pub(super) fn show_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
     }
 }
 
-/// Shows the takeaway and the terms of each lesson on the path that a review lesson covers.
+/// Shows the takeaway and the glossary terms of each lesson on the learning path that the lesson `review` revises.
 pub(super) fn show_learning_path_summary(ui: &mut Ui, review: &Lesson, actions: &mut Vec<UiAction>) {
     for lesson in lessons::lessons_on_learning_path(&review.path)
         .into_iter()

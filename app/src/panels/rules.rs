@@ -19,7 +19,7 @@ use crate::strip;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 
-/// The minimum width of a column of the card.
+/// The minimum width of a column of the rule card, in points.
 const MIN_CARD_COLUMN_WIDTH: f32 = 400.0;
 /// The maximum number of rule firings shown for one event.
 const MAX_FIRINGS_SHOWN: usize = 6;
@@ -69,14 +69,15 @@ pub fn selected_event(state: &State) -> Option<EventId> {
 pub struct RulesTab {
     label_cache: LabelCache,
     fired_rules: RuleFiringsCache,
-    /// The potholes that were enabled in the last frame that showed the card, and the number of that frame.
+    /// The IDs of the potholes that were enabled when the rule card was last shown.
     enabled_potholes: Vec<&'static str>,
+    /// The number of the frame in which the rule card was last shown. It is used to detect that the card has just been opened.
     last_shown_frame: u64,
 }
 
 impl RulesTab {
-    /// Shows the lab's rule card below a header with the given tabs. With nothing selected, a paused run highlights the rules
-    /// of its latest event.
+    /// Shows the lab's rule card below a tab bar with the view IDs in `tabs`. If the run is paused and nothing is selected, the
+    /// rules that fired in the latest event are highlighted.
     pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<UiAction>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let head = rect.with_max_y(rect.top() + strip::header_height(ui, tabs.len()));
@@ -111,8 +112,9 @@ impl RulesTab {
         });
     }
 
-    /// The rule to bring into view: the one that a newly enabled pothole changes, or else the one that has just fired. A card
-    /// that was just opened stays at its start unless an event is selected.
+    /// Returns the ID of the rule to scroll into view, if any. The first choice is a rule that fired in a newly selected event,
+    /// then one that a newly enabled pothole changes, then one that has just fired. When the card has just been opened, every
+    /// enabled pothole counts as new, and a fired rule counts only if an event is selected.
     fn rule_to_scroll_to(
         &mut self,
         ui: &Ui,

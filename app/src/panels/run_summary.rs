@@ -1,4 +1,4 @@
-//! The story panel for a shared run: a summary, the steps that led to the failure, why it was possible, and an invitation to
+//! The summary panel for a shared run: a headline, the steps that led to the failure, why it was possible, and an invitation to
 //! prevent it.
 
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
@@ -12,17 +12,18 @@ use crate::state::run_summary::{EditedRunOutcome, RunSummaryState};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Shows the story in the desktop's left column or in a phone's sheet.
+/// Shows the panel that summarises a shared run: what happened, the steps that led to the failure and why it was possible. It
+/// goes in the desktop's left column or in a phone's bottom sheet.
 pub fn show_run_summary_panel(
     ui: &mut Ui,
     state: &State,
-    story: &RunSummaryState,
+    summary: &RunSummaryState,
     actions: &mut Vec<UiAction>,
 ) {
     ui.horizontal(|ui| {
-        let head = match story.writes {
+        let head = match summary.writes {
             true => "Preview of your link",
-            false if !story.is_summary_of(state.playback.run()) => "Before your change",
+            false if !summary.is_summary_of(state.playback.run()) => "Before your change",
             false if state.pace.is_playing() => "What is about to happen",
             false => "What happened",
         };
@@ -33,28 +34,28 @@ pub fn show_run_summary_panel(
             }
         });
     });
-    if story.writes {
-        show_summary_editor(ui, story, actions);
+    if summary.writes {
+        show_summary_editor(ui, summary, actions);
     } else {
-        ui.label(theme::title_text(story.headline()));
+        ui.label(theme::title_text(summary.headline()));
     }
     ui.add_space(spacing::STANDARD_GAP);
-    if story.tries.is_some() || !story.is_summary_of(state.playback.run()) {
-        return show_what_if_prompt(ui, state, story, actions);
+    if summary.tries.is_some() || !summary.is_summary_of(state.playback.run()) {
+        return show_what_if_prompt(ui, state, summary, actions);
     }
-    show_steps_to_failure(ui, state, story, actions);
-    for line in story.cause_sentences() {
+    show_steps_to_failure(ui, state, summary, actions);
+    for line in summary.cause_sentences() {
         ui.label(theme::body_text(line));
         ui.add_space(spacing::TIGHT_GAP);
     }
     ui.add_space(spacing::STANDARD_GAP);
-    if story.writes {
+    if summary.writes {
         return;
     }
     if Button::primary("Try it yourself").full_width().show(ui).clicked() {
         actions.push(UiAction::Tale(RunSummaryAction::RewindToFirstCause));
     }
-    if let Some(without) = story.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
+    if let Some(without) = summary.generated_summary().without.as_ref().filter(|_| state.beside.is_none())
         && Button::secondary("Compare without the bug").full_width().show(ui).clicked()
     {
         let change = ComparedRunDifference::Setting(without.clone());
@@ -62,10 +63,10 @@ pub fn show_run_summary_panel(
     }
 }
 
-/// Shows the steps, numbered as on the timeline, and highlights the latest one that playback has reached.
-fn show_steps_to_failure(ui: &mut Ui, state: &State, story: &RunSummaryState, actions: &mut Vec<UiAction>) {
-    let chapters = &story.generated_summary().chapters;
-    if !chapters.is_empty() && !story.writes {
+/// Shows the steps that led to the failure, numbered as on the timeline, and highlights the latest one that playback has reached.
+fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+    let chapters = &summary.generated_summary().chapters;
+    if !chapters.is_empty() && !summary.writes {
         ui.label(theme::secondary_text(ui, "Select a step to jump to it."));
     }
     let shown = state.playback.shown_moment();
@@ -73,7 +74,7 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, story: &RunSummaryState, ac
     for (index, chapter) in chapters.iter().enumerate() {
         let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &chapter.told);
         let mut tooltip = format!("Jump to {}", chapter.moment.at);
-        if let Some(command) = story.generated_summary().command_for_step(chapter) {
+        if let Some(command) = summary.generated_summary().command_for_step(chapter) {
             tooltip = format!("{tooltip}\nCommand: {command}");
         }
         if row.on_hover_text(tooltip).clicked() {
@@ -84,11 +85,11 @@ fn show_steps_to_failure(ui: &mut Ui, state: &State, story: &RunSummaryState, ac
 }
 
 /// Invites the reader to change the run, and reports whether the change prevented the failure.
-fn show_what_if_prompt(ui: &mut Ui, state: &State, story: &RunSummaryState, actions: &mut Vec<UiAction>) {
-    if story.is_summary_of(state.playback.run()) {
-        show_steps_to_failure(ui, state, story, actions);
+fn show_what_if_prompt(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+    if summary.is_summary_of(state.playback.run()) {
+        show_steps_to_failure(ui, state, summary, actions);
         ui.label(theme::heading_text("Your turn: what would have prevented this?"));
-        for (index, other) in story.what_if_alternatives().into_iter().enumerate() {
+        for (index, other) in summary.what_if_alternatives().into_iter().enumerate() {
             if Button::secondary(&other.words).full_width().show(ui).clicked() {
                 actions.push(UiAction::Tale(RunSummaryAction::Otherwise(index)));
             }
@@ -99,7 +100,7 @@ fn show_what_if_prompt(ui: &mut Ui, state: &State, story: &RunSummaryState, acti
         return;
     }
     ui.label(theme::heading_text("With your change"));
-    match story.outcome_of_edited_run(&state.playback) {
+    match summary.outcome_of_edited_run(&state.playback) {
         EditedRunOutcome::Pending => {
             drop(ui.label(theme::muted_text(ui, "Resume the run to see whether the failure happens again.")))
         }
@@ -117,13 +118,14 @@ fn show_what_if_prompt(ui: &mut Ui, state: &State, story: &RunSummaryState, acti
     }
 }
 
-/// Shows the field for the link's summary, with the generated summary as its placeholder.
-fn show_summary_editor(ui: &mut Ui, story: &RunSummaryState, actions: &mut Vec<UiAction>) {
-    let mut summary = story.link_caption().to_owned();
-    let found = story.generated_summary().sentence.as_str();
+/// Shows the text field in which the sender of a shared link summarises the run, and the "Copy link" button. The generated
+/// summary is the field's placeholder.
+fn show_summary_editor(ui: &mut Ui, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+    let mut caption = summary.link_caption().to_owned();
+    let found = summary.generated_summary().sentence.as_str();
     let hint = if found.is_empty() { "Writes were blocked for two seconds" } else { found };
-    if widgets::text_field(ui, &mut summary, hint, "One-sentence summary of what happened").changed() {
-        actions.push(UiAction::Tale(RunSummaryAction::Say(summary)));
+    if widgets::text_field(ui, &mut caption, hint, "One-sentence summary of what happened").changed() {
+        actions.push(UiAction::Tale(RunSummaryAction::Say(caption)));
     }
     ui.add_space(spacing::TIGHT_GAP);
     if Button::primary("Copy link").full_width().show(ui).clicked() {
@@ -131,11 +133,11 @@ fn show_summary_editor(ui: &mut Ui, story: &RunSummaryState, actions: &mut Vec<U
     }
 }
 
-/// Shows only the summary, above an embedded or presented run.
-pub fn show_summary_headline(ui: &mut Ui, story: &RunSummaryState) {
+/// Shows only the headline of the run's summary, for the bar above an embedded or presented run.
+pub fn show_summary_headline(ui: &mut Ui, summary: &RunSummaryState) {
     ui.horizontal_centered(|ui| {
         let text =
-            RichText::new(story.headline()).font(theme::text_font(TextSize::Title, FontWeight::Semibold));
+            RichText::new(summary.headline()).font(theme::text_font(TextSize::Title, FontWeight::Semibold));
         ui.add(Label::new(text).truncate());
     });
 }

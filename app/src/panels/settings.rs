@@ -14,7 +14,7 @@ use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
-/// The indent of the lines under a checkbox, which aligns them with its label.
+/// The indent of the text below a checkbox, in points, which aligns it with the checkbox's label.
 const CHECKBOX_WIDTH: f32 = 24.0;
 
 /// The state of the settings panel: the uncommitted text of each field.
@@ -31,7 +31,7 @@ const CHAOS_LEVELS: &[(ChaosLevel, &str)] = &[
 ];
 
 impl SettingsPanel {
-    /// Shows the panel.
+    /// Shows the panel in which the user edits the open lab's settings and toggles its potholes.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         ui.label(theme::title_text("Settings and planted bugs"));
         ui.label(theme::secondary_text(ui, "A pothole is a classic bug, planted on purpose."));
@@ -210,7 +210,8 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
     }
 }
 
-/// Shows how a setting is typed, and its counterpart in a real system if it has one.
+/// Shows `usage`, the syntax for the setting `id` in commands and run files, followed by the equivalent setting in a real system
+/// if there is one.
 fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, usage: String) {
     let soft = theme::palette(ui).soft;
     widgets::indented_label(
@@ -237,13 +238,15 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
     }
 }
 
-/// Returns the edit that toggles a pothole.
+/// Returns the edit that toggles a pothole. `pothole_setting` is the assignment that enables it, such as `ack_before_fsync=on`.
+/// Returns `None` if it names no setting of the open lab.
 pub fn pothole_toggle_edit(state: &State, pothole_setting: &str) -> Option<RunEdit> {
     toggling_assignment_and_is_on(state, pothole_setting)
         .map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
-/// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on.
+/// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on. `pothole_setting` is the
+/// assignment that enables it, such as `ack_before_fsync=on`. Returns `None` if it names no setting of the open lab.
 fn toggling_assignment_and_is_on(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
     let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;

@@ -9,26 +9,28 @@ use crate::state::shopping_lists::ShoppingList;
 use crate::theme::{self, TextSize, spacing};
 use crate::within::Within;
 
-/// The margin reserved for lists beside the rightmost nodes.
+/// The width reserved to the right of the cluster for the shopping lists of the rightmost nodes, in points.
 const RIGHT_MARGIN: f32 = 64.0;
 /// The gap between a node and its list. It leaves room for the ring that pulses when the node's state changes.
 const NODE_TO_LIST_GAP: f32 = 15.0;
-/// The maximum size of the cluster with its lists, so that everything can be seen at a glance.
+/// The maximum size of the area for the cluster and its shopping lists, in points, so that everything can be seen at a glance.
 const MAX_CLUSTER_AND_LISTS_SIZE: Vec2 = vec2(860.0, 500.0);
-/// How many of the newest items a list shows.
+/// The maximum number of items shown in a shopping list. Only the newest are shown.
 const MAX_ITEMS_SHOWN: usize = 5;
 
-/// The rectangle for the cluster and its lists.
+/// Returns the centred part of `area` in which the cluster and its shopping lists are drawn. Its size is capped so that
+/// everything can be seen at a glance.
 pub fn cluster_and_shopping_lists_rect(area: Rect) -> Rect {
     Rect::from_center_size(area.center(), area.size().min(MAX_CLUSTER_AND_LISTS_SIZE))
 }
 
-/// The part of that rectangle that is left for the cluster.
+/// Returns `area` without the margin on its right that is reserved for shopping lists. The cluster is drawn in the result.
 pub fn area_left_for_cluster(area: Rect) -> Rect {
     area.with_max_x((area.right() - RIGHT_MARGIN).max(area.left() + 80.0))
 }
 
-/// Paints the lists into `area`. `locate_actor` returns an actor's centre and radius.
+/// Paints each shopping list next to the actor that holds it, within `area`. `locate_actor` returns an actor's centre and radius
+/// on the screen.
 pub fn show_shopping_lists(
     ui: &mut Ui,
     lists: &[ShoppingList],

@@ -11,7 +11,7 @@ use crate::widgets::{self, Button};
 use crate::within::Within;
 use lessons::condition::EventsVisibleToCondition;
 
-/// Shows the task, its requirements and those that are not met yet.
+/// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let Some(open) = &state.assignment else { return };
     ui.label(theme::heading_text(open.definition().title.as_str()));

@@ -11,7 +11,8 @@ use crate::theme::{self, spacing};
 use crate::widgets;
 use crate::within::Within;
 
-/// Shows the current toasts. Returns the index of one that was dismissed.
+/// Shows the current toasts above the bottom `bottom_inset` points of the window. Returns the index of the toast that the user
+/// dismissed, if any.
 pub fn show_toasts(
     ui: &mut Ui,
     state: &State,
@@ -60,8 +61,8 @@ pub fn show_toasts(
     dismissed
 }
 
-/// The anchor, offset and maximum width of the toasts. On the desktop the timeline is at the bottom, so they go to the bottom of
-/// the inspector, or else below the top bar.
+/// Returns the anchor, offset and maximum width of the toasts. They normally go at the bottom centre of the window. If the
+/// desktop's timeline is there, they go at the bottom of the inspector, or below the top bar if the inspector is hidden.
 fn toast_placement(state: &State, bottom_inset: f32) -> (Align2, Vec2, f32) {
     let layout = &state.saved.layout;
     if bottom_inset > 0.0 || !layout.time || state.home.is_some() || state.is_welcome_screen() {

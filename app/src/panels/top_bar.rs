@@ -15,33 +15,37 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, TextSize, Verdict, spacing};
 use crate::widgets;
 
-/// The width of the two verdict badges with their full labels.
+/// The combined width of the verdict badge and the guarantee count badge with their full labels, in points.
 const FULL_VERDICT_BADGES_WIDTH: f32 = 344.0;
-/// How much wider the two badges are with full labels than with short ones.
+/// How many points wider the verdict badge and the guarantee count badge are together with full labels than with short ones.
 const FULL_BADGE_LABELS_EXTRA_WIDTH: f32 = 130.0;
 /// The minimum width of the bar: logo, controls, clock, short badges and icons.
 pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
-/// The width of a short badge when nothing is violated.
+/// The width of the verdict badge with its short label when nothing is violated, in points.
 const SHORT_VERDICT_BADGE_WIDTH: f32 = 124.0;
-/// The minimum bar width at which the speed slider is shown, and the slider's width.
+/// The minimum width of the top bar at which the speed slider is shown, in points.
 const MIN_WIDTH_FOR_SPEED_SLIDER: f32 = 820.0;
+/// The width reserved for the speed slider and its label, in points.
 const SPEED_SLIDER_WIDTH: f32 = 165.0;
-/// The speed slider is hidden unless this much remains for the clock, short badges and icons.
+/// The width needed to the right of the speed slider for the clock, the short badges and the icon buttons, in points. The slider
+/// is hidden if less would remain.
 const WIDTH_RESERVED_RIGHT_OF_SLIDER: f32 = 470.0;
-/// The minimum bar width at which the search button has a label, and the label's width.
+/// The minimum width of the top bar at which the search button has a text label, in points.
 const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 1180.0;
+/// The width that the text label adds to the search button, in points.
 const SEARCH_LABEL_WIDTH: f32 = 80.0;
 
 /// The minimum bar width at which the app's name appears beside the logo.
 const MIN_WIDTH_FOR_APP_NAME: f32 = 900.0;
 /// The minimum bar width at which the theme and link buttons appear. Both are also in the lab's menu.
 const MIN_WIDTH_FOR_ICON_BUTTONS: f32 = 760.0;
-/// The width that the lab's title leaves for the controls, the clock, one badge and the icons. The title is elided to fit.
+/// The width reserved to the right of the lab's title for the playback controls, the clock, one badge and the icon buttons, in
+/// points. The title is truncated to leave this much.
 const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
-/// The lab's button is never narrower than this.
+/// The minimum width, in points, that the top bar allows for the button that opens the lab menu.
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
-/// The width of the button that leads back to the latest moment, with its long label and with its short one.
+/// The widths of the "Go to latest" button, in points: with its full label, and with the short label "Latest".
 const LATEST_BUTTON_LONG_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
 
 /// The width of the "Go to latest" button, or zero if it is hidden.
@@ -49,7 +53,8 @@ fn go_to_latest_button_width(state: &State) -> f32 {
     if state.playback.is_showing_past() { LATEST_BUTTON_LONG_SHORT_WIDTHS[0] } else { 0.0 }
 }
 
-/// How much wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is. A violation can need a longer label.
+/// Returns how many points wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is with its current short label, or zero if
+/// it is not wider. A violation can need a longer label.
 fn verdict_badge_excess_width(ui: &Ui, state: &State) -> f32 {
     (widgets::verdict_badge_width(ui, &state.verdict_headline().short) - SHORT_VERDICT_BADGE_WIDTH).max(0.0)
 }
@@ -133,7 +138,8 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     });
 }
 
-/// Shows the verdict badge beside the title on a narrow bar. The title has priority unless the verdict is a problem.
+/// Shows the verdict badge beside the title on a narrow top bar. If both do not fit, the badge shrinks to an icon, unless it
+/// reports a problem, in which case the title is truncated.
 fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     /// The width of the step counter beside a lesson's title.
     const STEP_COUNTER_WIDTH: f32 = 52.0;
@@ -229,11 +235,11 @@ fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
     }
 }
 
-/// A menu's padding plus its distance from the window's edge.
+/// The space that a menu needs besides its contents, in points: its padding plus its distance from the window's edge.
 const MENU_MARGIN: f32 = 28.0;
-/// The width of a menu column.
+/// The width of a column of commands in the lab menu, in points.
 const MENU_COLUMN_WIDTH: f32 = 216.0;
-/// The space between two columns.
+/// The gap between two columns of the lab menu, in points.
 const MENU_COLUMN_GAP: f32 = 24.0;
 
 const MENU_COMMANDS: &[Key] = &[
@@ -409,7 +415,7 @@ pub fn play_button(ui: &mut Ui, state: &State) -> Response {
     widgets::round_button(ui, icon, name, &Key::PlayOrPause.shortcut_label(ui.ctx()))
 }
 
-/// Shows a command as an icon button.
+/// Shows an icon button for the app command `key`. The caller checks the response and runs the command.
 pub fn command_icon_button(ui: &mut Ui, key: Key) -> Response {
     let entry = key.entry();
     widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &key.shortcut_label(ui.ctx()))
@@ -461,7 +467,8 @@ pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     }
 }
 
-/// Shows the badge with the most serious current verdict. Clicking it opens the verdict panel.
+/// Shows a badge with the run's most serious verdict so far, using the long label if `is_wide` is set. Clicking it opens the
+/// verdict panel.
 pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &mut Vec<UiAction>) {
     let headline = state.verdict_headline();
     let room = ui.available_width();

@@ -19,14 +19,15 @@ use crate::state::headline::{HeadlineSubject, VerdictHeadline};
 use crate::theme::{self, TextSize, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Shows the panel.
+/// Shows the verdict panel: the run's verdict, any counterexample and the list of guarantees.
 pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     show_verdict_and_counterexample(ui, state, actions);
     widgets::full_width_separator(ui);
     guarantees::show_guarantee_list(ui, &state.playback, actions);
 }
 
-/// Shows the verdict and its proof, without the list of guarantees.
+/// Shows the run's verdict and, if there is one, the counterexample. Unlike the full verdict panel, it omits the list of
+/// guarantees.
 pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let headline = VerdictHeadline::for_playback(&state.playback);
     let breach = violation_details_for(state, headline.about);
@@ -49,8 +50,8 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     }
 }
 
-/// Returns `text` with each actor's part inserted before its ID, as in "broker n1". In a lesson for newcomers, the text is
-/// unchanged.
+/// Returns `text` with each actor's kind inserted before its ID, so that "n1" becomes "broker n1", and with its first letter
+/// capitalised. In beginner mode, the text is unchanged.
 fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
     if state.is_beginner_mode() {
         text.to_owned()
@@ -71,7 +72,8 @@ struct ViolationDetails {
     description: String,
 }
 
-/// The violation that a headline refers to, if it is about a guarantee or an invariant.
+/// Returns the details of the violation that the verdict's headline reports, or `None` unless `subject` is a violated guarantee
+/// or invariant.
 fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<ViolationDetails> {
     match subject {
         HeadlineSubject::Guarantee(guarantee_id) => {
@@ -97,12 +99,14 @@ fn violation_details_for(state: &State, subject: HeadlineSubject) -> Option<Viol
     }
 }
 
-/// A primary button, or a secondary one during a lesson, which has its own primary button.
+/// Creates the button for the verdict panel's main action. It has the primary style, except during a lesson, which has its own
+/// primary button.
 fn main_action_button<'a>(state: &State, label: &'a str) -> Button<'a> {
     if state.lesson.is_some() { Button::secondary(label) } else { Button::primary(label) }
 }
 
-/// Shows a violation that has no proof from the clients' history.
+/// Shows a violated invariant or guarantee with a description and a button that jumps to it. It is used when no counterexample
+/// from the clients' history is shown.
 fn show_invariant_violation(
     ui: &mut Ui,
     state: &State,
@@ -132,7 +136,7 @@ fn show_invariant_violation(
     super::failure_forecast::show_point_of_no_return(ui, state, actions);
 }
 
-/// Shows the most serious current verdict as a headline and one sentence.
+/// Shows a headline and a short explanation for the run's most serious verdict so far, such as a violation or an outage.
 pub fn show_verdict_summary(ui: &mut Ui, state: &State) {
     let headline = VerdictHeadline::for_playback(&state.playback);
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
@@ -265,7 +269,7 @@ fn show_violation_cause(ui: &mut Ui, state: &State) {
     ui.label(theme::muted_text(ui, explanation));
 }
 
-/// Shows the proof's operations as boxes in invocation order. The boxes are joined if no two operations overlap.
+/// Shows the counterexample's operations as boxes in invocation order. Lines join the boxes if no two operations overlap in time.
 fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, actions: &mut Vec<UiAction>) {
     let proof = &evidence.proof;
     theme::verdict_frame(ui, Verdict::Violated).inner_margin(Margin::symmetric(8, 12)).show(ui, |ui| {
@@ -306,8 +310,8 @@ fn show_counterexample(ui: &mut Ui, state: &State, evidence: &Counterexample, ac
     });
 }
 
-/// The label of an operation's box. A proof calls transactions T1 and T2, so this adds the client and the request that identify
-/// them on the timeline.
+/// Returns the label of an operation in the counterexample diagram. The checker calls transactions T1, T2 and so on, so their
+/// labels also give the client and the request, which identify them on the timeline.
 fn counterexample_operation_label(state: &State, proof: &CounterexampleOperation) -> String {
     match run::history::find_operation(state.playback.trace(), proof.operation) {
         Some(operation) if operation.function == "txn" && proof.label.starts_with('T') => {
@@ -373,7 +377,8 @@ pub fn guarantee_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
         .show_name_and_status(ui)
 }
 
-/// Describes when and how a guarantee was violated and why it does not apply. Returns `None` if it applies and has held.
+/// Returns text that says when and how a guarantee was violated, why it does not apply to this run, or both. Returns `None` if it
+/// applies and has held.
 pub fn describe_guarantee_status(status: &GuaranteeStatus) -> Option<String> {
     let broken = status.broken.as_ref().map(|broken| format!("{}: {}", broken.at, broken.sentence));
     let why_not = status.promised.not_offered_reason().map(str::to_owned);

@@ -19,7 +19,8 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{self, Verdict, spacing};
 use crate::widgets::{self, Button};
 
-/// Shows the panel.
+/// Shows the "Break something" panel: the lab's pothole demos, the form that starts a search for a violation, and the search's
+/// progress or result.
 pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     ui.label(theme::title_text("Break something"));
     let press = if theme::is_touch_mode(ui) { "Tap" } else { "Click" };
@@ -56,7 +57,7 @@ fn run_with_current_settings(state: &State) -> Run {
     run
 }
 
-/// Shows a card for each ready-made bug, with a hint on how to trigger it.
+/// Shows a card for each of the lab's pothole demos, with a hint on how to trigger the bug.
 fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let ready = pothole_demos::demos_for_lab(state.lab());
     if !super::loading::show_notice_unless_downloaded(ui, "the ready-made bugs") || ready.is_empty() {
@@ -79,7 +80,8 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
     widgets::full_width_separator(ui);
 }
 
-/// Shows a ready-made bug's button, which first plants the bug and then offers to trigger it.
+/// Shows the button on a pothole demo's card. At first it loads the demo's run with the pothole enabled. Once that run is loaded,
+/// it offers to apply the commands that trigger the bug.
 fn show_enable_pothole_button(
     ui: &mut Ui,
     state: &State,
@@ -118,7 +120,8 @@ fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String
     (name.title.into_owned(), name.definition)
 }
 
-/// Shows the form for choosing the search's target. A running search picks up any changes.
+/// Shows the form for choosing the guarantee that the search tries to violate. Changes also apply to a search that is already
+/// running.
 fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
     let run = run_with_current_settings(state);
     let chosen = state.search.selected_goal(state.lab());
@@ -313,7 +316,8 @@ fn show_failing_run(
     ui.label(theme::secondary_text(ui, format!("{}{stopped}.", search.describe_progress())));
 }
 
-/// The index of the branch that the learner was on before the failing run was shown.
+/// Returns the index of the branch that the learner was on before the search opened its failing run. This is taken to be the last
+/// branch whose run differs from the open one.
 fn branch_index_before_failing_run(state: &State) -> Option<usize> {
     let (here, run) = (state.playback.current_branch_index(), state.playback.run());
     let mut others = state.playback.branches().iter().enumerate();

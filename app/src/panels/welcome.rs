@@ -21,7 +21,8 @@ fn is_landscape(area: Rect) -> bool {
     area.height() < 440.0 && area.width() > 1.3 * area.height()
 }
 
-/// The cluster's rectangle: between the text and the button, or to the right of both in landscape.
+/// Returns the part of the welcome screen in which the cluster is drawn: between the introduction and the button, or to the right
+/// of both in landscape.
 pub fn canvas_rect(area: Rect) -> Rect {
     if is_landscape(area) {
         return area.with_min_x(area.left() + area.width() * 0.46);
@@ -35,7 +36,8 @@ pub fn canvas_rect(area: Rect) -> Rect {
     )
 }
 
-/// Shows the text, the button and the footer links. The caller paints the cluster into [`canvas_rect`].
+/// Shows the welcome screen's introduction, the button that isolates the leader, and the footer links. The caller paints the
+/// cluster into [`canvas_rect`].
 pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut Vec<UiAction>) {
     let canvas = canvas_rect(area);
     if is_landscape(area) {
@@ -97,8 +99,9 @@ fn show_centred_in(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl Fn
     add_contents(&mut child);
 }
 
-/// The action that isolates the leader. During the lesson, this performs the lesson's step. Otherwise it names the leader by node
-/// ID if possible, so that a shared link records which node the user saw.
+/// Returns the action for the welcome screen's button, which cuts the leader off from the other nodes. If a lesson step is
+/// waiting for the learner, the action performs that step. Otherwise it names the leader by node ID if possible, so that a shared
+/// link records which node the user saw.
 fn isolate_leader_action(state: &State) -> UiAction {
     if state.lesson.as_ref().is_some_and(|course| course.phase() == StepPhase::AwaitingLearnerAction) {
         return UiAction::Lesson(LessonAction::PerformStepForLearner);

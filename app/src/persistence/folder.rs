@@ -26,7 +26,7 @@ trait Disk {
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
 }
 
-/// The file name of the previous version.
+/// Returns the name of the backup file that holds the previous version of the file `name`.
 fn backup_file_name(name: &str) -> String {
     format!("{name}.before")
 }
@@ -131,7 +131,7 @@ fn remove_stale_temp_files(folder: &Path) {
     }
 }
 
-/// The name of the file that stores the value called `name`.
+/// Returns the name of the file that stores the value for the key `name`.
 fn file_name_for_key(name: &str) -> String {
     format!("{name}.json")
 }

@@ -31,7 +31,7 @@ use sim::ordered::SortedMap;
 pub trait Place {
     /// Returns the value stored under `name`, if any.
     fn read(&self, name: &str) -> Option<String>;
-    /// Returns the previous value stored under `name`, if this store keeps one.
+    /// Returns the value that was stored under `name` before the latest write, if this store keeps old versions.
     fn before(&self, name: &str) -> Option<String>;
     /// Stores a value atomically: after any failure, either the old value or the new one is present.
     ///
@@ -53,7 +53,8 @@ pub trait Place {
     fn remove(&mut self, name: &str);
 }
 
-/// A state counts as safe after this many frames. By then the layout has settled and every part has been drawn once.
+/// The number of frames that must be painted without a crash before the restored state counts as safe and the crash counter is
+/// cleared. By then the layout has settled and every part of the UI has been drawn once.
 const FRAMES_UNTIL_STATE_DEEMED_SAFE: u32 = 4;
 
 /// Saves one window's state and detects crashes during startup.
@@ -61,11 +62,11 @@ pub struct StatePersister {
     storage: Box<dyn Place>,
     /// The serialised state that this window last read or wrote.
     last_saved_text: String,
-    /// The number of consecutive starts that crashed before this one.
+    /// The number of times in a row that the app crashed during startup before this start.
     consecutive_crash_count: u32,
     /// The number of frames painted so far, capped at [`FRAMES_UNTIL_STATE_DEEMED_SAFE`].
     painted_frame_count: u32,
-    /// Whether the stored crash counter includes this start.
+    /// Whether this start has incremented the stored crash counter, and has not yet undone that.
     is_crash_counter_incremented: bool,
     /// Whether the window has already recovered from a panic by closing the run.
     has_recovered_from_panic: bool,
@@ -172,7 +173,8 @@ impl StatePersister {
         }
     }
 
-    /// Records a painted frame. Returns whether more frames are needed before the state counts as safe.
+    /// Counts a painted frame, and clears the crash counter once enough frames have been painted without a crash. Returns true if
+    /// more frames are still needed.
     pub fn record_frame_and_needs_more(&mut self) -> bool {
         if self.painted_frame_count >= FRAMES_UNTIL_STATE_DEEMED_SAFE {
             return false;
@@ -201,7 +203,7 @@ impl StatePersister {
         text
     }
 
-    /// Deletes the backup.
+    /// Deletes the stored backup of a state that caused a crash or could not be restored.
     pub fn delete_backup(&mut self) {
         self.storage.remove(BACKUP_STORAGE_KEY);
     }

@@ -52,9 +52,10 @@ pub enum SeriesInterpolation {
 pub struct Series<'a> {
     /// The name shown in the legend.
     pub name: &'a str,
-    /// The zero-based index that selects the colour and number. A reference curve shares it with its simulated counterpart.
+    /// The zero-based index that selects the series' colour and the number on its badge. A reference curve has the same index as
+    /// its simulated counterpart.
     pub number: usize,
-    /// Whether this is a reference curve rather than a simulated result.
+    /// Whether the series holds reference values to compare against, such as those from a paper, rather than simulated results.
     pub published: bool,
     /// How the points are connected.
     pub kind: SeriesInterpolation,
@@ -62,7 +63,8 @@ pub struct Series<'a> {
     pub points: &'a [(f64, f64)],
 }
 
-/// The provenance of a chart's reference curves, by name.
+/// Pairs each reference curve's name with where its data comes from: a publication, a published formula or this project's own
+/// measurements.
 pub type ProvenanceByCurve<'a> = &'a [(&'a str, CurveDataSource)];
 
 impl Series<'_> {
@@ -71,7 +73,7 @@ impl Series<'_> {
     }
 }
 
-/// Returns the label of a reference curve, such as `reference (derived)`.
+/// Returns the label of a reference curve, which says where its data comes from, such as `reference (derived)`.
 fn reference_curve_label(source: Option<CurveDataSource>) -> String {
     format!("reference ({})", provenance::provenance_label(source))
 }
@@ -98,21 +100,23 @@ pub struct Chart<'a> {
 pub const Y_AXIS_LABEL_WIDTH: f32 = 52.0;
 /// The height reserved below the plot for the tick labels and axis titles.
 const BOTTOM_MARGIN: f32 = 40.0;
-/// The target distance between ticks: `[x-axis, y-axis]`.
+/// The target distance between ticks, in points: `[x-axis, y-axis]`.
 const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
-/// With more simulated curves than this, each one is numbered.
+/// The maximum number of simulated curves that a chart draws without number badges. With more, every simulated curve gets one.
 const MAX_CURVES_WITHOUT_NUMBER_LABELS: usize = 2;
 /// The radius of the badge that shows a curve's number.
 const NUMBER_BADGE_RADIUS: f32 = 7.5;
-/// The fraction of a category's slot that its bars fill. `BAR_GAP_FRACTION` of each series' share stays empty, and a series
-/// is at most twice `MAX_BAR_WIDTH` wide.
+/// The fraction of a category's width on the x-axis that its group of bars may fill.
 const BAR_GROUP_WIDTH_FRACTION: f32 = 0.8;
+/// The fraction of the width allotted to a series within a category that is left empty, as a gap between series.
 const BAR_GAP_FRACTION: f32 = 0.16;
+/// Half the maximum width of a series within a category, in points. A reference bar and a simulated bar share the full width.
 const MAX_BAR_WIDTH: f32 = 44.0;
-/// How far a reference bar and a simulated bar are blended into the background, out of 256.
+/// How far the fill of a reference bar is blended into the background, from 0 (not at all) to 256 (completely).
 const REFERENCE_BAR_FADE_AMOUNT: u16 = 225;
+/// How far the fill of a simulated bar is blended into the background, from 0 (not at all) to 256 (completely).
 const SIMULATED_BAR_FADE_AMOUNT: u16 = 30;
-/// If all values exceed this fraction of the maximum, the y-axis need not start at zero.
+/// A line chart's y-axis need not start at zero if its smallest value exceeds this fraction of its largest.
 const MIN_RATIO_TO_OMIT_ZERO: f64 = 0.7;
 /// The height of a legend line.
 const LEGEND_LINE_HEIGHT: f32 = 20.0;
@@ -223,7 +227,8 @@ impl Chart<'_> {
         self.series.iter().filter(|series| !series.published).count() > MAX_CURVES_WITHOUT_NUMBER_LABELS
     }
 
-    /// Places the curves' number badges at different heights, so that they do not overlap.
+    /// Returns the centre of each curve's number badge, or `None` for a curve without one. The badges are spread out so that they
+    /// do not overlap.
     fn place_curve_number_badges(&self, curves: &[Vec<Pos2>], plot_area: Rect) -> Vec<Option<Pos2>> {
         let is_numbered = self.curves_need_number_badges();
         let count = self.series.iter().map(|series| series.number + 1).max().unwrap_or(1) as f32;
@@ -266,7 +271,7 @@ impl Chart<'_> {
         self.show_with_provenance(ui, labels, height, &[]);
     }
 
-    /// Like [`Chart::show`], and labels each reference curve with its provenance.
+    /// Like [`Chart::show`], but also labels each reference curve with where its data comes from, as listed in `sources`.
     pub fn show_with_provenance(
         &self,
         ui: &mut Ui,
@@ -448,8 +453,8 @@ impl Chart<'_> {
         paint.flush_shapes();
     }
 
-    /// Returns the legend's entries for the reference curves, one per provenance. The entries name the curves if there is
-    /// more than one provenance.
+    /// Returns the legend's entries for the reference curves, one per kind of data source, such as `reference (derived)`. If
+    /// there are several entries, each one also lists the names of its curves.
     pub fn reference_legend_entries(&self, sources: ProvenanceByCurve<'_>) -> Vec<String> {
         let references = self.series.iter().filter(|series| series.published);
         let groups = provenance::group_by_provenance(
@@ -613,8 +618,8 @@ fn line_style(series: &Series<'_>, palette: &Palette) -> LineStyle {
     }
 }
 
-/// A series' points on the screen. A simulated distribution rises in steps from zero at the left edge and stays level after
-/// its last point.
+/// Converts a series' points to screen coordinates. A simulated cumulative distribution becomes a step line that starts from zero
+/// at the left edge and stays level after its last point.
 fn screen_points(series: &Series<'_>, x: &AxisScale, y: &AxisScale) -> Vec<Pos2> {
     let place = |point: &(f64, f64)| {
         pos2(x.value_to_x(point.0), if point.1.is_finite() { y.value_to_y(point.1) } else { f32::NAN })

@@ -49,7 +49,8 @@ pub struct LineStyle {
     pub dash: DashPattern,
 }
 
-/// A curve longer than this many points is drawn solid, because its dashes would blur together.
+/// The maximum on-screen length of a dashed curve, in points. A longer curve is drawn solid, because its dashes would blur
+/// together.
 const MAX_DASHED_CURVE_LENGTH: f32 = 5_000.0;
 
 /// Draws a curve through points in screen coordinates. A point with a non-finite y coordinate makes a gap.

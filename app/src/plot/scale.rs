@@ -19,9 +19,9 @@ pub struct AxisScale {
     pub across: Rangef,
 }
 
-/// The lower bound on a logarithmic axis. It replaces zero and negative values.
+/// The smallest value that a logarithmic axis can represent. Zero and negative values are clamped to it.
 const MIN_LOG_VALUE: f64 = 1e-9;
-/// The maximum number of ticks.
+/// The maximum number of ticks on one axis.
 const MAX_TICKS: usize = 24;
 
 impl AxisScale {
@@ -126,7 +126,7 @@ impl AxisScale {
         ticks.filter(inside).take(MAX_TICKS).collect()
     }
 
-    /// Formats a tick value.
+    /// Formats a value as a tick label, rounding away floating-point error.
     pub fn format_tick(value: f64) -> String {
         // Round away the floating-point error from adding up steps.
         format_number((value * 1e9).round() / 1e9)

@@ -10,7 +10,7 @@ use crate::theme::Palette;
 
 /// The height of a legend line.
 const LEGEND_LINE_HEIGHT: f32 = 18.0;
-/// The approximate width of one character.
+/// The approximate width of one character, in SVG pixels. It is used to estimate the width of labels and legend entries.
 const CHAR_WIDTH: f32 = 6.4;
 
 /// Returns the chart as an SVG document. `size` covers the plot and its axes; the legend is added below.
@@ -18,7 +18,7 @@ pub fn chart_to_svg(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> String 
     svg_with_provenance(chart, size, palette, &[])
 }
 
-/// Like [`chart_to_svg`], and labels each reference curve with its provenance.
+/// Like [`chart_to_svg`], but also labels each reference curve with where its data comes from, as listed in `sources`.
 pub fn svg_with_provenance(
     chart: &Chart<'_>,
     size: Vec2,
@@ -183,7 +183,8 @@ fn write_number_badge(markup: &mut String, at: Pos2, series_index: usize, palett
     write_text(markup, at, "middle", palette.canvas, &(series_index + 1).to_string());
 }
 
-/// Returns the legend's markup and its height.
+/// Returns the SVG markup of the chart's legend and the legend's height in pixels. Returns an empty string and zero if the chart
+/// needs no legend.
 fn legend_markup_and_height(
     chart: &Chart<'_>,
     size: Vec2,

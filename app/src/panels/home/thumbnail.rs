@@ -18,7 +18,7 @@ use crate::theme::{self, Palette, spacing};
 #[derive(Clone, Copy)]
 pub enum ThumbnailSubject<'a> {
     Lab(&'static dyn Lab),
-    /// A lesson, by ID.
+    /// The run of the lesson with this ID, after its first step.
     Lesson(&'a str),
     /// The run that is open behind the home page.
     OpenRun(&'a State),
@@ -28,11 +28,12 @@ pub enum ThumbnailSubject<'a> {
 const THUMBNAIL_SNAPSHOT_TIME: Time = Time::millis(1_520);
 /// The maximum number of thumbnails built per frame, so that the page appears immediately.
 const MAX_THUMBNAILS_PER_FRAME: usize = 3;
-/// A thumbnail is laid out at this width and then scaled down, so that it has the canvas's proportions.
+/// The width at which a thumbnail is laid out, in points. It is then scaled down to its real size, so that nodes and gaps have
+/// the same proportions as on the main canvas.
 const THUMBNAIL_WIDTH_BEFORE_SCALING: f32 = 380.0;
-/// The space for a crown above the topmost node, before scaling.
+/// The height reserved above the topmost node for the leader's crown icon, in points, before the thumbnail is scaled down.
 const CROWN_HEIGHT: f32 = 22.0;
-/// The maximum number of links drawn.
+/// The maximum number of lines between actors that a thumbnail draws.
 const MAX_DRAWN_LINKS: usize = 60;
 
 /// The parts of a cluster's state that a thumbnail shows.
@@ -49,25 +50,28 @@ struct ThumbnailDrawing {
     size: Vec2,
     is_dark_theme: bool,
     shapes: Vec<Shape>,
+    /// The icons to paint over the shapes, each as (icon, centre, size, colour).
     icons_with_centre_size_colour: Vec<(Icon, Pos2, f32, Color32)>,
 }
 
-/// The cache of thumbnails.
+/// Caches the home page's cluster thumbnails, so that each run is simulated once and not on every frame.
 #[derive(Default)]
 pub struct ThumbnailCache {
     thumbnails_by_key: SortedMap<String, (ThumbnailScene, ThumbnailDrawing)>,
-    /// Identifies the open run and the moment that its cached thumbnail shows.
+    /// The open run's navigation index and playback position when its thumbnail was cached. The thumbnail is rebuilt when either
+    /// changes.
     open_run_cache_key: Option<(u32, RunPosition)>,
     thumbnails_built_this_frame: usize,
 }
 
 impl ThumbnailCache {
-    /// Resets the per-frame budget. Call it at the start of each frame.
+    /// Resets the count that limits how many thumbnails are built per frame. Call it at the start of each frame.
     pub fn begin_frame(&mut self) {
         self.thumbnails_built_this_frame = 0;
     }
 
-    /// Paints a thumbnail into `rect`. If it is not cached and this frame's budget is spent, it is left for a later frame.
+    /// Paints the thumbnail of `subject` into `rect`. If it is not cached and this frame has already built its maximum number of
+    /// thumbnails, it is left for a later frame.
     pub fn paint(&mut self, ui: &Ui, rect: Rect, subject: ThumbnailSubject<'_>) {
         let name = match subject {
             ThumbnailSubject::Lab(lab) => format!("lab {}", lab.about().id),

@@ -21,7 +21,7 @@ pub enum LessonProgressMark {
     Done,
 }
 
-/// The contents of a tile.
+/// The contents of a home page tile: a cluster thumbnail, a title and a subtitle.
 pub struct ThumbnailTile<'a> {
     /// The run that the thumbnail shows.
     pub thumbnail_subject: ThumbnailSubject<'a>,
@@ -43,27 +43,27 @@ pub struct TileGrid {
     pub gap: f32,
     /// Whether tiles are list rows, with the thumbnail beside the text.
     pub is_list_layout: bool,
-    /// The lines of text that the title and the note share. The title takes at most two.
+    /// The total number of text lines for a tile's title and subtitle. The title takes at most two.
     text_line_count: usize,
 }
 
 /// The size of the thumbnail in a list row.
 const LIST_THUMBNAIL_SIZE: Vec2 = vec2(92.0, 56.0);
-/// The gap between the picture and the text of a row.
+/// The gap between the thumbnail and the text of a tile in the list layout, in points.
 const THUMBNAIL_TEXT_GAP: f32 = 12.0;
 
-/// The height of two lines of a title and the remaining lines of a note.
+/// Returns the height of a tile's text, in points: two lines in the title's font and `line_count - 2` lines in the subtitle's.
 fn tile_text_height(line_count: usize) -> f32 {
     2.0 * TextSize::Body.line_height() + (line_count - 2) as f32 * TextSize::Secondary.line_height()
 }
 
 impl TileGrid {
-    /// Fits as many columns as possible into `width`, for tiles with a title and a short note.
+    /// Creates a grid with as many columns as fit into `width`, for tiles with a title and a short subtitle.
     pub fn for_width(width: f32) -> Self {
         Self::new(width, 148.0, 3)
     }
 
-    /// Like [`TileGrid::for_width`], with room for a title of 30 characters and a subtitle of 40.
+    /// Like [`TileGrid::for_width`], but with larger tiles that fit a title of 30 characters and a subtitle of 40.
     pub fn with_subtitles(width: f32) -> Self {
         Self::new(width, 164.0, 4)
     }
@@ -115,12 +115,12 @@ impl TileGrid {
     }
 }
 
-/// Lays out a tile's title and note in the lines that the shape allows.
+/// Lays out a tile's text within the width and the number of lines that `grid` allows. Returns `[title, subtitle]`.
 fn lay_out_title_and_subtitle(
     ui: &Ui,
     grid: TileGrid,
     tile: &ThumbnailTile<'_>,
-    note_colour: Color32,
+    subtitle_colour: Color32,
 ) -> [Arc<Galley>; 2] {
     let width = if grid.is_list_layout {
         grid.tile_size.x - LIST_THUMBNAIL_SIZE.x - THUMBNAIL_TEXT_GAP
@@ -139,13 +139,13 @@ fn lay_out_title_and_subtitle(
         ui,
         tile.subtitle,
         (TextSize::Secondary, FontWeight::Regular),
-        note_colour,
+        subtitle_colour,
         (width, left),
     );
     [title, note]
 }
 
-/// Shows a clickable tile.
+/// Shows a clickable home page tile in `rect`: a cluster thumbnail with a title and a subtitle.
 pub fn show_tile(
     ui: &Ui,
     thumbnails: &mut ThumbnailCache,

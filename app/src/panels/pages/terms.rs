@@ -20,9 +20,10 @@ pub struct GlossaryPage {
 struct GlossaryRow {
     name: &'static str,
     definition: &'static str,
-    /// The synonyms, as sentences.
+    /// The term's other names as display text, in the form `Also: a, b. Some lessons call this “c”.` It is empty if there are
+    /// none.
     synonyms_text: String,
-    /// All the names in lower case, for the filter.
+    /// The term's name and all its synonyms, in lower case and separated by spaces. The glossary's filter searches this text.
     lowercase_names: String,
     belongs_to_open_lab: bool,
 }

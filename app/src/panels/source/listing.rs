@@ -11,9 +11,10 @@ use crate::widgets;
 const LINE_HEIGHT: f32 = TextSize::Secondary.line_height();
 /// The width of the bar at the left edge of the highlighted line.
 const HIGHLIGHT_BAR_WIDTH: f32 = 4.0;
-/// The share of the listing's height that is left above the highlighted line.
+/// The fraction of the code listing's visible height that stays above the highlighted line after scrolling to it.
 const HEIGHT_FRACTION_ABOVE_HIGHLIGHT: f32 = 0.4;
-/// The length of a typical line near the highlighted one, in characters.
+/// The assumed length of the lines around the highlighted one, in characters. It is used to decide whether the listing must
+/// scroll sideways.
 const TYPICAL_LINE_CHARS: usize = 80;
 
 pub struct SourceListing {

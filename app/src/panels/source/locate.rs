@@ -5,8 +5,8 @@ use sim::rules::{RuleFiring, SourceFile};
 
 use super::syntax::{self, TokenizedLine};
 
-/// Space-separated path fragments of the files that searches skip. By the labs' convention, these files observe or describe
-/// the protocol and are not part of it.
+/// Space-separated path fragments of the files to skip when searching a lab's source code for a rule or a pothole. By convention,
+/// these files only observe or describe the protocol and do not implement it.
 const NON_PROTOCOL_PATH_PARTS: &str =
     "/figure /invariants. /lab. /measure. /monitor. /names. /notes. /scan. /view. /whiteboard";
 /// The maximum distance, in lines, from a string literal with a rule's ID to the `Context::rule` call that uses it.
@@ -34,8 +34,8 @@ pub fn find_firing_line(files: &[SourceFile], firing: &RuleFiring) -> Option<Sou
         .then_some(SourcePosition { file_index, line_index })
 }
 
-/// Finds the calls of `Context::rule` with this ID. If no call names the ID directly, returns the lines that choose it just
-/// before a call.
+/// Finds the source lines that call `Context::rule` with the rule ID `id`. If no call passes the ID as a literal, returns the
+/// lines where the literal appears shortly before a call that takes a variable.
 pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (literal, call) = (format!("\"{id}\""), format!("rule(\"{id}\""));
     let mut calls = find_matching_protocol_source_lines(files, &call, &|line| line.text.contains(&call));
@@ -58,7 +58,8 @@ pub fn find_rule_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     mentions
 }
 
-/// Finds the lines that read a pothole's flag. Lines in the protocol come before those that derive other settings from it.
+/// Finds the source lines that use the flag of the pothole `id`. Lines in the protocol's code come first, followed by those in
+/// `settings.rs`, which derive other settings from the flag.
 pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition> {
     let (declaration, field) = (format!("pub {id}: bool"), format!(".{id}"));
     let uses = find_matching_protocol_source_lines(files, id, &|line| {

@@ -39,14 +39,15 @@ struct ViewCodeRequest {
 
 #[derive(Clone)]
 enum CodeSearchTarget {
-    /// A rule's ID, and its firings in the selected event.
+    /// The code of the rule with this ID. The firings are those of the selected event, and identify the lines that actually ran.
     RuleWithFirings(String, Vec<RuleFiring>),
-    /// A pothole's ID.
+    /// The code that checks whether the pothole with this ID is enabled.
     Pothole(&'static str),
 }
 
 impl CodeSearchTarget {
-    /// The lines to show, and a caption that says what they are.
+    /// Finds the source lines for this rule or pothole. Also returns a phrase that describes each of them, such as `ran in this
+    /// event`.
     fn find_lines_and_caption(&self, files: &[SourceFile]) -> (Vec<SourcePosition>, &'static str) {
         match self {
             CodeSearchTarget::Pothole(id) => {
@@ -175,7 +176,7 @@ fn source_files_or_show_notice(ui: &mut Ui, lab: &'static str) -> Option<&'stati
 struct SourceBrowser {
     files: &'static [SourceFile],
     matches: Vec<SourcePosition>,
-    /// What each of the positions is, as the end of a sentence that starts with “Line 12”.
+    /// The phrase that follows a match's line number in the caption, such as `ran in this event` after `Line 12`.
     match_caption: &'static str,
     /// The index of the current match in `matches`.
     current_match_index: usize,
