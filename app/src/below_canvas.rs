@@ -29,7 +29,7 @@ impl WidgetsBelowCanvas {
         &self.timeline
     }
 
-    /// The lab's picture as it was painted last, for tests.
+    /// Returns the Overview tab (the lab's own diagram of its state) as last painted, for tests.
     pub fn overview_tab(&self) -> &OverviewTab {
         &self.overview_tab
     }
@@ -39,7 +39,8 @@ impl WidgetsBelowCanvas {
         self.timeline = Timeline::default();
     }
 
-    /// Passes a time range requested by a shared link to both timelines, and records the user's chosen range for new links.
+    /// Keeps the timeline's visible range in step with shareable URLs. If a URL that was just opened specifies a range, both this
+    /// timeline and `other`'s show it. The range that the user chose in this timeline is stored in `state` for new URLs.
     pub(crate) fn sync_time_range_with_url(&mut self, other: &mut WidgetsBelowCanvas, state: &mut State) {
         let viewing = &mut state.linkable_view;
         if let (true, Some(range)) =
@@ -57,7 +58,8 @@ impl WidgetsBelowCanvas {
     }
 }
 
-/// The preferred height of the current view under the canvas, in points. Zero if there is none.
+/// Returns the preferred height, in points, of the active tab under the canvas: a lab-specific view, the overview, the rules or
+/// the charts. Returns zero if no tab is shown.
 pub fn preferred_lab_view_height(state: &State) -> f32 {
     match state.active_lab_view() {
         Some(strip) => strip::preferred_height(strip),
@@ -76,7 +78,7 @@ pub fn preferred_timeline_height(state: &State) -> f32 {
     timeline_height_for(&state.playback)
 }
 
-/// Like [`preferred_timeline_height`], for any run.
+/// Returns the preferred height, in points, of a timeline that shows `playback`, which need not be the main run.
 pub fn timeline_height_for(playback: &Playback) -> f32 {
     let actors = &playback.view().actors;
     let clients = actors.iter().filter(|actor| actor.id.is_client()).count();
@@ -84,30 +86,30 @@ pub fn timeline_height_for(playback: &Playback) -> f32 {
     70.0 + 26.0 * nodes as f32 + 34.0 * clients as f32
 }
 
-/// Shows the current view under the canvas: a strip, the overview, the rules or the charts. `is_timeline_visible` says whether
-/// the timeline is visible below it.
+/// Shows the active tab under the canvas: a lab-specific view (such as Raft's logs), the overview, the rules or the charts.
+/// `is_timeline_visible` says whether the timeline is visible below it.
 pub fn lab_view_ui(
     ui: &mut Ui,
-    lower: &mut WidgetsBelowCanvas,
+    widgets: &mut WidgetsBelowCanvas,
     state: &State,
     is_timeline_visible: bool,
     actions: &mut Vec<UiAction>,
 ) {
     let tabs = state.view_tab_ids();
-    lower.lab_view_panel.set_lab_names(state.lab().names());
+    widgets.lab_view_panel.set_lab_names(state.lab().names());
     if let Some(strip) = state.active_lab_view() {
         let version_word = state.lab().about().version;
         let shown = strip::LabViewPanelInputs {
             tabs: &tabs,
             ..strip::LabViewPanelInputs::without_tabs(strip, &state.selection, version_word)
         };
-        actions.extend(lower.lab_view_panel.show(ui, shown));
+        actions.extend(widgets.lab_view_panel.show(ui, shown));
     } else if state.is_overview_shown() {
-        actions.extend(lower.overview_tab.show(ui, &state.playback, &tabs, &state.selection));
+        actions.extend(widgets.overview_tab.show(ui, &state.playback, &tabs, &state.selection));
     } else if state.active_view_id() == RULES_TAB_ID {
-        lower.rules_view.show(ui, state, &tabs, actions);
+        widgets.rules_view.show(ui, state, &tabs, actions);
     } else if state.is_charts_tab_shown() {
-        lower.timeline.set_displayed_run(
+        widgets.timeline.set_displayed_run(
             &state.playback,
             state.timeline_auto_fit_target(),
             state.is_beginner_mode(),
@@ -120,38 +122,38 @@ pub fn lab_view_ui(
             time: main_timeline_inputs(state),
             seconds_in_sight: is_timeline_visible,
         };
-        actions.extend(lower.time_series_panel.show(ui, &mut lower.timeline, shown));
+        actions.extend(widgets.time_series_panel.show(ui, &mut widgets.timeline, shown));
     }
 }
 
-/// Shows the lab's picture for either run of a comparison.
+/// Shows the Overview tab's diagram for `playback`, which is one of two runs being compared.
 pub(crate) fn overview_ui(
     ui: &mut Ui,
-    lower: &mut WidgetsBelowCanvas,
+    widgets: &mut WidgetsBelowCanvas,
     state: &State,
     playback: &Playback,
     actions: &mut Vec<UiAction>,
 ) {
-    actions.extend(lower.overview_tab.show(ui, playback, &[], &state.selection));
+    actions.extend(widgets.overview_tab.show(ui, playback, &[], &state.selection));
 }
 
 /// Shows the timeline of the main run.
-pub fn timeline_ui(ui: &mut Ui, lower: &mut WidgetsBelowCanvas, state: &State, actions: &mut Vec<UiAction>) {
-    playback_timeline_ui(ui, lower, state, &state.playback, actions);
+pub fn timeline_ui(ui: &mut Ui, widgets: &mut WidgetsBelowCanvas, state: &State, actions: &mut Vec<UiAction>) {
+    playback_timeline_ui(ui, widgets, state, &state.playback, actions);
 }
 
 /// Shows the timeline of `playback`, which is the main run or the one it is compared with.
 pub fn playback_timeline_ui(
     ui: &mut Ui,
-    lower: &mut WidgetsBelowCanvas,
+    widgets: &mut WidgetsBelowCanvas,
     state: &State,
     playback: &Playback,
     actions: &mut Vec<UiAction>,
 ) {
     // The markers for explanations and comparisons belong to the main run.
     let markers = if is_main_playback(state, playback) { state.timeline_markers() } else { Vec::new() };
-    lower.timeline.set_displayed_run(playback, state.timeline_auto_fit_target(), state.is_beginner_mode());
-    actions.extend(lower.timeline.show_with_playback(
+    widgets.timeline.set_displayed_run(playback, state.timeline_auto_fit_target(), state.is_beginner_mode());
+    actions.extend(widgets.timeline.show_with_playback(
         ui,
         timeline_inputs_for(state, playback, &markers),
         Some(playback),

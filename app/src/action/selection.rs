@@ -20,7 +20,7 @@ pub enum Selection {
     Event(EventId),
     /// A client's operation.
     Operation(OperationId),
-    /// A violation, by its index in the trace's violations.
+    /// An invariant violation, identified by its index in the `violations` list of the run's trace.
     Violation(usize),
 }
 

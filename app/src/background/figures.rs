@@ -5,7 +5,8 @@ use run::figure::{FigureComputation, FigurePlan};
 #[cfg(not(target_arch = "wasm32"))]
 use workers::FigureWorkerPool;
 
-/// A figure that is being computed from a [`FigurePlan`]. Dropping it cancels the work.
+/// Computes the curves of a chart that needs many simulated runs, in the background, as described by a [`FigurePlan`]. Dropping
+/// it cancels the work.
 pub struct BackgroundFigureComputation {
     computation: FigureComputation,
     #[cfg(not(target_arch = "wasm32"))]
@@ -25,13 +26,13 @@ impl BackgroundFigureComputation {
         }
     }
 
-    /// The results so far.
+    /// Returns the figure's computation, which holds the results received so far.
     pub fn computation(&self) -> &FigureComputation {
         &self.computation
     }
 
-    /// Collects the worker threads' results or, in a browser, simulates in slices of about `events_per_slice` events. Returns whether there
-    /// are new results.
+    /// Makes progress without blocking for long, and returns whether there are new results. On the desktop it collects the worker
+    /// threads' results. In a browser it simulates for one time slice, checking the clock about every `events_per_slice` events.
     pub fn advance(&mut self, events_per_slice: u64) -> bool {
         let before = self.computation.finished_task_count();
         #[cfg(not(target_arch = "wasm32"))]
@@ -84,10 +85,10 @@ mod workers {
     use rayon::iter::{IndexedParallelIterator, IntoParallelIterator, ParallelIterator};
     use run::figure::{FigureComputation, FigurePlan, FigureTaskResult};
 
-    /// How long to wait for a result before checking for cancellation again.
+    /// How long to wait for a worker's result before returning, so that the caller can check for cancellation.
     const WORKER_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-    /// Computes the pieces of one plan on every core.
+    /// Runs the independent simulation tasks of one `FigurePlan` in parallel, on every core.
     pub(super) struct FigureWorkerPool {
         task_result_receiver: Receiver<(u64, FigureTaskResult)>,
         stop_requested: Arc<AtomicBool>,

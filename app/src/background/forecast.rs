@@ -5,7 +5,8 @@ use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
 #[cfg(not(target_arch = "wasm32"))]
 use workers::ReplayWorkerPool;
 
-/// A set of replays running in the background. Dropping it cancels them.
+/// Estimates, in the background, when a run's failure became inevitable, by replaying the run from many points with different
+/// random choices. Dropping it cancels the replays.
 pub struct BackgroundFailureForecast {
     estimator: ForkedFuturesEstimator,
     is_stopped: bool,
@@ -27,7 +28,7 @@ impl BackgroundFailureForecast {
         }
     }
 
-    /// The results so far.
+    /// Returns the estimator, which holds the failure probabilities estimated from the replays finished so far.
     pub fn estimator(&self) -> &ForkedFuturesEstimator {
         &self.estimator
     }
@@ -36,8 +37,8 @@ impl BackgroundFailureForecast {
         !self.is_stopped && !self.estimator.is_done()
     }
 
-    /// Collects the worker threads' results or, in a browser, simulates in slices of about `events_per_slice` events. Returns whether work
-    /// remains.
+    /// Makes progress without blocking for long, and returns whether work remains. On the desktop it collects the worker threads'
+    /// results. In a browser it simulates for one time slice, checking the clock about every `events_per_slice` events.
     pub fn advance(&mut self, events_per_slice: u64) -> bool {
         if !self.is_running() {
             return false;
@@ -78,7 +79,8 @@ mod workers {
 
     use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
 
-    /// One thread per core. Each takes the next attempt in order, so the estimates for all starting points improve together.
+    /// Runs a forecast's replays on one thread per core. The threads take the replays in numerical order, so the estimates for
+    /// all the fork points (where a replay departs from the original run) improve together.
     pub(super) struct ReplayWorkerPool {
         replay_outcome_receiver: Receiver<(u64, Option<bool>)>,
         stop_requested: Arc<AtomicBool>,

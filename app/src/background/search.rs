@@ -9,9 +9,9 @@ use run::failure_search::{
 #[derive(Clone, Debug, PartialEq)]
 pub struct FailureSearchStatus {
     pub progress: SearchProgress,
-    /// The number of attempts so far, and the total number of events they simulated.
+    /// The number of runs tried so far, and the total number of events simulated in them.
     pub tried: (u64, u64),
-    /// The smallest run found so far that violates the guarantee.
+    /// The smallest run found so far that violates the guarantee, with its violation and the progress of shrinking it.
     pub best: Option<(Run, FoundViolation, ShrinkStats)>,
     /// Whether the search has finished, was stopped or ran out of time.
     pub ended: bool,
@@ -28,13 +28,15 @@ impl FailureSearchStatus {
     }
 }
 
-/// How many candidate runs and single faults a search has tried.
+/// How much a failure search has tried: the number of generated runs, and the number of faults injected one at a time.
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
 pub struct SearchCoverage {
-    /// See [`FailureSearch::generated_run_count`].
+    /// How many of the runs tried so far came from the candidate generator, which gives each one different faults. See
+    /// [`FailureSearch::generated_run_count`].
     pub generated_run_count: u64,
-    /// See [`FailureSearch::single_fault_coverage`].
+    /// How many of the faults that could be injected into the base run have been tried, one per run. `None` if the search does
+    /// not enumerate them, as when the base run is too long.
     pub single_fault_coverage: Option<SingleFaultCoverage>,
 }
 
@@ -61,7 +63,7 @@ impl BackgroundFailureSearch {
         self.0.poll_status()
     }
 
-    /// Returns how many candidate runs and single faults the search has tried so far.
+    /// Returns how many generated runs, and how many individually injected faults, the search has tried so far.
     pub fn coverage(&self) -> SearchCoverage {
         self.0.coverage()
     }
@@ -93,7 +95,7 @@ mod inner {
 
     /// How often the search checks whether it should stop.
     const POLL_INTERVAL: Duration = Duration::from_millis(50);
-    /// The number of events simulated between stop checks while shrinking.
+    /// While shrinking a failing run, the search simulates this many events between checks of whether it should stop.
     const SIMULATED_EVENTS_PER_SLICE: u64 = 50_000;
 
     struct SharedSearchState {
@@ -172,7 +174,8 @@ mod inner {
             (FailureSearchStatus::from_search(search, has_ended), SearchCoverage::from_search(search));
     }
 
-    /// Runs jobs on every core until the search starts to shrink or `should_stop` says to stop.
+    /// Runs the search's simulation jobs on every core, until the search moves on to shrinking a failure or `should_stop` returns
+    /// true.
     fn run_search_jobs(
         search: &mut FailureSearch,
         shared: &Arc<SharedSearchState>,
@@ -221,7 +224,8 @@ mod inner {
     use crate::background::spare::TimeSlicer;
     use run::failure_search::FailureSearch;
 
-    /// The number of events simulated between clock checks: about a millisecond of work.
+    /// The number of events to simulate before checking whether the frame's time slice is used up. This is about a millisecond of
+    /// work.
     const SIMULATED_EVENTS_PER_SLICE: u64 = 2_000;
 
     pub(super) struct SearchRunner {
@@ -231,7 +235,8 @@ mod inner {
     }
 
     impl SearchRunner {
-        /// The time limit is ignored in a browser, where the search runs until it finishes or is stopped.
+        /// Prepares a search that advances whenever its status is polled. The second argument, the time limit, is ignored in a
+        /// browser, where the search runs until it finishes or is stopped.
         pub(super) fn start(search: FailureSearch, _: Option<f64>) -> Self {
             Self { search, time_slicer: TimeSlicer::default(), is_stopped: false }
         }

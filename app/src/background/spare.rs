@@ -5,10 +5,11 @@
 
 use crate::within::Within;
 
-/// The minimum and maximum length of a slice, in milliseconds.
+/// The minimum and maximum time spent on background work per frame, in milliseconds.
 const SLICE_RANGE_MS: [f64; 2] = [6.0, 60.0];
 
-/// Sizes each slice of work from the time since the previous slice.
+/// Limits how long background work runs in each browser frame. A slice of work lasts about as long as the time since the previous
+/// slice ended, so the work and the UI share the thread about equally.
 pub struct TimeSlicer {
     /// When the previous slice ended, in milliseconds since the Unix epoch.
     last_slice_ended_at_ms: f64,

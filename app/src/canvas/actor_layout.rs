@@ -28,7 +28,7 @@ pub struct ActorPosition {
     pub radius: f32,
 }
 
-/// A named area of the canvas that frames a site or a group of actors.
+/// A titled rectangle on the canvas that encloses the actors of one site or one group.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FramedActorRegion {
     /// The title, shown in the top left corner.
@@ -39,7 +39,7 @@ pub struct FramedActorRegion {
 /// The layout of all actors on the canvas.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ActorLayout {
-    /// Sorted by ID: nodes first, then clients.
+    /// Every actor's position and size, sorted by actor ID, so nodes come before clients.
     pub spots: Vec<ActorPosition>,
     /// The centre of the nodes' ellipse.
     pub centre: Pos2,
@@ -49,12 +49,12 @@ pub struct ActorLayout {
     pub regions: Vec<FramedActorRegion>,
     /// Each actor's column index, in the order of [`ActorLayout::spots`].
     pub(super) column_index_per_actor: Vec<u16>,
-    /// The name plates of the actors whose discs hold an icon.
+    /// The name plates of the actors that have one. Such an actor shows an icon in its disc, and its name on the plate beside it.
     pub(super) name_plates: Vec<NamePlate>,
-    /// The font size of the names on the plates, in points.
+    /// The font size of the actors' names on their name plates, in points.
     pub(super) name_plate_font_size: f32,
-    /// The description of each actor's part (such as "broker") that this layout was made for. It is empty if actors are shown
-    /// by their IDs alone.
+    /// The roster that this layout was computed for: what kind of component each actor is (such as "broker"), and how the actors
+    /// are grouped and connected. It is empty if actors are shown by their IDs alone.
     pub(super) actor_descriptions: Roster,
 }
 
@@ -70,13 +70,13 @@ pub const MIN_RADIUS_FOR_CROWN_ABOVE: f32 = 14.0;
 const CLIENT_TO_NODE_SIZE_RATIO: f32 = 0.57;
 /// The minimum half-side of a client's square, in points.
 const MIN_CLIENT_HALF_SIDE: f32 = 9.5;
-/// The height of the caption under a disc.
+/// The height of the one-line caption under a node, in points.
 const CAPTION_HEIGHT: f32 = 15.0;
-/// The size of the two-line caption under a client.
+/// The width and height of the two-line caption under a client, in points.
 const CLIENT_CAPTION_SIZE: Vec2 = vec2(92.0, 34.0);
-/// The margin between the canvas edge and the rings.
+/// The margin along the canvas's edges that the layout leaves empty, in points.
 const CANVAS_EDGE_MARGIN: f32 = 3.0;
-/// The gap between the rings of neighbouring actors.
+/// The minimum gap between neighbouring actors, in points, measured from the outside of their timer and selection rings.
 const GAP_BETWEEN_RINGS: f32 = 2.0;
 
 /// The outer radius of a disc, including its timer and selection rings.
@@ -90,12 +90,12 @@ fn radius_without_status_rings(outer_radius: f32) -> f32 {
     if outer_radius <= 13.0 { outer_radius - 3.0 } else { (outer_radius / 1.3).max(outer_radius - 8.75) }
 }
 
-/// The width of the crown for a disc of this radius.
+/// Returns the width of the crown icon that marks a leader, for a node of this radius. Both are in points.
 pub fn leader_crown_width(radius: f32) -> f32 {
     (radius * 0.85).within(11.0, 30.0)
 }
 
-/// The height that a crown needs above the rings.
+/// Returns the height, in points, to leave free above a node's selection ring for a leader's crown icon.
 fn leader_crown_clearance(radius: f32) -> f32 {
     if radius < MIN_RADIUS_FOR_CROWN_ABOVE {
         GAP_BETWEEN_RINGS
@@ -109,25 +109,28 @@ fn leader_crown_clearance(radius: f32) -> f32 {
 enum ReservedLabelSpace {
     /// Space for one line of caption under each node and two under each client.
     Captions,
-    /// No space. Text that does not fit is available in the tooltip.
+    /// No space for captions. Text that does not fit is available in the actor's tooltip.
     None,
     /// No space for captions, because the caller has already reserved space for name plates.
     AlreadyReservedForNamePlates,
 }
 
 impl ReservedLabelSpace {
-    /// The smallest disc radius at which the layout still reserves this much space for text.
+    /// Returns the smallest node radius, in points, that the layout tries with this amount of label space before it gives up on
+    /// it.
     fn min_disc_radius(self) -> f32 {
         if self == ReservedLabelSpace::Captions { 17.0 } else { MIN_DISC_RADIUS_FOR_NAME }
     }
 
-    /// The height reserved under a node of this radius.
+    /// Returns the height reserved for the caption under a node of this radius, in points. It is zero if captions get no space,
+    /// or if the node is large enough to hold its caption inside.
     fn caption_height(self, radius: f32) -> f32 {
         // A large disc holds its caption inside.
         if self == ReservedLabelSpace::Captions && radius < 21.0 { CAPTION_HEIGHT } else { 0.0 }
     }
 
-    /// The extra margin at the canvas edge, so that the pulse around an actor that changed state is not clipped.
+    /// Returns the extra margin at the canvas edge, in points. It keeps the expanding ring that marks an actor's state change
+    /// from being clipped.
     fn extra_edge_margin(self) -> f32 {
         if self == ReservedLabelSpace::Captions { 10.0 } else { 0.0 }
     }
@@ -178,7 +181,8 @@ impl ActorLayout {
         if holds_names && no_overlap { self } else { Self::new(actors, canvas_size, reserved_top) }
     }
 
-    /// Like [`ActorLayout::try_on_ellipse`], but the ellipse may be as flat as a short canvas requires. `actors` must be sorted.
+    /// Places the nodes on one ellipse, which may be as flat as a wide, short `area` requires. Returns `None` if nodes of this
+    /// radius do not fit. `actors` must be sorted, and `area` must already exclude the space for name plates.
     pub(super) fn try_on_flat_ellipse(actors: &[ActorId], area: Rect, radius: f32) -> Option<Self> {
         let (nodes, clients) = actors.split_at(actors.partition_point(|actor| actor.is_node()));
         Self::try_on_ellipse(nodes, clients, area, radius, ReservedLabelSpace::AlreadyReservedForNamePlates)
@@ -354,16 +358,16 @@ impl ActorLayout {
         self.name_plates.iter().find(|plate| plate.actor == actor)
     }
 
-    /// The point where links attach to an actor whose name plate is to its right in a column layout: the plate's far end.
-    /// Returns `None` for any other actor.
+    /// Returns the point just past the right end of an actor's name plate, where links attach so that they do not cross the text.
+    /// Returns `None` unless this is a column layout and the plate is to the actor's right.
     pub(super) fn link_attachment_point(&self, actor: ActorId) -> Option<Pos2> {
         let plate =
             self.name_plate_of(actor).filter(|plate| self.columns && plate.side == NamePlateSide::Right)?;
         Some(plate.rect.right_center() + vec2(4.0, 0.0))
     }
 
-    /// The areas covered by the lists of stored items below the nodes on the left, as obstacles for links. Nodes on the right
-    /// have their lists beside them.
+    /// Returns circles that cover the lists of stored items drawn below nodes, so that links can be routed around them. Only the
+    /// nodes in the left half get one, because the others have their lists beside them.
     pub fn item_lists_as_link_obstacles(&self) -> Vec<ActorPosition> {
         let nodes = || self.spots.iter().filter(|position| position.actor.is_node());
         let middle = nodes().map(|position| position.at.x).sum::<f32>() / nodes().count().max(1) as f32;
@@ -379,10 +383,12 @@ impl ActorLayout {
     }
 }
 
-/// The radius of the area that links avoid around a node's list of stored items. It covers three words and their padding.
+/// The radius of the circle that links avoid around a node's list of stored items, in points. It is large enough for a list of
+/// three words and their padding.
 const SHOPPING_LIST_HALF_EXTENT: f32 = 36.0;
 
-/// The usable area of a canvas of this size. It is never empty.
+/// Returns the part of the canvas in which actors can be placed: everything except the top `reserved_top` points and the edge
+/// margin. It is never empty, even on a tiny canvas.
 pub(super) fn usable_area(canvas_size: Vec2, reserved_top: f32) -> Rect {
     let canvas_size = vec2(canvas_size.x.max(80.0), canvas_size.y.max(60.0));
     Rect::from_min_max(pos2(0.0, reserved_top.min(canvas_size.y / 3.0)), canvas_size.to_pos2())
@@ -393,7 +399,7 @@ fn client_square_half_side(radius: f32) -> f32 {
     (radius * CLIENT_TO_NODE_SIZE_RATIO).within(MIN_CLIENT_HALF_SIDE, 27.0)
 }
 
-/// Half the side of a client's square that holds an icon.
+/// Returns half the side length of a client's square when the square must hold an icon, given the nodes' `radius`.
 pub(super) fn client_icon_half_side(radius: f32) -> f32 {
     (radius * 0.75).max(10.5)
 }
@@ -491,10 +497,12 @@ struct ColumnGrid {
 impl ColumnGrid {
     /// The maximum distance between columns (x) and between rows (y).
     const MAX_CELL_SPACING: Vec2 = vec2(230.0, 130.0);
-    /// A radius that is large enough to hold a name. Columns are not split just to make discs larger than this.
+    /// The node radius, in points, at which a name is easy to read. A tall column is split into several only if that helps the
+    /// nodes reach this size.
     const MIN_LEGIBLE_RADIUS: f32 = 13.5;
 
-    /// Returns the limit on actors per column that allows the largest discs.
+    /// Returns how many actors a column should hold before it is split into several, chosen to give the largest nodes up to
+    /// `MIN_LEGIBLE_RADIUS`.
     fn best_row_count(columns: &[Vec<ActorId>], area: Rect) -> usize {
         let tallest = columns.iter().map(Vec::len).max().unwrap_or(1).max(1);
         let radius = |rows: usize| {
@@ -505,7 +513,8 @@ impl ColumnGrid {
         (1..=tallest).max_by(|a, b| radius(*a).total_cmp(&radius(*b))).unwrap_or(1)
     }
 
-    /// The largest radius that fits in a cell. It leaves space for a crown and a caption if the disc stays large enough.
+    /// Returns the largest node radius that fits in a grid cell of size `cell`. It leaves space for a leader's crown icon and a
+    /// caption, unless that would make the node too small.
     fn radius_for_cell(cell: Vec2) -> f32 {
         let across = radius_without_status_rings(cell.x / 2.0 - GAP_BETWEEN_RINGS / 2.0);
         // Twice the outer radius, plus a crown of 0.7 times the radius.
@@ -563,8 +572,8 @@ struct NodeEllipse {
 }
 
 impl NodeEllipse {
-    /// The largest ellipse that keeps the centres of `node_count` nodes within `inner`. Up to a half-width of `max_flat_half_width`, it may be
-    /// very flat.
+    /// Returns the largest ellipse that keeps the centres of `node_count` nodes within `inner`. Its aspect ratio is limited so
+    /// that neighbours do not hide each other's links, but that limit never reduces the half-width below `max_flat_half_width`.
     fn fit_to_area(node_count: usize, inner: Rect, max_flat_half_width: f32) -> Self {
         // The bounding box of this many nodes on the unit circle.
         let mut taken = Rect::NOTHING;
@@ -664,7 +673,8 @@ impl NodeEllipse {
         positions
     }
 
-    /// A table of (arc length from the leftmost point, direction), for spacing discs evenly on a flat ellipse.
+    /// Samples the ellipse clockwise from its leftmost point, for spacing nodes evenly along it. Each entry is the arc length so
+    /// far, and the unit vector that `point_towards` maps to that point of the ellipse.
     fn arc_length_table(&self) -> Vec<(f32, Vec2)> {
         const ARC_SAMPLE_COUNT: usize = 720;
         let mut arc_length = 0.0;

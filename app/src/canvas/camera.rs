@@ -20,7 +20,7 @@ impl Default for Camera {
 
 /// The minimum and maximum zoom factor.
 const ZOOM_RANGE: [f32; 2] = [0.5, 8.0];
-/// How much of the scene always stays visible, in points.
+/// Panning is limited so that at least this much of the scene stays on the canvas along each axis, in screen points.
 const MIN_VISIBLE_SCENE_EXTENT: f32 = 80.0;
 
 impl Camera {

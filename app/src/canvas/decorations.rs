@@ -16,7 +16,8 @@ pub fn has_leader_crown(actor: &ActorView) -> bool {
     runs && actor.id.is_node() && actor.role.is_some_and(|role| role.rank == RoleCategory::Leader)
 }
 
-/// The rectangle reserved for a crown, leaving space for a ring under it. On a small disc it overlaps the rim.
+/// Returns the rectangle reserved for a leader's crown icon. It lies above the node's selection ring or, on a small node,
+/// overlaps the top edge.
 pub fn crown_rect(position: &ActorPosition) -> Rect {
     let size = leader_crown_width(position.radius);
     let tall = 0.84 * size;
@@ -31,7 +32,7 @@ pub fn crown_rect(position: &ActorPosition) -> Rect {
     )
 }
 
-/// A badge's radius, and the distance of its centre from the actor's.
+/// Returns the radius of an actor's fault badges, and the distance from the actor's centre to a badge's centre.
 fn badge_radius_and_offset(position: &ActorPosition) -> (f32, f32) {
     let half = (position.radius * 0.32).within(5.0, 11.0);
     // Badges keep clear of the text in a large disc or a square. On a small disc they stay close, because neighbours are near.
@@ -39,7 +40,7 @@ fn badge_radius_and_offset(position: &ActorPosition) -> (f32, f32) {
     (half, position.radius + half * out)
 }
 
-/// How far from an actor's centre its badges reach.
+/// Returns the distance from an actor's centre to the outer edge of its fault badges, in points.
 pub(super) fn radius_with_badges(position: &ActorPosition) -> f32 {
     let (half, orbit) = badge_radius_and_offset(position);
     half + orbit

@@ -78,9 +78,9 @@ pub fn nodes_in_box(selection_box: Rect, layout: &ActorLayout, to_screen: TSTran
         .collect()
 }
 
-/// Returns the partition commands for a line drawn in screen coordinates.
+/// Returns the partition commands that block the links crossed by `line`, which the user drew in screen coordinates.
 ///
-/// If there are too many links to draw, the hidden links count as well.
+/// In a cluster with too many links to draw, the line also blocks the undrawn links that it crosses.
 pub fn partition_commands_for_drawn_line(
     line: &[Pos2],
     view: &ClusterView,

@@ -23,13 +23,14 @@ use super::{Canvas, CanvasInputs, partition, primitives};
 use crate::action::{Selection, UiAction};
 use crate::theme::{self, TextSize, spacing};
 
-/// The minimum width of an actor's touch target.
+/// The minimum width and height of an actor's clickable area, in points. In touch mode it is also the minimum clickable height of
+/// a message label.
 const MIN_TOUCH_TARGET_SIZE: f32 = spacing::TOUCH_CONTROL_HEIGHT;
 /// How close to a link a click must be to hit it, in points: `[mouse, touch]`.
 const MOUSE_AND_TOUCH_HIT_DISTANCES: [f32; 2] = [7.0, 18.0];
 /// How close to a message dot a click must be to hit it, in points: `[mouse, touch]`.
 const MESSAGE_HIT_RADIUS_MOUSE_TOUCH: [f32; 2] = [9.0, 20.0];
-/// The maximum number of messages, and of links, that get an accessible name of their own.
+/// At most this many message dots, and this many links, are exposed to screen readers as separate widgets.
 const MAX_SCREEN_READER_ITEMS: usize = 60;
 
 impl Canvas {

@@ -16,7 +16,7 @@ use crate::within::Within;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LabelStyle {
     face: FontFace,
-    /// The size in half points. Rounding limits the number of sizes that zooming produces, which keeps the atlas small.
+    /// The font size in half points. Rounding limits the number of sizes that zooming produces, which keeps the font atlas small.
     font_size_in_half_points: u16,
 }
 
@@ -44,12 +44,13 @@ impl LabelStyle {
         Self { face, font_size_in_half_points: font_size_in_half_points(points) }
     }
 
-    /// The style for changing values, such as numbers, in one of the theme's sizes.
+    /// Returns the monospace style, used for numbers and other values that change, in one of the theme's sizes.
     pub fn monospace(size: TextSize) -> Self {
         Self::monospace_sized(size.points())
     }
 
-    /// The style for changing values at an arbitrary size, but no smaller than the theme's smallest.
+    /// Returns the monospace style, used for numbers and other values that change, at a font size of `points`. The size is raised
+    /// to the theme's smallest if necessary.
     pub fn monospace_sized(points: f32) -> Self {
         Self { face: FontFace::Monospace, font_size_in_half_points: font_size_in_half_points(points) }
     }
@@ -69,9 +70,9 @@ fn font_size_in_half_points(points: f32) -> u16 {
     (points.within(TextSize::Small.points(), 96.0) * 2.0).round() as u16
 }
 
-/// A galley may be evicted after this many frames without use.
+/// A cached galley (laid-out text) may be evicted after this many frames without use.
 const UNUSED_FRAMES_BEFORE_GALLEY_EVICTION: u32 = 240;
-/// Eviction runs only while the cache holds more galleys than this.
+/// Unused galleys (laid-out texts) are evicted only while the cache holds more than this many.
 const GALLEY_EVICTION_THRESHOLD: usize = 2_000;
 
 struct CachedGalley {
@@ -79,7 +80,7 @@ struct CachedGalley {
     last_used_frame: u32,
 }
 
-/// A cache of galleys, keyed by style and text.
+/// A cache of laid-out text (egui galleys), keyed by style and text.
 #[derive(Default)]
 pub struct LabelCache {
     galleys_by_style_and_text: HashMap<LabelStyle, HashMap<Box<str>, CachedGalley>>,
@@ -149,7 +150,7 @@ impl LabelCache {
         Shape::Text(TextShape::new(Pos2::new(pixel(top_left.x), pixel(top_left.y)), galley, colour))
     }
 
-    /// The total number of layouts performed (cache misses), for tests.
+    /// Returns how many times text has been laid out because it was not in the cache. Tests use this.
     pub fn text_layout_count(&self) -> u64 {
         self.text_layout_count
     }

@@ -113,7 +113,7 @@ impl LinkPath {
         })
     }
 
-    /// Returns the first intersection with the polyline `polyline`, as a fraction of the route.
+    /// Returns where this path first crosses `polyline`, as a fraction of the path from 0 to 1, or `None` if they do not cross.
     pub fn first_intersection(&self, polyline: &[Pos2]) -> Option<f32> {
         let count = if self.is_straight() { 1.0 } else { f32::from(CURVE_SEGMENT_COUNT) };
         self.segments()

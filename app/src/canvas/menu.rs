@@ -1,6 +1,6 @@
 //! The fault menu: every action available on a node, client, link or message, with default parameters.
 //!
-//! [`menu_rows`] builds the menu as data and [`show`] paints it. Any fault takes just two steps: open the menu and choose.
+//! [`menu_rows`] builds the menu as data and [`show_fault_menu`] paints it. Any fault takes just two steps: open the menu and choose.
 //! Hovering over a choice previews it.
 
 use std::sync::Arc;
@@ -34,9 +34,9 @@ pub enum FaultMenuTarget {
 /// A button in the menu.
 #[derive(Debug, Clone, PartialEq)]
 pub struct MenuButton {
-    /// The button's label within its row.
+    /// The text on the button, such as "slow" in the "Disk" row.
     pub words: String,
-    /// The full name, which makes sense without the row. It is used as the accessible name.
+    /// The button's name for screen readers. It includes the row's label, as in "Disk: slow", so that it makes sense on its own.
     pub name: String,
     /// The command that the button issues.
     pub command: Command,
@@ -47,7 +47,7 @@ pub struct MenuButton {
 pub struct MenuRow {
     /// The icon at the start of the row.
     pub icon: Option<Icon>,
-    /// The row's label. Empty if the row is a single action.
+    /// The label in front of the row's buttons, such as "Disk". It is empty if the row is a single action.
     pub word: &'static str,
     pub choices: Vec<MenuButton>,
 }
@@ -76,7 +76,7 @@ impl MenuRow {
     }
 }
 
-/// The lab-specific entries of a menu.
+/// The lab-specific choices in the fault menu: Byzantine behaviours to enable and timers to fire.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct LabMenuEntries<'a> {
     /// The IDs of the lab's Byzantine behaviours.
@@ -85,7 +85,7 @@ pub struct LabMenuEntries<'a> {
     pub timers: &'a [&'static str],
 }
 
-/// The menu's rows wrap at this width.
+/// The maximum width of the fault menu, in points. Longer rows wrap.
 const MAX_MENU_WIDTH: f32 = 400.0;
 const NODE_PAUSE_DURATION: Span = Span::millis(300);
 const INJECTED_MESSAGE_DELAY: Span = Span::millis(50);
@@ -360,7 +360,7 @@ fn message_menu_rows(
     rows
 }
 
-/// The state of an open menu.
+/// An open fault menu: what it acts on and where it is on the screen.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct OpenFaultMenu {
     pub target: FaultMenuTarget,
@@ -368,7 +368,8 @@ pub struct OpenFaultMenu {
     pub at: Pos2,
 }
 
-/// Paints an open menu. Returns whether it stays open.
+/// Shows an open fault menu, and appends the command that the user chooses or previews to `actions`. Returns whether the menu
+/// stays open.
 pub fn show_fault_menu(
     ui: &mut Ui,
     menu: OpenFaultMenu,
@@ -379,7 +380,7 @@ pub fn show_fault_menu(
     show_fault_menu_for_lab(ui, menu, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, actions)
 }
 
-/// Like [`show`], with a lab's titles for its messages, timers and Byzantine behaviours.
+/// Like [`show_fault_menu`], but takes the titles of messages, timers and Byzantine behaviours from the lab's `names`.
 pub(super) fn show_fault_menu_for_lab(
     ui: &mut Ui,
     menu: OpenFaultMenu,

@@ -14,13 +14,13 @@ use super::text_layout::{MessageLabelPill, PlacedCanvasTexts};
 use crate::icons::Icon;
 use crate::theme::spacing;
 
-/// The radius of a message dot.
+/// The radius of the dot that shows an in-flight message without a label, in points.
 const MESSAGE_DOT_RADIUS: f32 = 3.6;
-/// The length of the tail behind a message pill.
+/// The length of the line that trails behind a moving message's label, in points.
 const MESSAGE_TAIL_LENGTH: f32 = 26.0;
-/// How far a dimmed message is blended into the background, out of 255.
+/// How far a dimmed message's colour is blended into the background, from 0 (unchanged) to 255 (invisible).
 const DIMMED_MESSAGE_FADE_AMOUNT: u16 = 170;
-/// With more messages than this, dots are smaller and have no tail.
+/// With more messages in flight than this, each message's dot is drawn smaller and without the short line that trails behind it.
 const MAX_MESSAGES_DRAWN_WITH_TAILS: usize = 400;
 
 impl CanvasPainter<'_> {
@@ -28,7 +28,7 @@ impl CanvasPainter<'_> {
         self.to_screen * pos_in_scene
     }
 
-    /// Paints a link. It is highlighted if it is `is_crossed` by the line that the user is drawing.
+    /// Paints a link. `is_crossed` highlights it, to show that the partition line that the user is drawing crosses it.
     pub fn paint_link(&mut self, link: &DrawnLink, is_crossed: bool) {
         let route = link.route.in_screen_space(self.to_screen);
         let line = route.polyline_points();
@@ -104,8 +104,8 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Paints all messages. Returns the hit rectangle and the index in `view.flights` of each message that has its own hit
-    /// area.
+    /// Paints the in-flight messages. Returns the clickable screen rectangle and the index in `view.flights` of each one, except
+    /// for queued messages and, when `geometry.dots` is set, messages drawn as dots.
     pub fn paint_messages(
         &mut self,
         labels: &LabelCache,

@@ -4,10 +4,10 @@
 //! | module | contents |
 //! |-|-|
 //! | [`overlap`] | the outlines of what was painted, and overlap detection |
-//! | [`arrange`] | the actors' positions, as a pure function of their IDs and the canvas size |
-//! | `name_plate`, `plates`, `tiers` | the layout for a lab with a cast: name plates, columns and the frames of groups |
-//! | [`placed`] | the geometry of links, partitions, messages and lost messages at one moment |
-//! | [`route`] | the path of a link, curved around unrelated actors |
+//! | [`actor_layout`] | the actors' positions, as a pure function of their IDs and the canvas size |
+//! | `name_plate`, `name_plates`, `tiers` | the layout for a lab with a roster: name plates, columns and the frames of groups |
+//! | [`network_geometry`] | the geometry of links, partitions, messages and lost messages at one moment |
+//! | [`link_path`] | the path of a link, curved around unrelated actors |
 //! | [`sites`] | one region of the canvas per site |
 //! | [`partition`] | the dashed line of a partition, and the commands for a line that the user draws |
 //! | [`menu`] | the context menu of faults for a node, link or message |
@@ -82,30 +82,33 @@ use text_layout::{PlacedCanvasTexts, TextLayoutInputs};
 pub struct CanvasInputs<'a> {
     /// The cluster's state at the current moment.
     pub view: &'a ClusterView,
-    /// The run's history.
+    /// The run's history as the timeline shows it, including its messages and each actor's state changes.
     pub story: &'a TimelineData,
     pub selection: &'a Selection,
     /// The lab's Byzantine behaviours and timers, for the fault menu.
     pub extras: LabMenuEntries<'a>,
-    /// The lab's word for a role's version number, such as `term`.
+    /// The lab's name for the number that identifies a period of leadership, such as `term` in Raft.
     pub version_word: &'a str,
-    /// A fault that the user is hovering over elsewhere, drawn faintly as a preview.
+    /// A fault command to draw faintly before it is issued, because the user is hovering over a control for it, such as a menu
+    /// entry.
     pub preview: Option<&'a Command>,
     /// The client that the learner controls. It is labelled "you".
     pub you: Option<ActorId>,
     /// Simplified mode for the welcome screen, which omits term numbers, timers and tooltips.
     pub plain: bool,
-    /// Whether the nodes on the left have a list of stored items below them. Links are routed around the lists.
+    /// Whether lists of the nodes' stored items are drawn over the canvas. If so, links are routed around the lists that hang
+    /// below nodes.
     pub lists: bool,
     /// Whether single-letter keyboard shortcuts are enabled.
     pub keys: bool,
-    /// The height reserved at the top for chips, in points.
+    /// The height reserved at the top of the canvas for the row of status chips, in points.
     pub reserved: f32,
-    /// The height reserved at the bottom for the summary of the run so far, in points.
+    /// The height reserved at the bottom of the canvas for the narration line, which summarises the run so far, in points.
     pub below: f32,
     /// The actors in each column, from left to right. If empty, the nodes are placed on an ellipse.
     pub columns: &'a [Vec<ActorId>],
-    /// The filter that highlights an event's causes or one node's knowledge, if any.
+    /// The causal filter, if one is active. It highlights an event's causal past and future, or shows only what one actor can
+    /// know.
     pub lens: Option<CausalFilter<'a>>,
 }
 
@@ -144,7 +147,8 @@ pub struct Canvas {
     link_first_use_times: FirstMessageTimeByLink,
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
-    /// The command that the current drag last previewed.
+    /// The fault command that releasing the current drag would issue (the first, if there are several). It is kept so that the
+    /// preview is reported only when it changes.
     previewed_command: Option<Command>,
     /// The outlines painted in the last frame.
     painted_elements: Vec<PaintedElement>,
@@ -158,11 +162,11 @@ impl Canvas {
         self.lab_names = names;
     }
 
-    /// Sets each actor's part in the system, such as "broker", for its icon and name plate. With an empty cast, actors are
+    /// Sets what kind of component each actor is, such as "broker", for its icon and name plate. With an empty roster, actors are
     /// shown by their IDs alone.
-    pub fn set_actor_descriptions(&mut self, cast: &Roster) {
-        if self.actor_descriptions != *cast {
-            self.actor_descriptions = cast.clone();
+    pub fn set_actor_descriptions(&mut self, roster: &Roster) {
+        if self.actor_descriptions != *roster {
+            self.actor_descriptions = roster.clone();
             self.layout_cache_key = Default::default();
         }
     }
@@ -189,7 +193,7 @@ impl Canvas {
         &self.actor_layout.regions
     }
 
-    /// The actors whose name plate included the name of their part, such as "broker", in the last frame.
+    /// Returns the actors whose name plate showed their component name as well as their ID, as in "broker n1", in the last frame.
     pub fn actors_labelled_with_component_name(&self) -> Vec<ActorId> {
         self.actor_layout
             .name_plates
@@ -322,7 +326,7 @@ impl Canvas {
         actions
     }
 
-    /// The messages in flight that the lens dims, oldest first.
+    /// Returns the in-flight messages that the causal filter (`inputs.lens`) dims, oldest first.
     fn messages_dimmed_by_filter(&self, inputs: &CanvasInputs<'_>) -> Vec<MessageId> {
         let Some(lens) = inputs.lens else { return Vec::new() };
         let dim = |id: &MessageId| {

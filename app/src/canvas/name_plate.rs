@@ -21,7 +21,7 @@ impl NamePlateSide {
         }
     }
 
-    /// The point of the plate that is nearest to the actor.
+    /// Returns the point of the name plate that is nearest to the actor, such as the top centre for a plate below it.
     pub fn plate_anchor(self) -> Align2 {
         match self {
             Self::Below => Align2::CENTER_TOP,
@@ -34,13 +34,13 @@ impl NamePlateSide {
 /// The optional texts that fit on a name plate besides the actor's ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NamePlateContents {
-    /// Whether the name of the actor's part precedes its ID, as in "broker n1".
+    /// Whether the plate shows the actor's component name before its ID, as in "broker n1".
     pub has_component_name: bool,
     /// Whether a caption fits under the name.
     pub has_caption: bool,
 }
 
-/// The space that is reserved for an actor's name and caption.
+/// The rectangle beside an actor that is reserved for its name, such as "broker n1", and a line of caption below the name.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct NamePlate {
     pub actor: ActorId,

@@ -1,7 +1,7 @@
 //! Layout for a lab that describes its [`Roster`]: each disc holds an icon, and a name plate beside it says "broker n1".
 //!
 //! Plates are placed together with the actors, so they stay still while the run plays. Where space is short, a plate first
-//! loses its caption line and then its part. An actor with no room for a plate shows its ID in its disc.
+//! loses its caption line and then its component name. An actor with no room for a plate shows its ID in its disc.
 
 use eframe::egui::{Rect, Vec2, vec2};
 use sim::ActorId;
@@ -14,28 +14,29 @@ use super::name_plate::{NamePlate, NamePlateContents, NamePlateSide};
 use super::overlap::ElementOutline;
 use crate::theme::{FontWeight, TextSize};
 
-/// The disc radii that a layout tries, largest first.
+/// The node radii to try when laying out actors with name plates, in points, largest first.
 pub(super) const CANDIDATE_DISC_RADII: [f32; 7] = [27.0, 23.0, 20.0, 16.5, 13.9, 12.5, 11.0];
-/// The height of the caption under a name, and the width that is kept free for it.
+/// The space reserved for the caption under an actor's name, in points: its minimum width (x) and its height (y).
 pub(super) const CAPTION_SIZE: Vec2 = vec2(52.0, 14.0);
-/// The height of a group's title.
+/// The height of the title at the top of the frame around a group of actors, in points.
 pub(super) const GROUP_TITLE_HEIGHT: f32 = 19.0;
-/// The space between a group's frame and its members.
+/// The horizontal and vertical space between a group of actors and the frame around it, in points.
 pub(super) const GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
-/// The actors to lay out, with the sizes of their texts.
+/// Lays out the actors' name plates and group frames. It holds the actors, and the measured sizes of their names and group
+/// titles.
 pub(super) struct ActorsWithTextSizes<'a> {
     pub actor_descriptions: &'a Roster,
-    /// Sorted by ID.
+    /// The actors to lay out.
     pub sorted_actor_ids: &'a [ActorId],
-    /// For each actor, the size of its ID alone ("n1") and of its ID with its part ("broker n1").
+    /// For each actor in `sorted_actor_ids`, the text size of its ID alone ("n1") and of its component name and ID ("broker n1").
     short_and_full_name_sizes: Vec<[Vec2; 2]>,
-    /// The width of each group's title.
+    /// The width needed for each actor group's title, in points, in the order of the roster's groups.
     pub group_title_widths: Vec<f32>,
 }
 
 impl<'a> ActorsWithTextSizes<'a> {
-    /// Measures the texts. `font_size` is the size of the names, in points.
+    /// Measures every actor's name and every group's title with `measure_text`. `font_size` is the size of the names, in points.
     pub fn new(
         actor_descriptions: &'a Roster,
         sorted_actor_ids: &'a [ActorId],
@@ -126,8 +127,8 @@ impl<'a> ActorsWithTextSizes<'a> {
         best.map(|(_, ring)| ring)
     }
 
-    /// Adds a name plate for every actor that has space for one. Returns a score from 0 (no plates) to 1 (every plate has the
-    /// part's name and a caption).
+    /// Gives every actor in `layout` a name plate, if one fits within `area`. Returns a score for comparing layouts, from 0 (no
+    /// plates) to 1 (every actor has a plate with its component name and a caption).
     pub fn add_and_score_plates(&self, layout: &mut ActorLayout, area: Rect) -> f32 {
         const PLATE_CONTENTS_WITH_PREFERENCE_SCORES: [(NamePlateContents, f32); 3] = [
             (NamePlateContents { has_component_name: true, has_caption: true }, 1.0),
@@ -163,11 +164,11 @@ impl<'a> ActorsWithTextSizes<'a> {
         &self,
         position: &ActorPosition,
         contents: NamePlateContents,
-        arrangement: &ActorLayout,
+        layout: &ActorLayout,
         placed_plates: &[NamePlate],
         area: Rect,
     ) -> Option<NamePlate> {
-        let site = arrangement.regions.iter().find(|region| region.rect.contains(position.at));
+        let site = layout.regions.iter().find(|region| region.rect.contains(position.at));
         let area =
             site.map_or(area, |site| site.rect.with_min_y(site.rect.top() + GROUP_TITLE_HEIGHT).shrink(1.0));
         let mut best: Option<(usize, NamePlate)> = None;
@@ -188,7 +189,7 @@ impl<'a> ActorsWithTextSizes<'a> {
                 // The name moves up while no badge is in its way.
                 rect.min.y = position.at.y + radius_with_status_rings(position.radius);
             }
-            let others = || arrangement.spots.iter().filter(|other| other.actor != position.actor);
+            let others = || layout.spots.iter().filter(|other| other.actor != position.actor);
             let covers = |other: &ActorPosition| {
                 outline_with_badges(other).overlap_depth_with_rect(rect) > 0.0
                     || bounds_with_crown(other).expand2(vec2(-9.0, 0.0)).intersects(rect)
@@ -212,7 +213,8 @@ impl<'a> ActorsWithTextSizes<'a> {
         best.map(|(_, plate)| plate)
     }
 
-    /// Draws a frame around each group, unless it would touch another frame or an actor that is not a member.
+    /// Adds a titled frame around each of the roster's actor groups to `layout.regions`. A frame is skipped if it would leave
+    /// `area`, or touch another frame or an actor outside the group.
     pub fn add_group_frames(&self, layout: &mut ActorLayout, area: Rect) {
         for (group, title) in self.actor_descriptions.groups().iter().zip(&self.group_title_widths) {
             let (mut frame, mut others) = (Rect::NOTHING, Vec::new());
@@ -241,7 +243,8 @@ impl<'a> ActorsWithTextSizes<'a> {
     }
 }
 
-/// The distance from an actor's centre to its plate. Below the actor, it includes the badges on the rim.
+/// Returns the distance from an actor's centre to the near edge of its name plate, in points. A plate below the actor also leaves
+/// space for fault badges.
 pub(super) fn name_plate_offset(position: &ActorPosition, side: NamePlateSide) -> f32 {
     let badges = decorations::radius_with_badges(position) - 1.0;
     if side == NamePlateSide::Below {
@@ -251,7 +254,7 @@ pub(super) fn name_plate_offset(position: &ActorPosition, side: NamePlateSide) -
     }
 }
 
-/// An actor's disc or square, with its rings and the badges that it may get.
+/// Returns the area that an actor can cover: its disc or square, its timer and selection rings and, for a node, any fault badges.
 fn outline_with_badges(position: &ActorPosition) -> ElementOutline {
     let far = radius_with_status_rings(position.radius);
     if position.actor.is_node() {
@@ -261,7 +264,7 @@ fn outline_with_badges(position: &ActorPosition) -> ElementOutline {
     }
 }
 
-/// Whether no badge that a node may get would touch another node.
+/// Whether the nodes are far enough apart that a fault badge on one cannot touch another.
 pub(super) fn has_room_for_badges(positions: &[ActorPosition]) -> bool {
     let nodes = || positions.iter().filter(|position| position.actor.is_node());
     nodes().all(|one| {

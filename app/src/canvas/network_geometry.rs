@@ -24,24 +24,27 @@ use crate::within::Within;
 pub const MAX_MESSAGE_PILLS: usize = 12;
 /// With more actors than this, links are not routed around obstacles, except in a column layout.
 const MAX_ACTORS_FOR_OBSTACLE_AVOIDANCE: usize = 30;
-/// With at most this many actors, there is space for links to curve widely.
+/// With at most this many actors, links give the actors that they curve around a wider margin. Column layouts always do.
 const MAX_ACTORS_FOR_WIDE_CURVES: usize = 4;
 /// With at most this many nodes, every link is drawn. Larger clusters show only the active links.
 const MAX_FULL_MESH_NODES: usize = 12;
 /// If more links than this are active, they are omitted and the messages alone show the traffic.
 const MAX_ACTIVE_LINKS_DRAWN: usize = 240;
-/// If a column layout has more links than this, each is drawn only while it is in use and for `IDLE_LINK_VISIBLE_DURATION` afterwards.
+/// If a column layout has more links than this, most idle links are hidden. A link is then drawn while it carries a message and
+/// for `IDLE_LINK_VISIBLE_DURATION` afterwards.
 const MAX_ALWAYS_DRAWN_LINKS: usize = 28;
+/// How long a link stays visible after its last message, in virtual time, in a column layout that hides idle links.
 const IDLE_LINK_VISIBLE_DURATION: Span = Span::millis(60);
 /// A lost message's cross fades within this much virtual time.
 pub const LOSS_MARKER_FADE_DURATION: Span = Span::millis(450);
-/// A client is shown linked to the last node that it sent to within this much virtual time.
+/// A client stays visibly linked to the node that it most recently sent a message to for about this long, in virtual time.
 const CLIENT_LINK_DISPLAY_DURATION: Span = Span::millis(2_000);
-/// The maximum number of recent messages to scan. Only the newest are considered.
+/// The maximum number of messages to examine when looking through the recent history for active links and lost messages. The
+/// newest are used.
 const MAX_RECENT_MESSAGES_SCANNED: usize = 4_000;
-/// The minimum number of messages in a fan.
+/// One sender must send at least this many messages of one kind at the same instant for them to be drawn as a broadcast.
 const MIN_BROADCAST_MESSAGES: usize = 3;
-/// The gap between an actor's rim and the end of a link.
+/// The gap between an actor's outline and the end of a link, in points.
 const RIM_TO_LINK_GAP: f32 = 4.0;
 
 /// An active network partition and the curves that mark its boundary.
@@ -49,7 +52,7 @@ const RIM_TO_LINK_GAP: f32 = 4.0;
 pub struct PartitionBoundary {
     /// The index of the side that each actor is on.
     pub side: SortedMap<ActorId, u8>,
-    /// Whether only messages from side 0 to side 1 are blocked.
+    /// Whether the partition is asymmetric, blocking only messages from the actors with side index 0 to those with side index 1.
     pub one_way: bool,
     /// The boundary curves, in scene coordinates.
     pub lines: Vec<Vec<Pos2>>,
@@ -126,23 +129,23 @@ pub enum LinkFault {
 /// A link as it is drawn, from one actor's rim to the other's.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct DrawnLink {
-    /// The actors at its ends.
+    /// The two actors that the link connects, lower ID first.
     pub pair: ActorPair,
     pub route: LinkPath,
-    /// Whether it is blocked from the first actor to the second, and in the reverse direction.
+    /// Whether a partition blocks the link in each direction: `[pair.0 to pair.1, pair.1 to pair.0]`.
     pub cut: [bool; 2],
-    /// Any other fault on the link.
+    /// The link's fault, if it has one other than a partition.
     pub trouble: Option<LinkFault>,
     /// Whether the link or one of its actors is selected.
     pub selected: bool,
-    /// Whether a message is in flight on it.
+    /// Whether a message is in flight on the link.
     pub busy: bool,
 }
 
 /// The delivery state of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliveryState {
-    /// In flight.
+    /// Travelling along the link to the receiver.
     InFlight,
     /// Held on the link until the user delivers it.
     Held,
@@ -153,23 +156,25 @@ pub enum DeliveryState {
 /// A message in flight, with the geometry needed to draw it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct DrawnMessage {
-    /// The message's index in `view.flights`.
+    /// The message's index in the cluster view's list of in-flight messages, [`ClusterView::flights`].
     pub flight: usize,
-    /// Its position, in scene coordinates.
+    /// The message's position, in scene coordinates.
     pub at: Pos2,
-    /// Its path, from the sender's rim to the receiver's.
+    /// The message's path, from the edge of the sender to the edge of the receiver.
     pub route: LinkPath,
-    /// The fraction of its flight time that has elapsed.
+    /// The fraction of the message's flight time that has elapsed, from 0 to 1. It stops at 0.5 while the message is held.
     pub part: f32,
-    /// The fraction of the route that it can travel: 1, or up to the partition that will drop it.
+    /// The fraction of `route` that the message will travel. It is 1 unless a partition will drop the message at its boundary
+    /// line.
     pub open: f32,
-    /// Its direction of travel, as a unit vector.
+    /// The message's direction of travel, as a unit vector.
     pub heading: Vec2,
-    /// Its distance from the sender's rim.
+    /// The straight-line distance from the start of `route` to the message, in scene coordinates.
     pub flown: f32,
-    /// Whether it is moving, held or queued.
+    /// Whether the message is moving, held on the link or queued at the receiver.
     pub place: DeliveryState,
-    /// The sender's rank when it sent the message.
+    /// The category of the sender's role, such as leader or follower, when it sent the message. It determines the message's
+    /// colour.
     pub rank: RoleCategory,
 }
 
@@ -178,13 +183,13 @@ pub struct DrawnMessage {
 pub struct BroadcastMessageGroup {
     /// The sender's position.
     pub from: Pos2,
-    /// The messages' indices in [`NetworkGeometry::couriers`].
+    /// The indices of the broadcast's messages in [`NetworkGeometry::couriers`].
     pub couriers: std::ops::Range<usize>,
-    /// The position of the shared label.
+    /// The position of the one label that all the broadcast's messages share, in scene coordinates.
     pub label: Pos2,
 }
 
-/// A recently lost message.
+/// The fading cross that marks where a message was recently lost.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct LostMessageMarker {
     pub message: MessageId,
@@ -194,7 +199,7 @@ pub struct LostMessageMarker {
     pub age: f32,
     /// Why the message was lost.
     pub end: MessageOutcome,
-    /// The sender's rank.
+    /// The category of the sender's role, such as leader or follower, when it sent the message.
     pub rank: RoleCategory,
 }
 
@@ -207,7 +212,7 @@ pub struct NetworkGeometry {
     pub links: Vec<DrawnLink>,
     /// The messages in flight.
     pub couriers: Vec<DrawnMessage>,
-    /// The broadcasts. Empty unless `dots` is set.
+    /// The groups of messages that are drawn as broadcasts. It is empty unless messages are drawn as dots (see `dots`).
     pub fans: Vec<BroadcastMessageGroup>,
     /// Whether messages are drawn as dots instead of labelled pills.
     pub dots: bool,
@@ -220,11 +225,11 @@ pub struct NetworkGeometry {
 pub struct NetworkGeometryInputs<'a> {
     /// The actors' positions.
     pub arrangement: &'a ActorLayout,
-    /// Other obstacles that links are routed around.
+    /// Circular areas that links are routed around in addition to the actors, such as the lists of stored items under nodes.
     pub under: &'a [ActorPosition],
     /// The cluster's state at the current moment.
     pub view: &'a ClusterView,
-    /// The run's history.
+    /// The run's history as the timeline shows it, including every message and its outcome.
     pub story: &'a TimelineData,
     pub selection: &'a Selection,
     /// The active partitions.
@@ -233,7 +238,7 @@ pub struct NetworkGeometryInputs<'a> {
     pub talked: &'a SortedMap<ActorPair, Time>,
 }
 
-/// Tracks which pairs of actors have exchanged messages, updated incrementally from a story.
+/// Records when each pair of actors first exchanged a message. It is updated incrementally as the run's history grows.
 #[derive(Debug, Clone, Default)]
 pub struct FirstMessageTimeByLink {
     /// The time of each pair's first message.
@@ -242,7 +247,8 @@ pub struct FirstMessageTimeByLink {
 }
 
 impl FirstMessageTimeByLink {
-    /// Processes the messages added since the last call. A story that has become shorter is treated as a new one.
+    /// Records the first-message times of any messages added to `story` since the last call. If `story` has fewer messages than
+    /// before, it is treated as a new run and scanned from the start.
     pub fn scan_new_messages(&mut self, story: &TimelineData) {
         if story.arrows.len() < self.scanned_message_count {
             *self = Self::default();
@@ -308,7 +314,8 @@ impl NetworkGeometryInputs<'_> {
         Some(LinkPath { ends, bend: -back.bend })
     }
 
-    /// The newest messages that may have been in flight during the last `window`, with their IDs.
+    /// Returns the messages that may have been in flight between `window` ago and now, with their IDs. Only the newest
+    /// `MAX_RECENT_MESSAGES_SCANNED` are included.
     fn recent_messages(
         &self,
         window: Span,
@@ -320,7 +327,8 @@ impl NetworkGeometryInputs<'_> {
         messages.zip(self.story.arrows.range(start..range.end))
     }
 
-    /// Where `route` first meets a partition that blocks `from` to `to`, as a fraction of the route.
+    /// Returns where `route` first crosses the boundary of a partition that blocks messages from `from` to `to`, as a fraction of
+    /// the route from 0 to 1. Returns `None` if it crosses none.
     fn partition_crossing_fraction(&self, from: ActorId, to: ActorId, route: LinkPath) -> Option<f32> {
         let stopping = self.frontiers.iter().filter(|frontier| frontier.blocks_messages(from, to));
         stopping
@@ -411,7 +419,8 @@ impl NetworkGeometryInputs<'_> {
         links
     }
 
-    /// The links that the cast declares, and any others that have a message or a fault on them.
+    /// Returns the links that the lab's roster declares, plus any that carry a message (`busy_links`), are selected or have a
+    /// fault of their own.
     fn declared_or_active_links(&self, busy_links: &SortedMap<ActorPair, ()>) -> SortedSet<ActorPair> {
         let mut pairs: SortedSet<ActorPair> = busy_links.keys().copied().collect();
         let positions = &self.arrangement.spots;
@@ -431,7 +440,7 @@ impl NetworkGeometryInputs<'_> {
         pairs
     }
 
-    /// Whether this link itself is selected, or is the only link that some active fault targets.
+    /// Whether the user has selected this link (not just one of its actors), or an active fault targets this link and no other.
     fn is_selected_or_faulty(&self, pair: ActorPair) -> bool {
         let is_pair = |fault: &ActiveFault| match &fault.mend {
             Command::Release(links) | Command::Link { links, .. } => matches!(
@@ -447,8 +456,8 @@ impl NetworkGeometryInputs<'_> {
             || self.view.broken.iter().any(is_pair)
     }
 
-    /// The links of a column layout: the pairs that have exchanged messages so far, and the selected link. An actor with no
-    /// messages yet is linked to the adjacent columns, where its calls would go.
+    /// Returns the links to draw in a column layout: the selected link, and every pair of actors that has exchanged a message so
+    /// far. An actor with no messages yet is linked to the actors in the adjacent columns, where its calls would go.
     fn communicating_pairs(&self) -> SortedSet<ActorPair> {
         let mut pairs: SortedSet<ActorPair> = SortedSet::new();
         let now = self.now();
@@ -481,8 +490,8 @@ impl NetworkGeometryInputs<'_> {
         }
     }
 
-    /// The links to draw for clients: to the node that each last sent to and along messages in flight, or else to the nearest
-    /// node.
+    /// Returns the client links to draw. A client is linked to the node that it most recently sent to, and to any actor with
+    /// which it has a message in flight. A client with neither is linked to the nearest node that it connects to.
     fn client_links(&self) -> SortedMap<ActorPair, ()> {
         let mut links = SortedMap::new();
         let clients = || self.arrangement.spots.iter().filter(|position| position.actor.is_client());
@@ -665,7 +674,7 @@ fn ordered_pair(a: ActorId, b: ActorId) -> ActorPair {
     if a <= b { (a, b) } else { (b, a) }
 }
 
-/// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, fan and lost message.
+/// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, broadcast and lost message.
 pub struct GeometryDebugDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
 
 impl fmt::Display for GeometryDebugDump<'_> {

@@ -30,7 +30,7 @@ use crate::within::Within;
 
 /// How long an actor pulses after a state change, in virtual time.
 pub const STATE_CHANGE_PULSE_DURATION: Span = Span::millis(350);
-/// How far the text of a dimmed actor is blended into the background, out of 255.
+/// How far the text colour of a dimmed actor is blended into the background, from 0 (unchanged) to 255 (invisible).
 const DIMMED_TEXT_FADE_AMOUNT: u16 = 170;
 
 /// An actor's interaction state, which determines its highlight rings.
@@ -42,7 +42,7 @@ pub struct ActorHighlights {
     pub focused: bool,
     /// The pointer is over the actor.
     pub hovered: bool,
-    /// A previewed fault targets the actor.
+    /// The actor is the target of a fault that the user is previewing, for example by hovering over it in a menu.
     pub previewed: bool,
 }
 
@@ -60,7 +60,7 @@ pub struct CanvasPainter<'a> {
     pub plain: bool,
     /// Reduced motion: decorative animations are off.
     pub still: bool,
-    /// The messages that the lens dims, sorted by ID.
+    /// The in-flight messages that the causal filter dims, sorted by ID.
     pub dim: Vec<MessageId>,
 }
 
@@ -237,7 +237,8 @@ impl<'a> CanvasPainter<'a> {
         self.paint_texts_in_regions(&[], labels, texts, &is_dimmed);
     }
 
-    /// Like [`CanvasPainter::paint_actor_texts`]. Text inside one of the `regions` gets that region's background.
+    /// Paints the text in and beside the actors, and their queue indicators, dimming the text of the actors for which `is_dimmed`
+    /// is true. Text that needs a backdrop gets the region's background colour if it lies inside one of `regions`.
     pub(super) fn paint_texts_in_regions(
         &mut self,
         regions: &[FramedActorRegion],
@@ -274,8 +275,8 @@ impl<'a> CanvasPainter<'a> {
         }
     }
 
-    /// Paints the icon for an actor's part, such as a database, over its disc. Call [`CanvasPainter::flush_shapes`] first, or the disc would
-    /// cover the icon.
+    /// Paints the icon that shows what kind of component an actor is, such as a database, on top of the actor. Call
+    /// [`CanvasPainter::flush_shapes`] first, or the actor's buffered shape would cover the icon.
     pub(super) fn paint_component_icon(&self, position: &ActorPosition, symbol: ActorIcon, is_faint: bool) {
         let ActorPosition { at, radius, actor } = self.position_on_screen(position);
         let colour = if is_faint { self.palette.faint } else { self.palette.text };
@@ -378,13 +379,14 @@ pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
     accessible_name_with_role_titles(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
 
-/// The status label for a node that is off: "not started" at time 0, when that includes nodes that are about to start, and
-/// "spare" afterwards.
+/// Returns the status label for a node that has never been started. It is "not started" at time 0, when the node may be about to
+/// start, and "spare" afterwards.
 pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
     if now == sim::Time::ZERO { "not started" } else { "spare" }
 }
 
-/// Like [`accessible_name`], with a lab's titles for its roles.
+/// Returns an actor's name for screen readers, like [`accessible_name`], but takes its role's title from the lab's `names`.
+/// `off_label` is the status given for a node that has never been started.
 pub(super) fn accessible_name_with_role_titles(
     actor: &ActorView,
     version_word: &str,
@@ -421,12 +423,13 @@ pub(super) fn accessible_name_with_role_titles(
     name
 }
 
-/// Returns the lines below the headline in an actor's tooltip.
+/// Returns the body of an actor's tooltip, with one line per detail, such as its disk fault, queue length or clock offset.
 pub fn tooltip_details(actor: &ActorView) -> String {
     tooltip_details_for_lab(actor, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
-/// Like [`tooltip_details`], with a lab's titles for its Byzantine behaviours.
+/// Returns the body of an actor's tooltip, like [`tooltip_details`], but takes the title of its Byzantine behaviour from the
+/// lab's `names`.
 pub(super) fn tooltip_details_for_lab(actor: &ActorView, names: DisplayNames) -> String {
     let mut text = String::new();
     let mut add = |line: &str| {

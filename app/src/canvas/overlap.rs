@@ -23,13 +23,13 @@ pub enum PaintedElementKind {
     Queue(ActorId),
     /// The pill-shaped label of a message.
     Pill(MessageId),
-    /// The shared label of a broadcast.
+    /// The single label shared by all the messages of a broadcast.
     BroadcastLabel,
-    /// The name of a region.
+    /// The title of the frame around a site or a group of actors.
     RegionTitle,
-    /// The title of a section.
+    /// A heading within the timeline, such as "Timeline" or "load".
     SectionTitle,
-    /// The marker for the current moment or for a guarantee violation.
+    /// The timeline's marker for the current moment, or for the moment when a guarantee was violated.
     TimeMarker,
     /// A time label on an axis.
     AxisLabel,
@@ -101,7 +101,8 @@ impl ElementOutline {
         self.overlap_depth(&Self::Box(rect))
     }
 
-    /// The outline's top and bottom y coordinates within the x range `x_range`.
+    /// Returns the top and bottom y coordinates of the part of the outline that lies within `x_range`. A box always returns its
+    /// full height.
     pub fn y_extent_within(&self, x_range: Rangef) -> (f32, f32) {
         match self {
             Self::Disc(at, radius) => {
