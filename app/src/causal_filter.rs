@@ -6,20 +6,20 @@ use run::causal_cone::{CausalCone, CausalRelation};
 use sim::timeline_data::{MessageArrow, MessageOutcome, OperationRecord};
 use sim::{ActorId, EventId, Time};
 
-/// The highlight level that a lens assigns to an event, message or operation.
+/// How a [`CausalFilter`] draws an event, message or operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CausalVisibility {
     /// Drawn normally.
     Normal,
-    /// Dimmed, because it is concurrent with the focal event.
+    /// Dimmed, because it is concurrent with the selected event.
     Dimmed,
-    /// The observer knows that it started, but not how it ended.
+    /// The observing actor knows that the message was sent or the operation was invoked, but not how it ended.
     StartedButOutcomeUnseen,
     /// Hidden, because the observer cannot know about it.
     Hidden,
 }
 
-/// A filter that highlights part of a run.
+/// A filter that dims or hides the parts of a run that are not causally related to a chosen event or actor.
 #[derive(Clone, Copy, Debug)]
 pub enum CausalFilter<'a> {
     /// Highlights an event's causal past and future, and dims concurrent events.
@@ -38,7 +38,7 @@ impl CausalFilter<'_> {
         event == cone.first || cone.causal_past().contains(event)
     }
 
-    /// The highlight level of an event.
+    /// Returns how an event is drawn under this filter.
     pub fn event_visibility(&self, event: EventId) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone) if cone.classify_event(event) == CausalRelation::Concurrent => {
@@ -51,7 +51,7 @@ impl CausalFilter<'_> {
         }
     }
 
-    /// The highlight level of a message.
+    /// Returns how a message is drawn under this filter.
     pub fn message_visibility(&self, arrow: &MessageArrow) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone) if cone.classify_arrow(arrow) == CausalRelation::Concurrent => {
@@ -70,7 +70,7 @@ impl CausalFilter<'_> {
         }
     }
 
-    /// The highlight level of a client operation.
+    /// Returns how a client operation is drawn under this filter.
     pub fn operation_visibility(&self, operation: &OperationRecord) -> CausalVisibility {
         match self {
             CausalFilter::Causes(cone)
@@ -91,8 +91,8 @@ impl CausalFilter<'_> {
         }
     }
 
-    /// The dimmed interval of an actor's lane, as exclusive (start, end) bounds where `None` is unbounded. Returns `None` if
-    /// nothing is dimmed.
+    /// Returns the period during which an actor's row of the timeline is dimmed, as exclusive `(start, end)` bounds where `None`
+    /// means unbounded. Returns `None` if nothing is dimmed.
     pub fn dimmed_lane_interval(&self, actor: ActorId) -> Option<(Option<Time>, Option<Time>)> {
         match self {
             CausalFilter::Causes(cone) => {
@@ -105,14 +105,15 @@ impl CausalFilter<'_> {
         }
     }
 
-    /// Whether an actor is dimmed at the time `at`.
+    /// Whether an actor's state at time `at` is dimmed, because this filter treats it as concurrent or unknown.
     pub fn is_dimmed_at(&self, actor: ActorId, at: Time) -> bool {
         self.dimmed_lane_interval(actor).is_some_and(|(until, from)| {
             until.is_none_or(|until| at > until) && from.is_none_or(|from| at < from)
         })
     }
 
-    /// The actor and time of the focal event, if this is a causal lens and the event happened at an actor.
+    /// Returns the actor and time of the event whose causal past and future are highlighted. Returns `None` for a `Knowledge`
+    /// filter, or if the event did not happen at an actor.
     pub fn focused_event_actor_and_time(&self) -> Option<(ActorId, Time)> {
         match self {
             CausalFilter::Causes(cone) => cone.actor.map(|actor| (actor, cone.at)),

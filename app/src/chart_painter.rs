@@ -106,9 +106,9 @@ impl<'a> ChartPainter<'a> {
         Shape::dashed_line_many(&corners, stroke, 3.0, 3.0, &mut self.shapes);
     }
 
-    /// The text colour for a tone.
-    pub fn text_colour_for_emphasis(&self, tone: Emphasis) -> Color32 {
-        match tone {
+    /// Returns the palette's colour for text with this emphasis.
+    pub fn text_colour_for_emphasis(&self, emphasis: Emphasis) -> Color32 {
+        match emphasis {
             Emphasis::Plain | Emphasis::Divergent => self.palette.text,
             Emphasis::Faint => self.palette.faint,
             Emphasis::Leader => self.palette.leader,
@@ -116,11 +116,11 @@ impl<'a> ChartPainter<'a> {
         }
     }
 
-    /// Draws a bar segment in the colour of `tone`. Tones that must be distinguishable without colour get hatching or an
-    /// outline.
-    pub fn draw_bar_segment(&mut self, rect: Rect, tone: Emphasis) {
+    /// Draws one segment of a bar in the style for `emphasis`. Styles that must be distinguishable without colour get hatching or
+    /// an outline.
+    pub fn draw_bar_segment(&mut self, rect: Rect, emphasis: Emphasis) {
         let palette = self.palette;
-        match tone {
+        match emphasis {
             Emphasis::Plain => self.fill_rect(rect, 1, palette.follower),
             Emphasis::Faint => self.fill_rect(rect, 1, blend_colours(palette.follower, palette.canvas, 150)),
             Emphasis::Leader => self.fill_rect(rect, 1, palette.leader),

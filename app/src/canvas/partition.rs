@@ -45,7 +45,8 @@ pub fn distance_to_segment(point: Pos2, [from, to]: [Pos2; 2]) -> f32 {
     point.distance(from + along * part)
 }
 
-/// Returns the `partition_command` commands for a line that crosses the links in `crossed_links`. `links` lists all links.
+/// Returns the commands that cut `crossed_links`, the links crossed by a line that the user drew on the canvas. `links` lists
+/// every link in the cluster.
 pub fn partition_commands(links: &[ActorPair], crossed_links: &[ActorPair]) -> Vec<Command> {
     let crossed_links: SortedSet<ActorPair> = crossed_links.iter().map(|&pair| ordered_pair(pair)).collect();
     if crossed_links.is_empty() {
@@ -191,15 +192,16 @@ fn add_clients_to_groups(
 const BOUNDARY_TRACING_GRID_SIZE: [usize; 2] = [56, 32];
 /// How far a boundary extends beyond the last link that it crosses, in points.
 const BOUNDARY_LINE_OVERHANG: f32 = 24.0;
-/// Two pieces of a boundary are joined if the path between them is shorter than this many points or, on a large canvas, than
-/// `MAX_JOIN_GAP_FRACTION` of the diagonal.
+/// Two pieces of a partition's boundary line are joined if the path between them is shorter than this, in points. On a large
+/// canvas, `MAX_JOIN_GAP_FRACTION` raises the limit.
 const MAX_BOUNDARY_GAP_TO_JOIN: f32 = 170.0;
+/// Pieces of a boundary line are also joined if the path between them is shorter than this fraction of the cluster's diagonal.
 const MAX_JOIN_GAP_FRACTION: f32 = 0.45;
 /// The number of smoothing passes that remove the grid's corners from a line.
 const BOUNDARY_SMOOTHING_PASSES: usize = 40;
 
-/// Returns the curves that are equidistant from the sides `first_side` and `second_side`, limited to the parts between the links `crossing_links`.
-/// Each side is a list of (centre, radius).
+/// Returns the polylines along which a partition is drawn: the curves that are equidistant from its two sides, limited to the
+/// parts near or between `crossing_links`. Each side lists its actors as `(centre, radius)`.
 pub fn partition_boundary_curves(
     first_side: &[(Pos2, f32)],
     second_side: &[(Pos2, f32)],

@@ -8,26 +8,27 @@ use sim::timeline_data::RoleCategory;
 use crate::theme::{self, Palette};
 use crate::within::Within;
 
-/// Maps a rank to the theme's colour role. Clients have no role of their own; see [`role_colour`].
-pub fn theme_role_for_category(rank: RoleCategory) -> theme::NodeRole {
-    match rank {
+/// Maps a role category to the theme's role, which selects a colour. Clients have no theme role of their own; see
+/// [`role_colour`].
+pub fn theme_role_for_category(category: RoleCategory) -> theme::NodeRole {
+    match category {
         RoleCategory::Leader => theme::NodeRole::Leader,
         RoleCategory::Candidate => theme::NodeRole::Candidate,
         RoleCategory::Follower | RoleCategory::Learner | RoleCategory::Client => theme::NodeRole::Follower,
     }
 }
 
-/// The colour of the messages and the timeline band of an actor with this rank.
-pub fn role_colour(palette: &Palette, rank: RoleCategory) -> Color32 {
-    match rank {
+/// Returns the colour for the messages and the timeline band of an actor whose role is in this category.
+pub fn role_colour(palette: &Palette, category: RoleCategory) -> Color32 {
+    match category {
         RoleCategory::Client => palette.soft,
-        rank => palette.role_colour(theme_role_for_category(rank)),
+        category => palette.role_colour(theme_role_for_category(category)),
     }
 }
 
 /// The colour for text on a background of [`role_colour`].
-pub fn text_colour_on_role_background(palette: &Palette, rank: RoleCategory) -> Color32 {
-    match rank {
+pub fn text_colour_on_role_background(palette: &Palette, category: RoleCategory) -> Color32 {
+    match category {
         RoleCategory::Leader => palette.on_leader,
         _ => palette.canvas,
     }

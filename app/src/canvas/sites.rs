@@ -21,9 +21,9 @@ pub struct SiteGroup {
     actors: Vec<ActorId>,
 }
 
-/// The height of the label above a site's actors.
+/// The height reserved for a site's title above its actors, in points.
 const SITE_TITLE_HEIGHT: f32 = 20.0;
-/// The gap between two sites.
+/// The gap between the regions of adjacent sites on the canvas, in points.
 const SITE_GAP: f32 = 10.0;
 
 /// Returns all sites, ordered by their first actor. Empty if no actor has a site.
@@ -42,7 +42,7 @@ pub fn site_groups(view: &ClusterView) -> Vec<SiteGroup> {
     sites
 }
 
-/// Formats a site's name and its latency to each of the sites in `earlier_sites`.
+/// Formats a site's title: its name and its latency to each of `earlier_sites`, such as `west, 30 ms from east`.
 fn site_title(site: &SiteView, earlier_sites: &[SiteGroup]) -> Arc<str> {
     let away = site.away.iter().filter(|(name, _)| earlier_sites.iter().any(|place| place.name == *name));
     let far: String = away.map(|(name, by)| format!(", {by} from {name}")).collect();

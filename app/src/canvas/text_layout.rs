@@ -1,7 +1,7 @@
 //! Places all text on the canvas so that it overlaps no other text, actor or ring.
 //!
 //! Discs, squares, crowns and badges have fixed positions. Text takes the remaining space in priority order: names (on their
-//! plates, if any), the selected message, clients' pending operations, node captions, other messages, and fan labels. An
+//! plates, if any), the selected message, clients' pending operations, node captions, other messages, and broadcast labels. An
 //! actor with a plate has its captions under its name. Any other caption may go on any side of its actor; if no side is free,
 //! it is omitted and appears only in the tooltip. A message pill travels from ring to ring, shifts slightly to avoid
 //! obstacles, and becomes a dot while its label does not fit.
@@ -28,23 +28,25 @@ use crate::text_format::truncate_with_ellipsis;
 use crate::theme::{FontWeight, TextSize};
 use crate::within::Within;
 
-/// The disc radius at which text has its nominal size.
+/// The radius of a node's disc, in points, at which its text is drawn at the nominal font size. Text scales with the radius
+/// relative to this.
 const DISC_RADIUS_FOR_UNSCALED_TEXT: f32 = 28.0;
-/// The smallest radius at which a disc may hold a second line of text.
+/// The smallest radius, in points, at which a node's disc can hold a caption under its name.
 const MIN_RADIUS_FOR_TWO_LINES: f32 = 21.0;
-/// Longer names are placed outside the disc.
+/// The maximum length of a node name that is drawn inside the node's disc, in characters. Longer names go beside it.
 const MAX_NAME_CHARS_IN_DISC: usize = 4;
-/// With more actors than this, only leaders and selected actors get a name beside a small disc.
+/// When the canvas has more actors than this, a node name that does not fit inside its disc is shown only for leaders and
+/// selected nodes.
 const MAX_ACTORS_WITH_TEXT_LABELS: usize = 30;
-/// The padding around a pill's label.
+/// The horizontal and vertical padding between a message label's text and its rounded box, in points.
 const MESSAGE_PILL_PADDING: Vec2 = vec2(9.0, 3.0);
-/// The minimum gap between text and its neighbours.
+/// The minimum gap between a text and any other element on the canvas, in points.
 const MIN_TEXT_GAP: f32 = 2.0;
-/// Text that does not fit is truncated to this many characters.
+/// The length, in characters, to which a caption is cut when there is no room for all of it.
 const TRUNCATED_TEXT_CHARS: usize = 9;
-/// With more lost messages than this, text no longer avoids their crosses.
+/// Text avoids the crosses that mark lost messages only while there are at most this many crosses.
 const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
-/// The maximum number of fan labels. More would only hide each other.
+/// The maximum number of broadcasts that get a label at one time. More labels would only hide each other.
 const MAX_BROADCAST_LABELS: usize = 8;
 /// The geometry of the queue indicator: (size of one bar, distance between bars, maximum number of bars).
 pub const QUEUE_BAR_SIZE_SPACING_LIMIT: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
@@ -54,15 +56,15 @@ pub const QUEUE_BAR_SIZE_SPACING_LIMIT: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0
 pub enum TextEmphasis {
     /// The normal text colour.
     Normal,
-    /// Secondary text.
+    /// Less prominent text, such as captions and the names of nodes that are down.
     Secondary,
-    /// Faint text, for actors that are switched off.
+    /// Faint text, for actors that have not been started.
     Faint,
 }
 
 /// A laid-out text and its position on the screen.
 pub struct PlacedText {
-    /// The actor that the text belongs to. `None` for region titles and fan labels.
+    /// The actor that the text belongs to. `None` for region titles and broadcast labels.
     pub of: Option<ActorId>,
     pub rect: Rect,
     pub galley: Arc<Galley>,
@@ -72,9 +74,9 @@ pub struct PlacedText {
     pub ground: bool,
 }
 
-/// A message drawn as a labelled pill.
+/// The label of an in-flight message, drawn in a rounded box (a pill) that moves along the link.
 pub struct MessageLabelPill {
-    /// The message's index in [`NetworkGeometry::couriers`].
+    /// The index of the labelled message in [`NetworkGeometry::couriers`], the list of messages being drawn.
     pub courier: usize,
     pub rect: Rect,
     /// The laid-out label.
@@ -92,11 +94,11 @@ pub struct QueueLengthIndicator {
 /// All placed text for one frame of the canvas.
 #[derive(Default)]
 pub struct PlacedCanvasTexts {
-    /// Names, captions and numbers.
+    /// All text other than message pills, such as actor names, captions and queue lengths.
     pub texts: Vec<PlacedText>,
-    /// The message pills, sorted by their index in [`NetworkGeometry::couriers`].
+    /// The labels of in-flight messages, sorted by the message's index in [`NetworkGeometry::couriers`].
     pub pills: Vec<MessageLabelPill>,
-    /// The queue indicators.
+    /// The queue length indicators drawn beside actors that have a non-empty queue.
     pub stacks: Vec<QueueLengthIndicator>,
     /// The outlines of all elements that must not overlap.
     pub things: Vec<PaintedElement>,
@@ -114,7 +116,8 @@ pub struct TextLayoutInputs<'a> {
     pub room: Rect,
     /// The lab's word for a role's version number, such as `term`.
     pub version_word: &'a str,
-    /// Simplified mode for the first screen, which shows only names.
+    /// Whether to draw the simplified view of the app's first screen, which omits details such as badge text, version numbers and
+    /// queue lengths.
     pub plain: bool,
     /// The client that is labelled "you".
     pub you: Option<ActorId>,
@@ -156,7 +159,8 @@ impl PlacedCanvasTexts {
     }
 }
 
-/// The name plates to show. Text has a minimum size, so a canvas that is zoomed out has no room for any.
+/// Returns the name plates (labels beside the actors) to draw. Returns none when the canvas is zoomed out, because text has a
+/// minimum size and would not fit.
 pub(super) fn visible_name_plates(layout: &ActorLayout, to_screen: TSTransform) -> &[NamePlate] {
     if to_screen.scaling < 0.97 { &[] } else { &layout.name_plates }
 }
@@ -207,7 +211,7 @@ impl TextPlacer<'_> {
         self.placed_texts.texts.push(text);
     }
 
-    /// Records the outlines of the fixed elements: discs, squares, crowns and badges.
+    /// Records the space taken by node discs, client squares, leader crowns and fault badges, so that text is placed around them.
     fn reserve_actor_outlines(&mut self) {
         let mut things = Vec::with_capacity(2 * self.inputs.scene.arrangement.spots.len() + 16);
         for (position, actor) in self.actors_on_screen() {
@@ -645,8 +649,8 @@ impl TextPlacer<'_> {
             || flight.asks && written.any(|word| flight.label.contains(word.to_string().trim()))
     }
 
-    /// Places pills for the messages that the predicate `should_place` accepts. If `is_required` is set, a pill is placed even where no
-    /// space is free.
+    /// Places a label (pill) for each in-flight message that `should_place` accepts. If `is_required` is true, the label is
+    /// placed even if it overlaps something.
     fn place_message_pills(&mut self, should_place: impl Fn(&DrawnMessage) -> bool, is_required: bool) {
         let inputs = self.inputs;
         for (message, place) in inputs.placed.couriers.iter().zip(0usize..) {
@@ -733,7 +737,9 @@ impl TextPlacer<'_> {
     }
 }
 
-/// The centre of a pill as it travels between two actors' rings. Returns `None` if the route is too short for the pill.
+/// Returns the current centre of a message's label, which travels along `route` without overlapping the actor at either end.
+/// `is_clear_of_end(end, fraction)` says whether the label clears the sender (0) or the recipient (1) at that fraction of the
+/// route. Returns `None` if the route is too short for the label.
 fn message_pill_centre(
     route: &LinkPath,
     message: &DrawnMessage,

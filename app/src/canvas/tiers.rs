@@ -15,12 +15,12 @@ use super::name_plates::{
 };
 use crate::within::Within;
 
-/// The smallest and the largest gap between two stacks.
+/// The minimum and maximum horizontal gap between adjacent stacks of actors, in points.
 const GAP_RANGE_BETWEEN_STACKS: [f32; 2] = [5.0, 170.0];
-/// The smallest and the largest gap between two actors in a stack.
+/// The minimum and maximum vertical gap between adjacent actors in a stack, in points.
 const ROW_GAP_RANGE: [f32; 2] = [1.0, 44.0];
 
-/// An actor and the index of its group.
+/// An actor and the index of the roster group that it belongs to, if any.
 type ActorWithGroupIndex = (ActorId, Option<usize>);
 
 /// The parameters of one candidate layout.
@@ -29,12 +29,13 @@ struct TierLayoutOptions {
     disc_radius: f32,
     /// The maximum number of actors in a stack.
     max_actors_per_stack: usize,
-    /// A tier with at least this many actors shows only their IDs, without the name of their part. With any limit below
-    /// `usize::MAX`, so does every tier of clients.
+    /// Tiers with at least this many actors label them by ID only (`n1` rather than `broker n1`). Unless this is `usize::MAX`,
+    /// tiers of clients do so whatever their size.
     min_tier_size_hiding_names: usize,
     /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
     ids_inside_discs: bool,
-    /// Whether plates go below their actors even if that leaves no room for captions.
+    /// Whether to put name plates below their actors, without captions, rather than beside them when there is no room for both a
+    /// name and a caption below.
     prefers_name_plates_below: bool,
 }
 
@@ -46,8 +47,8 @@ struct VerticalActorStack {
     bounds: Rect,
 }
 
-/// Lays out the actors with one tier per entry of `columns`, or returns `None` if they do not fit. Actors that are in no
-/// column form a last tier.
+/// Lays out the actors from left to right in tiers, such as clients, brokers and storage servers, with one tier per entry of
+/// `columns`. Actors in no column form a final tier. Returns `None` if they do not fit in `area`.
 pub(super) fn arrange_in_tiers(
     measured: &ActorsWithTextSizes<'_>,
     columns: &[Vec<ActorId>],
@@ -113,8 +114,8 @@ pub(super) fn arrange_in_tiers(
     best.map(|(_, stacks)| layout_from_stacks(measured, &stacks, area))
 }
 
-/// Returns a copy of the cast with a titled group, such as "storage servers", for each tier whose nodes all play the same part
-/// and whose name plates are too small to name it.
+/// Returns a copy of the roster `cast` with a titled group, such as "storage servers", added for each tier whose nodes are all of
+/// one kind and whose name plates have no room to say which.
 pub(super) fn roster_with_tier_groups(
     cast: &Roster,
     columns: &[Vec<ActorId>],
@@ -135,7 +136,8 @@ pub(super) fn roster_with_tier_groups(
     titled
 }
 
-/// Splits the tiers into stacks. A stack holds either whole groups or a slice of one group.
+/// Splits each tier of actors into vertical stacks, or returns `None` if a stack is too tall for `area`. A stack holds either
+/// whole groups of actors or part of a single group.
 fn split_into_stacks(
     measured: &ActorsWithTextSizes<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
@@ -238,7 +240,7 @@ fn try_stack_actors_vertically(
     })
 }
 
-/// The horizontal gap that spreads the stacks over the available width.
+/// Returns the horizontal gap, in points, that spreads the stacks of actors across the width of `area`, up to a maximum.
 fn gap_between_stacks(stacks: &[VerticalActorStack], area: Rect) -> f32 {
     let width: f32 = stacks.iter().map(|stack| stack.bounds.width()).sum();
     ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(GAP_RANGE_BETWEEN_STACKS[1])

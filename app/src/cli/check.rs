@@ -22,10 +22,12 @@ use super::terminal::Console;
 use super::{CliError, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, run_spec, wording};
 use args::CheckArgs;
 
-/// The most checker steps between two reads of the clock. A slice shrinks if it takes too long.
+/// The maximum number of steps that the checker runs in one batch, before the time budget is checked again.
 const MAX_CHECKER_STEPS_PER_SLICE: u64 = 4_000;
+/// If a batch of checker steps takes longer than this, the next batch is made smaller.
 const MAX_CHECK_SLICE_DURATION: Duration = Duration::from_millis(50);
-/// A rough rate for converting a time budget into steps, for checkers that divide their budget in advance.
+/// An estimate of the checker's speed, used to convert the time budget into a step budget for checkers that must divide it up in
+/// advance.
 const CHECKER_STEPS_PER_MILLISECOND: u64 = 20_000;
 /// The time allowed for checking one file, by default.
 const DEFAULT_TIME_BUDGET: Duration = Duration::from_secs(10);
@@ -70,7 +72,7 @@ fn worse_exit_code(first: u8, second: u8) -> u8 {
     std::cmp::max_by_key(first, second, rank)
 }
 
-/// The parsed options.
+/// The options of `potholes check`: how to read a history, what to check, and how long to spend on it.
 #[derive(Clone)]
 struct CheckOptions {
     import_options: HistoryReadOptions,
@@ -130,7 +132,8 @@ impl CheckOptions {
     }
 }
 
-/// The model that this guarantee applies to, if there is only one.
+/// Returns the data model, such as bank or set, that a history must have for `guarantee` to apply. Returns `None` if the
+/// guarantee applies to several.
 fn sole_data_model_for_guarantee(guarantee: Guarantee) -> Option<DataModelName> {
     match guarantee {
         Guarantee::BalanceConservation | Guarantee::NoNegativeBalance => Some(DataModelName::Bank),
@@ -254,7 +257,7 @@ struct HistoryReport {
     history_format: Format,
     #[serde(rename = "model")]
     data_model: DataModelName,
-    /// Whether the model was guessed from the operations.
+    /// Whether the history's data model was inferred from its operations rather than specified.
     #[serde(rename = "guessed")]
     is_model_inferred: bool,
     #[serde(rename = "operations")]
@@ -278,7 +281,7 @@ struct HistoryReport {
     consistency_models: ConsistencyModelSummary,
 }
 
-/// Serialises each claim with the title of its guarantee.
+/// Serialises the guarantee results as a list, adding a `title` field to each.
 fn serialize_with_guarantee_titles<S: Serializer>(
     claims: &[GuaranteeResult],
     serializer: S,
@@ -294,7 +297,7 @@ fn serialize_with_guarantee_titles<S: Serializer>(
     )
 }
 
-/// The history's status under each model in the consistency hierarchy.
+/// Which consistency models a history satisfies and which it violates.
 #[derive(Debug, Serialize)]
 struct ConsistencyModelSummary {
     #[serde(rename = "holds")]

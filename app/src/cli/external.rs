@@ -16,11 +16,11 @@ use super::{CliError, EXIT_INCONCLUSIVE, EXIT_OK, atomic_write};
 use args::ProgramOptions;
 use launcher::SupervisedLauncher;
 
-/// How long a program is watched to see whether it uses its disk.
+/// How long, in virtual time, a trial run of an external program lasts when finding out whether the program uses its disk.
 const DISK_USE_PROBE_DURATION: Time = Time::millis(2_000);
 
-/// Makes the run's nodes run the program, if `--bin` names one. A run that had an external program keeps its node IDs and
-/// topology.
+/// Makes the run's nodes execute the external program named by `--bin`, if there is one. If the run already had an external
+/// program, its node numbering and topology are kept unless the options override them.
 pub(super) fn attach_program(given: &ProgramOptions, run: &mut Run) -> Result<(), CliError> {
     let Some(program) = &given.bin else { return Ok(()) };
     if run.lab_id() != "yours" {
@@ -46,13 +46,14 @@ pub(super) fn attach_program(given: &ProgramOptions, run: &mut Run) -> Result<()
     Ok(())
 }
 
-/// Returns the file's absolute path, so that a run does not depend on how the path was spelled. Any other name is left to `PATH`.
+/// Returns the absolute path of `program` if it names a file, so that a run does not depend on how the path was spelled.
+/// Otherwise returns it unchanged, to be looked up in `PATH`.
 fn resolve_program(program: &Path) -> PathBuf {
     std::path::absolute(program).ok().filter(|path| path.is_file()).unwrap_or_else(|| program.to_owned())
 }
 
-/// Selects the faults that the run's program can be expected to tolerate. Maelstrom never duplicates messages, and only a program
-/// that uses its disk can survive a crash.
+/// Sets the run's `fault_model` to the faults that its external program can be expected to tolerate. That excludes duplicated
+/// messages, which Maelstrom never produces. It also excludes crashes, unless a trial run shows that the program uses its disk.
 pub(super) fn select_tolerated_faults(run: &mut Run) -> Result<(), CliError> {
     let mut probe = Run::new(run.lab());
     (probe.parameters, probe.end) = (run.parameters.clone(), DISK_USE_PROBE_DURATION);
@@ -63,12 +64,13 @@ pub(super) fn select_tolerated_faults(run: &mut Run) -> Result<(), CliError> {
     run.parameters.set("fault_model", model).map_err(CliError::from_display)
 }
 
-/// The run's program, if `--bin` selected it.
+/// Returns the external program that the run's nodes execute, or `None` if none was given with `--bin`.
 fn external_program_source(run: &Run) -> Option<&ProgramSource> {
     run.parameters.code().filter(|source| !source.command_line_options().is_empty())
 }
 
-/// Fails if the run has only its program's recorded output, which is of no use for trying other runs.
+/// Fails if the run contains only a recording of its external program's output. A recording can replay this run, but trying other
+/// runs needs the program itself.
 pub(super) fn ensure_program_available(run: &Run) -> Result<(), CliError> {
     if run.parameters.code().is_some_and(external::is_program_missing) {
         return Err(CliError::Other(
@@ -78,12 +80,13 @@ pub(super) fn ensure_program_available(run: &Run) -> Result<(), CliError> {
     Ok(())
 }
 
-/// How many runs to execute at once, given that `wanted` threads are available.
+/// Returns how many simulations to run in parallel: `wanted`, capped if the nodes execute an external program.
 pub(super) fn parallel_run_count(run: &Run, wanted: usize) -> usize {
     if run.has_external_program() { wanted.min(external::MAX_PARALLEL_RUNS) } else { wanted }
 }
 
-/// Replays the first `max_processes` processes of a run, and describes the first output that differs.
+/// Checks the run's external program for nondeterminism by replaying its first `max_processes` processes. Returns a description
+/// of the first output that differs, or `None` if no difference is found.
 pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option<String> {
     let program = external_program_source(run)?;
     let mut incarnations = external::replay_incarnations(&run.kernel_setup()).ok()?;
@@ -91,8 +94,8 @@ pub(super) fn describe_nondeterminism(run: &Run, max_processes: usize) -> Option
     external::find_nondeterminism(program, &incarnations).map(|sentence| escape_control_chars(&sentence))
 }
 
-/// Warns if the run's program is not deterministic, and returns the command's exit code, which is then not a success. Every process
-/// of a failing run is checked. One process is enough for a spot check of a passing run.
+/// Warns if the run's external program is not deterministic. Returns `exit_code`, except that a warning turns success into
+/// [`EXIT_INCONCLUSIVE`]. Every process of a failing run is checked, but only the first of a passing run, as a spot check.
 pub(super) fn warn_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Console<'_, '_>) -> u8 {
     let max_processes = if exit_code == EXIT_OK { 1 } else { usize::MAX };
     let Some(sentence) = describe_nondeterminism(run, max_processes) else { return exit_code };
@@ -100,7 +103,8 @@ pub(super) fn warn_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Conso
     if exit_code == EXIT_OK { EXIT_INCONCLUSIVE } else { exit_code }
 }
 
-/// Saves a run. The file includes an external program's output if that fits, so that it opens without the program.
+/// Saves a run to `path`, with the position `shown` to open it at and the trace hash `digest`. If an external program's output
+/// fits, it is included so that the file opens without the program.
 pub(super) fn save_run(
     run: &Run,
     shown: RunPosition,
@@ -127,6 +131,7 @@ pub(super) fn save_run(
     atomic_write::write_atomically(path, saved.to_text(Some(shown), Some(digest)))
 }
 
-/// What a report prints instead of a link, which would be too long with the program's output and useless without it.
+/// The hint that a report prints instead of a link when the nodes run an external program. A link would be too long if it
+/// included the program's output, and useless if it did not.
 pub(super) const SAVE_AND_OPEN_HINT: &str =
     "Open:    Add --save FILE, then run `potholes FILE`. Add --bin there to try other faults.";

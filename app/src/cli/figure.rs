@@ -25,9 +25,9 @@ use args::FigureArgs;
 
 /// The picture's size, in points.
 const FIGURE_IMAGE_SIZE: Vec2 = Vec2::new(760.0, 380.0);
-/// The height of the legend below the axes.
+/// The height of the legend below the axes, in points.
 const LEGEND_HEIGHT: f32 = 60.0;
-/// The margin around the whole figure.
+/// The margin around the whole figure, in points.
 const FIGURE_MARGIN: f32 = 14.0;
 
 /// Runs `potholes figure`: computes the named figure, or lists the lab's figures if none is named.
@@ -91,7 +91,8 @@ enum ImageFormat {
     Png,
 }
 
-/// The output format, chosen by the file's extension.
+/// Returns the image format that the output file's extension selects, or `None` if there is no output file. Fails unless the
+/// extension is `.svg` or `.png`.
 fn output_image_format(args: &FigureArgs) -> Result<Option<ImageFormat>, CliError> {
     let Some(path) = &args.output else { return Ok(None) };
     match path.extension().and_then(|ending| ending.to_str()).map(str::to_ascii_lowercase).as_deref() {
@@ -147,7 +148,8 @@ fn list_figures(lab: &'static dyn Lab, json: bool, out: &mut Console<'_, '_>) ->
     Ok(EXIT_OK)
 }
 
-/// Returns the JSON document. The `published` keys hold the reference values, whatever their `provenance`.
+/// Builds a figure's JSON report, with its simulated and reference values. Reference values always go under the key `published`,
+/// even if `provenance` says that they have another origin.
 fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_count: u64) -> Value {
     let points = |points: &[(f64, f64)]| -> Vec<[f64; 2]> { points.iter().map(|&(x, y)| [x, y]).collect() };
     let finite = |value: Option<f64>| value.filter(|value| value.is_finite());
@@ -189,7 +191,8 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
     })
 }
 
-/// Formats the comparison for the terminal.
+/// Formats a table that compares a figure's simulated values with its reference values, for the terminal. `is_complete` is false
+/// if the simulation was interrupted.
 fn format_reference_comparison(
     lab: &dyn Lab,
     figure: &Figure,

@@ -49,7 +49,7 @@ const NO_ASSIGNMENT_WARNING: &str = "potholes: warning: without --assignment FIL
      link, which a student can edit";
 /// The maximum width of the name column. A longer name overflows the column instead of widening every line.
 const MAX_NAME_COLUMN_WIDTH: usize = 40;
-/// The table's column headings.
+/// The header row of the output of `potholes grade --csv`.
 const CSV_COLUMNS: [&str; 9] =
     ["name", "done", "faults", "commands", "why", "same as", "like", "how alike", "remarks"];
 
@@ -134,7 +134,7 @@ fn read_assignment_file(path: &Path, out: &mut Console<'_, '_>) -> Result<Assign
 /// How deeply folders may be nested. Some course systems create one folder per student.
 const MAX_FOLDER_DEPTH: u8 = 3;
 
-/// Lists the submissions, replacing each folder with its files.
+/// Returns `submissions` with each folder replaced by the files in it, except for `excluded_file`.
 fn list_submissions(submissions: &[String], excluded_file: Option<&Path>) -> Result<Vec<String>, CliError> {
     let excluded_file = excluded_file.and_then(|path| path.canonicalize().ok());
     let mut all = Vec::new();
@@ -171,7 +171,8 @@ fn collect_files_recursively(folder: &Path, max_depth: u8, files: &mut Vec<PathB
     Ok(())
 }
 
-/// The earlier submission that is most similar to this one. Ties go to the first.
+/// Returns the earlier submission that most resembles `graded`, or `None` if any resemblance could be chance in a class of
+/// `submission_count` submissions. Ties go to the earliest.
 fn most_similar_submission<'a>(
     graded: &GradedSubmission,
     earlier_submissions: &'a [(String, SubmissionFingerprint)],
@@ -353,7 +354,8 @@ fn print_grade(
     out.print_line(&format!("{verdict:<11}  {:<name_width$}  {details}", replace_control_chars(name)))
 }
 
-/// The sentences that follow a submission's verdict and name.
+/// Formats the details printed after a submission's verdict and name, such as its fault count, the grader's remarks and any
+/// similar submission.
 fn format_grade_details(
     mark: &Grade,
     task: &str,

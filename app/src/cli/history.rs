@@ -7,7 +7,8 @@ use sim::Trace;
 
 use super::{CliError, atomic_write};
 
-/// Writes the history of a run whose lab uses this model. The file's extension selects the format.
+/// Writes the operation history in `trace` to `path`. `model` names the lab's data model. The extension selects EDN or JSON, and
+/// any other gives JSON Lines.
 pub(super) fn write_history_file(trace: &Trace, model: &str, path: &Path) -> Result<(), CliError> {
     let history = ::run::history::export_history(trace, model).map_err(CliError::from_display)?;
     let has_extension = |ending: &str| path.extension().is_some_and(|end| end.eq_ignore_ascii_case(ending));

@@ -26,7 +26,7 @@ const JSON_LABEL_BY_NAME_KIND: [(NameKind, &str); 9] = [
     (NameKind::Choice, "choice"),
 ];
 
-/// Lists the labs.
+/// Runs `potholes labs`: prints the list of labs, as a table or JSON, and returns the exit code.
 pub(crate) fn list_labs(json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     if json {
         out.print_json(&api::labs_to_json(catalog::labs()))?;
@@ -61,7 +61,7 @@ fn names_from_sample_runs(lab: &'static dyn Lab) -> NamesSeenInSampleRuns {
     all
 }
 
-/// Describes a lab.
+/// Runs `potholes lab`: prints a description of the lab with this ID, as text or JSON, and returns the exit code.
 pub(crate) fn describe_lab(id: &str, json: bool, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let lab = run_spec::find_lab(id)?;
     let observed = names_from_sample_runs(lab);
@@ -95,7 +95,7 @@ fn lab_json(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Value {
     document
 }
 
-/// The lab's rule card, or an empty one if it has none.
+/// Returns the lab's rule card (a summary of its protocol's roles, state and rules), or an empty card if it has none.
 fn rule_card(lab: &dyn Lab) -> RuleCard {
     RuleCard::parse(lab.card()).unwrap_or_default()
 }

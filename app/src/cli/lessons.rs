@@ -33,11 +33,11 @@ pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_, 
     }
 }
 
-/// A lesson or file to check.
+/// One input of `potholes lesson check`: a built-in lesson or a file.
 enum LessonToCheck {
     /// A built-in or bundled lesson.
     BuiltIn(&'static Lesson),
-    /// A file's path, as displayed, and its text.
+    /// A file to check: its path as shown in the report, then its contents.
     FilePathAndText(String, String),
 }
 
@@ -61,7 +61,8 @@ struct LessonCheckResult {
     errors: Vec<LessonDiagnostic>,
     /// Likely mistakes that do not make the file unusable.
     warnings: Vec<LessonDiagnostic>,
-    /// Each question with the index of its correct choice, for a lesson file.
+    /// The lesson's multiple-choice questions as JSON, each with the index of its correct choice. Filled in only when a lesson
+    /// file is checked.
     questions_with_answers: Vec<serde_json::Value>,
     /// A note that is not an error.
     informational_note: Option<String>,
@@ -149,7 +150,8 @@ fn check_lesson(lesson: ::lessons::LessonHandle) -> LessonCheckResult {
     }
 }
 
-/// Checks that an assignment requires some action, and that the teacher's solution passes.
+/// Checks that an assignment is not already solved before the student does anything, and that the teacher's solution, if there is
+/// one, passes.
 fn check_assignment(assignment: &Assignment) -> LessonCheckResult {
     if let Err(reason) = assignment.check_not_already_solved() {
         return LessonCheckResult::from_error(Some(LessonDiagnostic { line: 1, reason }));
@@ -310,7 +312,8 @@ fn write_draft_lesson(
     Ok(EXIT_OK)
 }
 
-/// Prints a link that contains a lesson or an assignment. With `stage`, it presents the lesson's run and pauses at each step.
+/// Prints a link that contains the lesson or assignment at `path`. If `stage` gives a window layout, the link instead opens the
+/// lesson as a presentation, which plays its run and pauses at each step.
 fn print_lesson_link(
     path: &Path,
     page_url: &str,

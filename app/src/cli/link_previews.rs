@@ -13,20 +13,23 @@ use super::worker::{self, ResourceLimits, WorkerJob};
 /// Marks the start of the preview tags in `index.html`.
 const PREVIEW_TAGS_START_MARKER: &str = "<!-- card -->";
 const PREVIEW_TAGS_END_MARKER: &str = "<!-- /card -->";
-/// Tells the page that the links it copies can use `?r=`.
+/// An HTML tag that tells the web app that this server generates link previews, so the links that it copies can use the `?r=`
+/// form.
 const LINK_PREVIEW_SUPPORT_META_TAG: &str = "<meta name=\"potholes-cards\" content=\"\">";
-/// Longer links get no preview, because chat apps would truncate them.
+/// The maximum length of a link that gets a preview, in bytes. Chat apps would truncate a longer one.
 const MAX_LINK_LENGTH: usize = 4_000;
-/// The number of cached results. Every client that displays a link requests its preview.
+/// The maximum number of previews in one cache. They are cached because every chat client that displays a link requests its
+/// preview.
 const MAX_CACHED_PREVIEWS: usize = 32;
 /// The time and memory limits for making one preview. If they are exceeded, the page is sent without a preview.
 const PREVIEW_WORKER_LIMITS: ResourceLimits = ResourceLimits { cpu_seconds: 5, memory_bytes: 900_000_000 };
 
-/// The latest results of one kind of job, by link. An empty result records a failure, which is not retried.
+/// Caches the most recent link previews of one kind (descriptions or images), keyed by link. A failure is cached as an empty
+/// result, so it is not retried.
 #[derive(Default)]
 struct PreviewCache {
     results_by_link: Mutex<Vec<(String, Vec<u8>)>>,
-    /// Held while a job runs, so that a class which opens links at once does not overload the machine.
+    /// Held while a preview is generated, so that the machine is not overloaded when many students open links at once.
     one_job_at_a_time: Mutex<()>,
 }
 
@@ -36,8 +39,8 @@ impl PreviewCache {
         results.iter().find(|(known, _)| known == link).map(|(_, bytes)| bytes.clone())
     }
 
-    /// Returns the cached result for the link, or else runs the job. If another job is running, this either waits for it or
-    /// returns `None`, as the caller chooses.
+    /// Returns the cached result for `link`, or else runs `job` and caches its result. Returns `None` if the job fails, or if
+    /// another job is running and `should_wait` is false.
     fn get_or_run_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
         let result = self.cached_result(link).or_else(|| {
             let _running = if should_wait {
@@ -58,7 +61,8 @@ impl PreviewCache {
     }
 }
 
-/// Returns the handler that generates the page and the picture for a link. Other requests are served from the folder.
+/// Returns a request handler that serves link previews: for a query `?r=LINK`, it generates `index.html` with preview tags, and
+/// the image `card.png`. It leaves other requests to the static file server.
 pub(super) fn preview_handler(files: StaticFiles) -> Box<ResponseGenerator> {
     let (cards, pictures) = (PreviewCache::default(), PreviewCache::default());
     Box::new(move |request: PageRequest<'_>| {
@@ -87,13 +91,15 @@ pub(super) fn preview_handler(files: StaticFiles) -> Box<ResponseGenerator> {
     })
 }
 
-/// Whether a link has only the characters that our links use, none of which is special in HTML.
+/// Whether a link is at most [`MAX_LINK_LENGTH`] long and has only the characters that our links use, so that it cannot inject
+/// HTML.
 fn is_html_safe_link(link: &str) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_.~%&=".contains(c);
     link.len() <= MAX_LINK_LENGTH && link.chars().all(plain)
 }
 
-/// Inserts the preview tags for this run into the page.
+/// Returns the HTML `page` with its default preview tags replaced by tags that describe `link`. Returns `None` if the page lacks
+/// the markers around those tags.
 fn insert_preview_tags(
     page: &str,
     LinkPreview { title, description }: &LinkPreview,

@@ -9,7 +9,7 @@ use clap_mangen::roff::{Roff, roman};
 use super::{CliError, EXIT_OK};
 use args::Cli;
 
-/// Writes `potholes.1`, `potholes-run.1` and so on.
+/// Writes a man page for each command (`potholes.1`, `potholes-run.1` and so on) to `folder`, and returns the exit code.
 pub(crate) fn write_man_pages(folder: &Path) -> Result<u8, CliError> {
     std::fs::create_dir_all(folder).map_err(|error| CliError::from_file_io(folder, error))?;
     let mut all = Cli::command().disable_help_subcommand(true);

@@ -9,13 +9,15 @@ use serde::{Deserialize, Serialize};
 use super::run_spec::{self, RunOrLink};
 use crate::state::link_params::ParsedLinkParams;
 
-/// A parsed submission: its run, the moment shown, and the task in its link or the error from parsing that task.
+/// A student's parsed submission: the run, and the assignment embedded in its link, if any. An error in the embedded assignment
+/// is kept for later, because it matters only if the teacher supplies no assignment file.
 struct ParsedSubmission {
     submitted_run: ParsedRun,
     embedded_assignment: Result<Option<Assignment>, String>,
 }
 
-/// The name and text of the teacher's assignment file, which are sent to the child process.
+/// The name and contents of the teacher's assignment file, in a form that can be sent to the child process that grades a
+/// submission.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct AssignmentFile {
     pub name: String,

@@ -206,7 +206,8 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_, '_>) -> Result<u8
     }
 }
 
-/// `timeout` signals both the program and its process group, so a second signal within this time is a duplicate.
+/// A second signal that arrives within this time of the first is ignored as a duplicate. The `timeout` command causes such pairs,
+/// because it signals both the program and its process group.
 const DUPLICATE_SIGNAL_WINDOW: Duration = Duration::from_millis(300);
 
 /// Returns the flag that Ctrl-C or a termination signal sets. A second signal exits immediately, and kills any node programs.

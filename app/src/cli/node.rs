@@ -194,7 +194,8 @@ fn build_run_config(args: &NodeArgs) -> Result<RunConfig, CliError> {
     })
 }
 
-/// The guarantees that stand for the requested models. Read uncommitted is checked if none of the models has a guarantee.
+/// Returns the guarantees to check for the requested consistency models. Falls back to read uncommitted if none of the models
+/// corresponds to a guarantee.
 fn transaction_guarantees(args: &NodeArgs) -> Vec<Guarantee> {
     let guarantees: Vec<Guarantee> =
         args.consistency_models.iter().copied().filter_map(::node::guarantee_for_model).collect();
@@ -217,7 +218,7 @@ fn json_report(finished_run: &FinishedRun) -> serde_json::Value {
     document
 }
 
-/// Formats the report for the terminal. Proofs cite line numbers only if there is a history file.
+/// Formats the run's report for the terminal. Counterexamples cite lines of the history file only if `has_history_file` is true.
 fn format_report(finished_run: &FinishedRun, has_history_file: bool) -> String {
     let report = &finished_run.report;
     let mut lines = vec![
@@ -276,7 +277,8 @@ fn append_fault_lines(faults: &[InjectedFault], lines: &mut Vec<String>) {
     }
 }
 
-/// One line on how the run went. A program's own error comes before a violation, which the error may have caused.
+/// Formats the report's one-line verdict. An error by the program under test takes precedence over a violated guarantee, because
+/// the error may have caused the violation.
 fn format_verdict(report: &ClusterRunReport) -> String {
     if let Some(finding) = report.findings.first() {
         let node = finding.node.as_deref().unwrap_or("a node");
@@ -316,7 +318,7 @@ fn append_finding_lines(findings: &[MisbehaviourFinding], heading: &str, lines: 
     }
 }
 
-/// Request counts, latencies and message counts.
+/// Appends the report's statistics to `lines`, such as request counts, latencies and message counts.
 fn append_statistics_lines(report: &ClusterRunReport, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..8);
     table.add_row(["", "ok", "failed", "unknown", "p50 ms", "p95 ms", "p99 ms", "max ms"]);

@@ -20,7 +20,8 @@ pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), 
     }
 }
 
-/// The canonical path of a regular file. Terminals and pipes can safely be both read and written.
+/// Returns the canonical form of `path` if it is a regular file. Anything else gives `None`, because a terminal or a pipe can
+/// safely be both an input and an output.
 fn canonical_file_path(path: &Path) -> Option<PathBuf> {
     path.canonicalize().ok().filter(|path| path.is_file())
 }
@@ -68,7 +69,8 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
     }
 }
 
-/// `source` is a lab's ID, a file or a link. A lab's ID takes precedence over a file of the same name.
+/// Returns the paths that building a run may read: `source`, the program and its arguments, the code file and the script.
+/// `source` is left out if it is a lab's ID, which takes precedence over a file of the same name.
 fn files_read_by_run<'a>(source: Option<&'a str>, options: &'a RunOptions) -> Vec<&'a Path> {
     let file = source.filter(|source| catalog::lab(source).is_none()).map(Path::new);
     let program = options.program.arguments.iter().map(Path::new).chain(options.program.bin.as_deref());

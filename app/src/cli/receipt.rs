@@ -56,7 +56,8 @@ impl fmt::Display for SubmissionReceipt {
     }
 }
 
-/// Returns a remark, by file, for each student who submitted more than once. It says which submission is the latest.
+/// Finds students who submitted more than once, and returns a note for each of their files, keyed by path. The note says which
+/// submission is the latest.
 pub(super) fn resubmission_notes(files: &[String]) -> BTreeMap<&str, String> {
     let mut by_name: BTreeMap<String, Vec<(SubmissionReceipt, &str)>> = BTreeMap::new();
     for file in files {

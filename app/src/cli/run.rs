@@ -15,7 +15,7 @@ use super::{CliError, atomic_write, external, history, run_spec};
 use crate::export;
 use args::{RunOutputOptions, RunSpecArgs};
 
-/// The number of events between progress updates.
+/// The number of simulated events, or checker steps, between updates of the progress display.
 const SIMULATED_EVENTS_PER_SLICE: u64 = 200_000;
 
 /// Runs `potholes run`: simulates the run that the arguments describe, prints its report and returns the exit code.
@@ -64,7 +64,8 @@ fn page_url_of_link(link: &str) -> Option<&str> {
     (page_url.starts_with("https://") || page_url.starts_with("http://")).then_some(page_url)
 }
 
-/// The trace digest at this moment, which shows whether a replay matches the original.
+/// Replays `run` up to `moment` and returns the hash of its trace so far. Comparing hashes shows whether a replay matches the
+/// original.
 pub(super) fn trace_digest_at(run: &Run, moment: RunPosition) -> u64 {
     let mut playback = Playback::new(run.clone());
     playback.jump_to(moment);

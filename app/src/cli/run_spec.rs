@@ -24,7 +24,8 @@ pub(super) fn run_from_spec(spec: &RunSpecArgs) -> Result<Run, CliError> {
     build_run(&spec.how, &spec.lab)
 }
 
-/// Builds a run from a lab's ID, a file or a link. The script is applied first, and the other options override it.
+/// Builds a run from a lab's ID, a file or a link, and applies `options` to it. The `--script` file is applied first, so the
+/// other options override it.
 pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run, CliError> {
     let given = match find_lab(lab_or_source) {
         Ok(lab) => Run::new(lab),
@@ -94,14 +95,14 @@ pub(super) fn find_lab(id: &str) -> Result<&'static dyn Lab, CliError> {
 
 /// The contents of a `--script` file.
 enum ScriptFileContents {
-    /// A whole run.
+    /// A complete run, which replaces the run that the script would otherwise add commands to.
     Run(Box<Run>),
     /// Commands, each with its location for error messages.
     Commands(Vec<(String, TimedCommand)>),
 }
 
 impl ScriptFileContents {
-    /// Accepts a whole run as a script, if it belongs to this lab.
+    /// Wraps a run that was read from the script file at `path`. Fails if it is a run of a lab other than `lab`.
     fn from_run_of_lab(path: &Path, run: Run, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
         let (path, actual_lab, expected_lab) = (path.display(), run.lab_id(), lab.about().id);
         if actual_lab != expected_lab {
@@ -153,7 +154,7 @@ impl ScriptFileContents {
     }
 }
 
-/// Reads a text file, subject to the size limit.
+/// Reads and decodes a text file. Fails if it is larger than [`MAX_INPUT_FILE_BYTES`].
 pub(super) fn read_text_file(path: &Path) -> Result<String, CliError> {
     let to_error = |error| CliError::from_file_io(path, error);
     let file = std::fs::File::open(path).map_err(to_error)?;
@@ -208,7 +209,7 @@ fn parse_exercise_initial_run(path: &Path, text: &str) -> Result<Option<Run>, Cl
     })
 }
 
-/// A run's text, or the link that was found in a text.
+/// The result of parsing user input: either a complete run, or a link that has yet to be decoded.
 pub(super) enum RunOrLink {
     Run(Box<ParsedRun>),
     /// The link, starting with `#`.
@@ -255,7 +256,7 @@ fn open_link(link: &str) -> Result<ParsedRun, String> {
     })
 }
 
-/// Opens a run file or a pasted link. Also returns the run's link, without the `#`.
+/// Parses the contents of a run file or a pasted link. Returns the run and its link, without the leading `#`.
 fn parse_run_with_link(text: &str) -> Result<(ParsedRun, String), String> {
     match parse_run_or_link(text)? {
         RunOrLink::Run(opened) => {
@@ -289,7 +290,7 @@ pub(super) fn print_input_run_warnings(command: &CliCommand, out: &mut Console<'
     sources.into_iter().for_each(|file_or_link| print_run_warning(file_or_link, out));
 }
 
-/// Prints the warning of the run in a file or a link, if it has one.
+/// Opens the run in a file or a link, and prints any warning that results, such as a version mismatch.
 pub(super) fn print_run_warning(file_or_link: &str, out: &mut Console<'_, '_>) {
     // A pipe can be read only once, and the command needs it.
     let is_pipe = std::fs::metadata(file_or_link).is_ok_and(|found| !found.is_file());

@@ -161,7 +161,8 @@ fn build_app_state(args: &ScreenshotArgs, out: &mut Console<'_, '_>) -> Result<S
     Ok(state)
 }
 
-/// Builds the state for a lesson, a link or the start screen. Their runs are fixed, so only the moment can be chosen.
+/// Builds the app's state for a screenshot of a lesson, a link or the start screen. Each has a fixed run, so this fails if an
+/// option would change the run; `--for` may still choose the moment shown.
 fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> {
     let of_a_run = RunOptions { length: None, ..args.how.clone() };
     if of_a_run != RunOptions::default() {

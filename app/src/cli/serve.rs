@@ -24,7 +24,8 @@ use args::ServeArgs;
 
 /// The location of an installed web app, relative to the executable's folder.
 const INSTALLED_APP_PATH: &str = "../share/potholes/page";
-/// The web app's location in the workspace, and beside an executable that was copied with it.
+/// Folders that may contain the web app: its build output in the workspace, and a copy shipped beside the executable. Each is
+/// tried relative to the working directory and to the executable's folder.
 const WEB_APP_FOLDERS: [&str; 2] = ["web/dist", "page"];
 /// How often the server checks for Ctrl-C.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -97,7 +98,8 @@ fn print_submission_outcomes(
     Ok(())
 }
 
-/// What the server's URL opens, and the name and text of each extra file that this needs.
+/// What `potholes serve` shows when its URL is opened: the URL fragment that selects a run, lesson or assignment, and the `(name,
+/// contents)` of each extra file that must be served for it.
 #[derive(Default)]
 struct LandingPageContent {
     url_fragment: String,
@@ -221,7 +223,8 @@ fn local_ipv4_addresses() -> Vec<Ipv4Addr> {
     addresses.into_iter().map(|(.., address)| address).collect()
 }
 
-/// Draws a URL's QR code for a terminal, with two modules per character. It is dark on light in any colour scheme.
+/// Renders a URL as a QR code for a terminal, dark on light in any colour scheme. Each character shows two squares of the code,
+/// one above the other. Returns `None` if the URL cannot be encoded.
 fn render_qr_code(url: &str) -> Option<String> {
     let code = qr::encode_qr(url)?;
     let mut lines = Vec::new();

@@ -7,7 +7,7 @@ use sim::kit::{join_and, pluralize};
 use crate::cli::table::Table;
 use crate::cli::wording;
 
-/// A proof shows at most this many operations, and this many reasons.
+/// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
 const MAX_OPERATIONS_OR_REASONS_SHOWN: usize = 16;
 /// The longest label of an operation, in characters.
 const MAX_OPERATION_LABEL_CHARS: usize = 72;
@@ -17,7 +17,8 @@ pub(in crate::cli) fn guarantee_title(claim: &GuaranteeResult) -> String {
     guarantees::describe_standard_guarantee(claim.guarantee.name()).title.into_owned()
 }
 
-/// One line on the outcome. Claims run from strong to weak, so the last violated one names the most specific anomaly.
+/// Formats a one-line verdict for the checked guarantees. `claims` is ordered from strongest to weakest, so the last violated one
+/// is reported, because it names the most specific anomaly.
 pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     if let Some(claim) = claims.iter().rfind(|claim| claim.holds == Some(false)) {
         return format!(
@@ -34,7 +35,7 @@ pub(in crate::cli) fn format_verdict(claims: &[GuaranteeResult]) -> String {
     }
 }
 
-/// One row per claim, with the reason why it holds or could not be decided.
+/// Builds a table with one row per checked guarantee: its status, its name, and the reason why it holds or could not be decided.
 pub(in crate::cli) fn guarantee_results_table(claims: &[GuaranteeResult]) -> Table {
     let mut table = Table::new();
     for claim in claims {
@@ -49,7 +50,7 @@ pub(in crate::cli) fn guarantee_results_table(claims: &[GuaranteeResult]) -> Tab
     table
 }
 
-/// Appends each distinct proof, headed by the guarantees that it refutes.
+/// Appends each distinct counterexample to `lines`, under a heading that names the guarantees that it violates.
 pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], lines: &mut Vec<String>) {
     let mut proofs: Vec<(&Counterexample, Vec<String>)> = Vec::new();
     for claim in claims {
@@ -65,7 +66,7 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
     }
 }
 
-/// What happened, the operations involved, and the reasoning.
+/// Formats a counterexample as lines of text: a one-sentence summary, a table of the operations involved, and the reasoning.
 fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let omitted = |count: usize, noun: &str| {
         (count > MAX_OPERATIONS_OR_REASONS_SHOWN).then(|| {
@@ -94,7 +95,8 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     lines
 }
 
-/// Shortens a long label by removing its middle, because values that grow differ at their ends.
+/// Shortens a long operation label by replacing its middle with `…`. The ends are kept because that is where growing values, such
+/// as lists, differ.
 fn elide_label_middle(label: &str) -> String {
     let length = label.chars().count();
     if length <= MAX_OPERATION_LABEL_CHARS {
@@ -104,7 +106,8 @@ fn elide_label_middle(label: &str) -> String {
     label.chars().take(half).chain([' ', '…', ' ']).chain(label.chars().skip(length - half)).collect()
 }
 
-/// The lines of the file that record an operation.
+/// Formats the line numbers at which the history file records an operation, such as `lines 3 to 7`. Returns an empty string if
+/// they are unknown.
 fn format_line_range(operation: &CounterexampleOperation) -> String {
     match (operation.line, operation.completed_line) {
         (Some(from), Some(to)) if from != to => format!("lines {from} to {to}"),
@@ -114,7 +117,8 @@ fn format_line_range(operation: &CounterexampleOperation) -> String {
     }
 }
 
-/// When an operation started and ended, if the history records both.
+/// Formats when an operation started and ended, such as `1.200 s to 1.250 s`. Returns an empty string unless the history records
+/// both times.
 fn format_time_range(operation: &CounterexampleOperation) -> String {
     let seconds = |nanos: i64| nanos as f64 / 1e9;
     let both = operation.invoked.zip(operation.answered);

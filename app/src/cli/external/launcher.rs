@@ -33,16 +33,19 @@ const INHERITED_ENV_VARS: &[&str] = &[
     "GEM_PATH",
     "DOTNET_ROOT",
 ];
-/// Alarms are rounded up to a multiple of this, so that a runtime's many short sleeps share one step.
+/// A program's wake-up times are rounded up to a multiple of this many nanoseconds, so that a language runtime's many short
+/// sleeps take one simulation step instead of many.
 const ALARM_ROUND_UP_NS: u64 = 1_000_000;
-/// The limits on the standard error that is kept from one step.
+/// The maximum number of lines of standard error that are kept each time the simulator steps the program.
 const MAX_LOG_LINES_PER_STEP: usize = 200;
+/// The maximum number of characters kept from one line of standard error or one error message.
 const MAX_LOG_LINE_CHARS: usize = 1_000;
 
 pub(super) struct SupervisedLauncher(LaunchConfig);
 
 impl SupervisedLauncher {
-    /// Fails if this system has no virtual time, or the program cannot start.
+    /// Creates a launcher for `program`. Fails if this platform cannot run programs in virtual time, or if the program cannot
+    /// start.
     pub fn new(program: PathBuf, arguments: &[String]) -> Result<Self, supervisor::Error> {
         supervisor::check_platform_support()?;
         let inherited =
@@ -91,7 +94,7 @@ impl Process for SupervisedProcess {
     }
 }
 
-/// Truncates text, and replaces its control characters with spaces.
+/// Truncates text to [`MAX_LOG_LINE_CHARS`] characters, and replaces newlines and other control characters with spaces.
 fn to_single_line(text: &str) -> String {
     text.chars().take(MAX_LOG_LINE_CHARS).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

@@ -49,7 +49,7 @@ pub(super) fn grade_and_write_results(
     Ok((source, graded))
 }
 
-/// Writes the results of a graded submission.
+/// Writes a submission's grade to `results_path` in Gradescope's JSON format. Fails if that would overwrite an input.
 pub(super) fn write_results(
     args: &GradeArgs,
     graded: &GradedSubmission,
@@ -79,7 +79,8 @@ fn ensure_inputs_not_overwritten(args: &GradeArgs, results_path: &Path) -> Resul
     Ok(())
 }
 
-/// Picks the file or link to grade. Other files may be uploaded with it, but not a second run.
+/// Returns the one uploaded file or link to grade, ignoring any other files that contain no run. Fails if there is nothing to
+/// grade, or if several files contain a run.
 fn select_submission(args: &GradeArgs) -> Result<String, String> {
     let mut files =
         list_submissions(&args.handed_in, args.assignment.as_deref()).map_err(|error| error.to_string())?;
@@ -102,7 +103,8 @@ fn select_submission(args: &GradeArgs) -> Result<String, String> {
     }
 }
 
-/// The results: one test, which earns all of the points or none.
+/// Builds Gradescope's results document. It has a single test, which earns `max_points` if the submission passed and zero
+/// otherwise.
 fn results_json(graded: &GradedSubmission, max_points: u32) -> Value {
     let (summary, details) = match &graded.grade {
         Err(reason) => {

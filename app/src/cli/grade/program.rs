@@ -12,10 +12,11 @@ use crate::cli::CliError;
 use crate::cli::marking::AssignmentFile;
 use args::GradeArgs;
 
-/// The number of events between checks of the time limit.
+/// The number of events to simulate between checks of the grading time limit.
 const SIM_EVENTS_PER_SLICE: u64 = 4_000;
 
-/// Grades the assignment's starting run with the program as its nodes. The supervisor limits the program, so this needs no worker.
+/// Grades a student's executable by running it as the nodes of the assignment's starting run. No worker process is needed,
+/// because the supervisor already limits the program's resources.
 pub(super) fn grade_program(
     args: &GradeArgs,
     file: &AssignmentFile,

@@ -142,14 +142,15 @@ fn planted_bugs_table(lab: &dyn Lab) -> Table {
     table
 }
 
-/// The list of tolerated faults that most claims share.
+/// Each guarantee lists the faults that it tolerates. Returns the list that occurs most often among `claims`.
 fn most_common_tolerated_faults(claims: &[GuaranteeClaim]) -> &[FaultClass] {
     let sharing =
         |claim: &&GuaranteeClaim| claims.iter().filter(|other| other.stands == claim.stands).count();
     claims.iter().rev().max_by_key(sharing).map_or(&[], |claim| &claim.stands)
 }
 
-/// Lists each claim and `always` invariant once. A claim's faults are mentioned only where they differ from the usual ones.
+/// Builds a table of the lab's claimed guarantees and `always` invariants, listing each once. The faults that a guarantee
+/// tolerates are mentioned only where they differ from `common_faults`.
 fn guarantee_table(lab: &dyn Lab, claims: &[GuaranteeClaim], common_faults: &[FaultClass]) -> Table {
     let invariants = lab.invariants().iter().filter(|invariant| invariant.mode == InvariantMode::Always);
     let unclaimed = invariants

@@ -14,16 +14,17 @@ use sim::kit::pluralize;
 
 use crate::cli::{CliError, truncate_for_error_message};
 
-/// The Perfetto thread IDs for messages and for standard error.
+/// The ID of the Perfetto thread that shows a node's or client's messages.
 const PERFETTO_MESSAGES_THREAD_ID: u64 = 1;
+/// The ID of the Perfetto thread that shows a node's standard error.
 const PERFETTO_STDERR_THREAD_ID: u64 = 2;
-/// How much of a line of standard error is shown.
+/// The maximum number of characters of a line of standard error that appear in a Perfetto trace.
 const MAX_STDERR_LINE_CHARS: usize = 200;
 
 /// The sending or arrival of a message.
 struct MessageEvent<'a> {
     message: &'a NetworkMessage,
-    /// The message's index.
+    /// The message's index among all messages of the run. Its send and its arrival have the same index.
     message_index: u64,
     is_arrival: bool,
     /// The index of the node or client at which the event happens.
@@ -32,14 +33,14 @@ struct MessageEvent<'a> {
 }
 
 impl MessageEvent<'_> {
-    /// Describes the message's direction and its peer.
+    /// Returns the event's label: `NAME → RECIPIENT` for a send, or `NAME ← SENDER` for an arrival.
     fn name_and_peer_label(&self) -> String {
         let NetworkMessage { from, to, name, .. } = self.message;
         if self.is_arrival { format!("{name} ← {from}") } else { format!("{name} → {to}") }
     }
 }
 
-/// The time window of a run that is being exported.
+/// A finished run, together with the time range of it to export. Both ends of the range are inclusive.
 struct ExportedTimeWindow<'a> {
     finished_run: &'a FinishedRun,
     start_ns: u64,
@@ -90,7 +91,8 @@ pub(super) fn export_format_for(file_name: &str) -> Result<ExportFormat, CliErro
     }
 }
 
-/// Returns the contents of the exported file.
+/// Renders the part of a run within `window`, or all of it, as a ShiViz log or a Perfetto trace. Fails if that part has no
+/// message events, or too many for the format.
 pub(super) fn render_export(
     finished_run: &FinishedRun,
     format: ExportFormat,

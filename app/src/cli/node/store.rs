@@ -38,7 +38,8 @@ pub(super) fn write_store_folder(folder: &Path, finished_run: &FinishedRun) -> R
     Ok(())
 }
 
-/// Saves a run in a new folder under `store`, points the `latest` links at it, and returns the folder.
+/// Saves a run's results in a new folder under `store/WORKLOAD`, points the `latest` symbolic links at that folder, and returns
+/// its path.
 pub(super) fn write_to_default_store(finished_run: &FinishedRun) -> Result<PathBuf, CliError> {
     let (store, workload) = (Path::new(DEFAULT_STORE_FOLDER), finished_run.report.workload.name());
     let runs = store.join(workload);
@@ -75,7 +76,8 @@ fn replace_symlink(link: &Path, target: &Path) -> io::Result<()> {
     std::os::unix::fs::symlink(target, link)
 }
 
-/// Creating a symbolic link needs privileges on Windows, so a text file names the folder instead.
+/// Writes the path `target` to a text file named like `link`, with the extension `.txt`. This stands in for a symbolic link,
+/// which needs privileges on Windows.
 #[cfg(not(unix))]
 fn replace_link(link: &Path, target: &Path) -> io::Result<()> {
     fs::write(link.with_extension("txt"), target.to_string_lossy().as_bytes())

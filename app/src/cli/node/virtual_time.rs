@@ -14,10 +14,12 @@ use crate::cli::{CliError, EXIT_VIOLATION, run, run_spec};
 use crate::within::Within;
 use args::{NodeArgs, ProgramOptions, RunOutputOptions};
 
-/// The lab's limits on the size of a cluster.
+/// The maximum number of nodes in a virtual-time run. The limit comes from the lab `yours`, which simulates the cluster.
 const MAX_NODES: usize = 9;
+/// The maximum number of clients in a virtual-time run. A larger request is reduced to this.
 const MAX_CLIENTS: u64 = 12;
-/// The latency that stands in for none. Virtual time would stand still if nodes could exchange messages instantly.
+/// The minimum message latency, used when `--latency` is lower or zero. Virtual time would stand still if nodes could exchange
+/// messages instantly.
 const MIN_LATENCY: Duration = Duration::from_micros(500);
 /// When the first fault starts. The nodes have been initialised by then.
 const FIRST_FAULT_AT: Duration = Duration::from_millis(100);
@@ -82,7 +84,7 @@ fn to_span(duration: Duration) -> Span {
     Span(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX))
 }
 
-/// Formats a duration exactly, for a setting or a command.
+/// Formats a duration in whole microseconds, such as `1500us`, for use in a setting or a script command.
 fn format_micros(duration: Duration) -> String {
     format!("{}us", duration.as_micros())
 }
@@ -130,7 +132,8 @@ fn build_run(args: &NodeArgs, config: &RunConfig) -> Result<Run, CliError> {
     Ok(run)
 }
 
-/// The commands for `--loss` and `--nemesis`. A fault is active in every second interval, and all faults end at the time limit.
+/// Returns the script commands that inject the faults requested by `--loss` and `--nemesis`. Faulty and healthy periods of
+/// `--nemesis-interval` alternate, and all faults end by the time limit.
 fn fault_schedule(args: &NodeArgs, node_count: u16, seed: u64) -> Vec<String> {
     let nodes: Vec<String> = (1..=node_count).map(|number| ActorId::node(number).to_string()).collect();
     let mut commands = Vec::new();

@@ -15,17 +15,17 @@ use crate::state::stale_read;
 /// The last response is listed for at most this many clients.
 const MAX_LISTED_CLIENTS: usize = 6;
 
-/// The outcome of one guarantee in a run. A lab may state it as a claim, as an invariant or as both.
+/// The outcome of one guarantee in a run. It comes from a history checker, from one of the lab's invariants, or from both.
 struct GuaranteeOutcome<'a> {
     id: &'static str,
     is_satisfied: Option<bool>,
-    /// Whether the settings offer the guarantee, so that a violation affects the exit code.
+    /// Whether the lab claims this guarantee under the run's settings. Only then does a violation affect the exit code.
     affects_exit_code: bool,
     /// Whether the guarantee also applies under the faults that occurred in this run.
     applies_under_injected_faults: bool,
-    /// When and how it was violated.
+    /// The time of the violation and a sentence that describes it, if the guarantee was violated.
     violation_time_and_description: Option<(Time, &'a str)>,
-    /// The pothole, fault or bug that is responsible for the violation.
+    /// A description of the design flaw ("pothole"), fault or bug that caused the violation.
     violation_cause: Option<String>,
     checker_report: Option<&'a GuaranteeVerdictReport>,
 }
@@ -87,7 +87,8 @@ impl<'a> GuaranteeOutcome<'a> {
         }
     }
 
-    /// See [`stale_read::more_accurate_anomaly_name`].
+    /// Returns a better name for the anomaly if the usual name for this guarantee's violation would be misleading, as when a read
+    /// returns a value that nobody wrote. See [`stale_read::more_accurate_anomaly_name`].
     fn more_accurate_anomaly_name(&self, execution: &RunExecution) -> Option<&'static str> {
         let proof: Vec<_> =
             self.checker_report?.evidence.as_ref()?.operations.iter().map(|step| step.operation).collect();
@@ -112,7 +113,7 @@ impl<'a> GuaranteeOutcome<'a> {
     }
 }
 
-/// Formats the report. `page_url` is the address that the run's link came from, if any.
+/// Formats a run's report for the terminal. `page_url` is the web app's address, if the run was opened from a full URL.
 pub(super) fn format_report(
     run: &Run,
     execution: &RunExecution,
@@ -234,7 +235,8 @@ fn format_verdict(
     }
 }
 
-/// Lists guarantees with their proofs. An explanation that several violations share is given once.
+/// Builds a table of guarantees, each with its status and the details of any violation. A cause that several violations share is
+/// shown only once.
 fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table {
     let mut table = Table::new();
     let mut causes = Vec::new();
@@ -261,7 +263,8 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
     table
 }
 
-/// A claim's proof, and why it is undecided or not guaranteed.
+/// Returns the detail lines to print under a guarantee: the counterexample if there is one, then the reason why the check was
+/// undecided or the guarantee does not apply.
 fn evidence_and_verdict_reason_lines(claim: &GuaranteeVerdictReport) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(evidence) = &claim.evidence {
