@@ -18,15 +18,15 @@ use crate::theme::Verdict;
 pub struct VerdictHeadline {
     /// The severity, which sets the status indicator's colour.
     pub verdict: Verdict,
-    /// The full text.
+    /// The headline's full text, including details such as the value that was lost.
     pub words: String,
-    /// A shorter text, for a narrow status indicator.
+    /// The headline without its details, such as "Lost write", for a narrow status indicator.
     pub short: String,
     /// The guarantee or problem that the headline refers to.
     pub about: HeadlineSubject,
 }
 
-/// The subject of a headline.
+/// The check, guarantee or problem that a [`VerdictHeadline`] reports on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HeadlineSubject {
     /// The consistency check of the clients' history.
@@ -43,7 +43,7 @@ pub enum HeadlineSubject {
 
 /// The longest text that the narrowest status indicator shows, in characters.
 const MAX_STATUS_BADGE_CHARS: usize = 24;
-/// The short form of every headline that reports no violation.
+/// The generic headline for a run that violates no guarantee.
 const GUARANTEES_HOLD_TEXT: &str = "Guarantees hold";
 const WRITES_BLOCKED_TEXT: &str = "Writes are blocked";
 
@@ -61,7 +61,8 @@ impl VerdictHeadline {
         Self { verdict, words: format!("{short}{detail}"), short: short.to_owned(), about }
     }
 
-    /// The shortest form. It replaces a long headline with the kind of verdict.
+    /// The text for the narrowest status indicator: [`Self::short`] if it fits, or else a generic phrase such as "Guarantee
+    /// violated".
     pub fn status_badge_text(&self) -> &str {
         match self.verdict {
             _ if self.short.chars().count() <= MAX_STATUS_BADGE_CHARS => &self.short,
@@ -124,7 +125,8 @@ fn lost_write_quorum_headline(playback: &Playback) -> Option<&'static str> {
     }
 }
 
-/// Whether some running voter can exchange messages with enough running voters, counting itself.
+/// Whether `quorum` can still commit a write in `view`: some running voter is connected to the required number of running voters,
+/// counting itself. Also true before any voter has started.
 fn is_quorum_reachable(quorum: &Quorum, view: &ClusterView) -> bool {
     let voters = || quorum.voters.iter().filter_map(|id| view.actor(*id));
     let running = || voters().filter(|voter| voter.status == ActorStatus::Up);
@@ -144,7 +146,8 @@ fn is_quorum_reachable(quorum: &Quorum, view: &ClusterView) -> bool {
 }
 
 impl ViolatedProperty {
-    /// The headline for this violation. The list holds all current violations, including this one.
+    /// Builds the headline for this violation. `all_violations` holds every current violation, including this one, and is used to
+    /// report a stale read as a lost write if the missed value was lost.
     fn to_headline(&self, playback: &Playback, all_violations: &[ViolatedProperty]) -> VerdictHeadline {
         let about = if violates_main_history_guarantee(playback, self) {
             HeadlineSubject::HistoryCheck
@@ -194,7 +197,7 @@ impl ViolatedProperty {
         }
     }
 
-    /// The sentence that describes the violation.
+    /// The full sentence in which the checker or the invariant explains this violation, or an empty string if there is none.
     fn describe_violation(&self, playback: &Playback) -> String {
         let promise =
             playback.guarantee_statuses().iter().find(|promise| promise.guarantee == self.property_id);
@@ -232,7 +235,8 @@ impl ViolatedProperty {
     }
 }
 
-/// The value that an operation writes. Lists after it are the causal context of a multi-value register.
+/// The value that `operation` writes, which is its last argument that is not a list. Trailing lists are skipped because they hold
+/// a multi-value register's causal context.
 pub(super) fn written_value(operation: &OperationRecord) -> Option<&Value> {
     operation.input.iter().rfind(|value| !matches!(value, Value::List(_)))
 }
@@ -245,7 +249,8 @@ fn short_written_value(operation: &OperationRecord) -> Option<String> {
 }
 
 impl State {
-    /// The current headline. Lessons for newcomers get a version without technical terms.
+    /// The top bar's headline, which states the run's most serious problem at the current moment, or that there is none. Beginner
+    /// lessons get a version without technical terms.
     pub fn verdict_headline(&self) -> VerdictHeadline {
         let mut headline = VerdictHeadline::for_playback(&self.playback);
         if self.is_beginner_mode() && headline.verdict == Verdict::Holds {
@@ -255,7 +260,8 @@ impl State {
         headline
     }
 
-    /// Puts each actor's role before its ID in a sentence about the run. Lessons for newcomers keep the bare IDs.
+    /// Puts each actor's role before its ID in `sentence`, which describes the run. In beginner lessons and for imported
+    /// histories, the sentence is returned unchanged.
     pub fn prefix_actor_ids_with_roles(&self, sentence: &str) -> String {
         let has_cast = !self.is_beginner_mode() && self.history.is_none();
         if has_cast {
@@ -295,7 +301,8 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
     }
 }
 
-/// Says that a guarantee holds, by name if its title can be the subject of a sentence.
+/// The headline saying that `guarantee` holds, such as "Linearizable". Falls back to "Guarantees hold" if the guarantee's title
+/// cannot be the subject of a sentence.
 fn guarantee_holds_text(guarantee: Guarantee) -> String {
     match guarantee {
         Guarantee::Linearizable => "Linearizable".to_owned(),

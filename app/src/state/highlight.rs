@@ -14,10 +14,11 @@ use crate::action::Selection;
 use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::text_format::capitalize_first;
 
-/// How many recent facts are searched for the latest one that an actor can know.
+/// How many of the trace's most recent facts (events with a description) are searched for one that an actor can know about, when
+/// narrating its point of view.
 const MAX_RECENT_FACTS_SEARCHED: usize = 4_000;
 
-/// The highlighting mode.
+/// What the canvas and the timeline highlight: nothing, an event's causes and effects, or what one actor can know.
 #[derive(Default)]
 pub(super) enum HighlightMode {
     /// Nothing is highlighted.
@@ -25,11 +26,12 @@ pub(super) enum HighlightMode {
     NoHighlight,
     /// The causes and effects of the events that the user asked about.
     CausesAndEffects(Box<CachedCausalCone>),
-    /// Only what one actor can know. `cached_knowledge` is `None` before the actor's first event and while a prediction is pending.
+    /// Shows the run as `actor` sees it, hiding what it cannot know. `cached_knowledge` is `None` before the actor's first event,
+    /// and while a lesson is waiting for the learner's prediction.
     PointOfView { actor: ActorId, cached_knowledge: Option<Box<ActorCausalView>> },
 }
 
-/// The causal cone of a range of events.
+/// The causes and effects (the causal cone) of a range of events, cached because they are expensive to compute.
 pub(super) struct CachedCausalCone {
     explained_event_range: (EventId, EventId),
     /// The value of `Playback::trace_version` for which the cone is valid.
@@ -37,19 +39,22 @@ pub(super) struct CachedCausalCone {
     cone: CausalCone,
 }
 
-/// An actor's causal past, and the cluster as it appears from there.
+/// One actor's point of view: the events that it can know about (its causal past), and the cluster state that it would infer from
+/// them.
 pub(super) struct ActorCausalView {
     last_event: EventId,
     /// The value of `Playback::trace_version` for which the cone is valid.
     trace_version: u64,
     causal_cone: CausalCone,
-    /// The moment that `view` shows.
+    /// The playback position for which `cluster_view_known_to_actor` was computed.
     known_view_moment: RunPosition,
     cluster_view_known_to_actor: ClusterView,
 }
 
 impl HighlightMode {
-    /// Brings the cache up to date. `explained_events` is the first and last event whose causes the user wants to see.
+    /// Recomputes the highlight if it is out of date. `explained_events` is the first and last event whose causes the user wants
+    /// to see. While `is_prediction_pending`, an actor's point of view is withheld, because it could reveal the answer to a
+    /// lesson's question.
     fn refresh_cached_causal_cone(
         &mut self,
         playback: &Playback,
@@ -88,7 +93,8 @@ impl HighlightMode {
         Some((*actor, cached_knowledge.as_deref()?))
     }
 
-    /// If a point of view is shown, the latest significant fact that its actor can know, as a sentence with its time.
+    /// If an actor's point of view is shown, describes the latest significant event that the actor can know about, as `TIME:
+    /// SENTENCE`.
     pub fn narration_line(&self, playback: &Playback) -> Option<String> {
         let (actor, knowledge) = self.point_of_view()?;
         let trace = playback.trace();
@@ -101,7 +107,8 @@ impl HighlightMode {
 }
 
 impl ActorCausalView {
-    /// What `actor` can know at the current moment. Reuses whatever is still valid in `cached`.
+    /// Computes what `actor` can know at the current moment, reusing whatever is still valid in `cached`. Returns `None` if the
+    /// actor does not exist or has had no event yet.
     fn compute(playback: &Playback, actor: ActorId, cached: Option<Box<Self>>) -> Option<Box<Self>> {
         playback.view().actor(actor)?;
         let last_event = latest_shown_event_of_actor(playback, actor)?;
@@ -225,7 +232,8 @@ impl State {
         self.highlight_mode.refresh_cached_causal_cone(&self.playback, event_range, is_prediction_pending);
     }
 
-    /// The lens through which the canvas and the timeline draw the run, if any.
+    /// The filter that dims or hides events on the canvas and the timeline, to show an event's causes and effects or one actor's
+    /// point of view. `None` if nothing is highlighted.
     pub fn causal_filter(&self) -> Option<CausalFilter<'_>> {
         match self.highlight_mode.point_of_view() {
             Some((observer, knowledge)) => {

@@ -22,16 +22,16 @@ use crate::command::Command as Key;
 const MAX_HISTORY_FILE_BYTES: usize = if cfg!(target_arch = "wasm32") { 32 << 20 } else { 256 << 20 };
 /// The timeline cannot draw more operations than this.
 const MAX_DRAWN_OPERATIONS: u64 = 400_000;
-/// Playing a whole history takes this many seconds at normal speed.
+/// How long an imported history takes to play from start to end at normal speed, in real seconds.
 const WHOLE_HISTORY_PLAYBACK_SECONDS: f64 = 20.0;
 
-/// An imported history, with its check and its playback position.
+/// A history file that is open in the viewer, with its timeline, its consistency check and its playback position.
 pub struct ImportedHistorySession {
     file_name: String,
     timeline_data: TimelineData,
     /// Whether the file has timestamps.
     has_timestamps: bool,
-    /// Maps an operation's index in the history to its index in the story.
+    /// Maps an operation's index in the imported history to its index in the timeline, which sorts operations by start time.
     timeline_index_by_history_index: Vec<u32>,
     consistency_check: Result<IncrementalHistoryCheck, String>,
     current_moment: RunPosition,
@@ -143,7 +143,7 @@ impl ImportedHistorySession {
         self.is_playing
     }
 
-    /// The story's ID for the operation with this index in the history.
+    /// The timeline's ID for the operation at `history_index` in the imported history, or `None` if the index is out of range.
     pub fn timeline_operation_id(&self, history_index: u64) -> Option<OperationId> {
         let at = self.timeline_index_by_history_index.get(usize::try_from(history_index).ok()?)?;
         Some(OperationId(u64::from(*at)))
@@ -167,7 +167,8 @@ impl ImportedHistorySession {
         self.selected_guarantee.or_else(broken)
     }
 
-    /// The operations that prove the violation of the [`selected_guarantee`](Self::selected_guarantee) guarantee.
+    /// The timeline IDs of the operations that prove that [`Self::selected_guarantee`] is violated. Empty if there is no
+    /// violation.
     pub fn counterexample_operation_ids(&self) -> Vec<OperationId> {
         let Some(chosen) = self.selected_guarantee() else { return Vec::new() };
         let claims =
@@ -190,7 +191,8 @@ impl ImportedHistorySession {
         self.current_moment = moment.min(RunPosition::end_of(self.timeline_data.end));
     }
 
-    /// Plays and checks for one frame, at this speed factor. Returns whether another frame is needed immediately.
+    /// Advances playback by `seconds` of real time, scaled by `speed_factor`, and does one frame's share of the consistency
+    /// check. Returns whether another frame is needed immediately.
     pub(super) fn advance_frame(&mut self, seconds: f64, speed_factor: f32) -> bool {
         if self.is_playing {
             self.advance_playhead_by_seconds(seconds, speed_factor);
@@ -218,7 +220,7 @@ impl ImportedHistorySession {
         if backwards { times.filter(|at| *at < now).max() } else { times.filter(|at| *at > now).min() }
     }
 
-    /// Handles a playback command.
+    /// Applies a UI command such as play, pause or step to the imported history's playback. Other commands are ignored.
     pub(super) fn handle_playback_command(&mut self, command: Key) {
         match command {
             Key::PlayOrPause if self.is_playing => self.is_playing = false,

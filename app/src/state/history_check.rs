@@ -6,7 +6,8 @@ use check::read::ImportedHistory;
 
 /// The number of checker steps per frame, which takes a few milliseconds.
 const CHECKER_STEPS_PER_FRAME: u64 = 60_000;
-/// The limit on checker steps, because some checks would never finish. It takes about a minute.
+/// The maximum number of checker steps spent on one history, which is about a minute of work. Some checks would otherwise never
+/// finish.
 const MAX_CHECKER_STEPS: u64 = 1_200_000_000;
 
 /// A consistency check of a history, which may still be in progress.
@@ -40,7 +41,7 @@ impl IncrementalHistoryCheck {
         })
     }
 
-    /// Does one frame's work. Returns whether more work remains.
+    /// Runs the checker for one UI frame's budget of steps, and updates the results. Returns whether more work remains.
     pub fn advance_one_frame(&mut self) -> bool {
         if self.is_done {
             return false;
@@ -77,7 +78,7 @@ impl IncrementalHistoryCheck {
         &self.guarantee_results
     }
 
-    /// Which consistency models the history satisfies.
+    /// The status of each consistency model for this history, as far as the check has got.
     pub fn model_status_map(&self) -> &ModelStatusMap {
         &self.model_status_map
     }

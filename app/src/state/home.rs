@@ -34,10 +34,10 @@ const LAB_IDS_BY_PROBLEM_TOPIC: &[(&str, &[&str])] = &[
     ("Bugs in your own code", &["yours"]),
 ];
 
-/// The topic for labs that the table does not list, such as the user's own.
+/// The home page's heading for labs that are not in [`LAB_IDS_BY_PROBLEM_TOPIC`], such as the user's own.
 const OTHER_LABS_HEADING: &str = "Other labs";
 
-/// The title of each built-in path, by the name that lesson files use.
+/// The `(name, title)` of each built-in learning path, where `name` is how lesson files refer to the path.
 const LEARNING_PATH_TITLES: &[(&str, &str)] = &[
     ("first", "Getting started"),
     ("models", "System models and consistency"),
@@ -54,7 +54,7 @@ const LEARNING_PATH_TITLES: &[(&str, &str)] = &[
     ("build raft", "Build Raft in four stages"),
 ];
 
-/// The title of a path, given [`Lesson::path`].
+/// The display title of the learning path (a sequence of lessons) that [`Lesson::path`] names: "Getting started" for `first`.
 pub fn learning_path_title(path: &str) -> String {
     LEARNING_PATH_TITLES
         .iter()
@@ -147,7 +147,8 @@ impl State {
         }
     }
 
-    /// The title and progress of the lesson or run that is open behind the home page.
+    /// Returns `(title, progress)` for the lesson or run that is open behind the home page. The progress is text such as "Step 2
+    /// of 5" or "At 2.000 s, 1 command".
     pub fn current_activity_title_and_progress(&self) -> (String, String) {
         if let Some(course) = &self.lesson {
             let (step, steps) = (course.step_index() + 1, course.lesson().steps.len());

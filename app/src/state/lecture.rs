@@ -15,9 +15,9 @@ use super::view_tabs::to_kebab_case;
 use crate::action::{self, CHARTS_TAB_ID, OVERVIEW_TAB_ID, WindowLayoutMode};
 use crate::command::Command as Key;
 
-/// The limit on stops in one link.
+/// The maximum number of `stop=` parameters (pauses with a caption) in one link.
 const MAX_LECTURE_STOPS: usize = 60;
-/// The limit on a caption's length. Longer captions cannot be read from the back of a room.
+/// The maximum length of a lecture caption, in characters. Longer captions cannot be read from the back of a room.
 const MAX_CAPTION_CHARS: usize = 160;
 
 /// A time at which the run pauses, and the caption to show there.
@@ -27,10 +27,11 @@ pub struct LecturePausePoint {
     caption: String,
 }
 
-/// The lecture parameters of a link.
+/// The link parameters that turn a run into a lecture: which views to show (`show=`) and when to pause for a caption (`stop=`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LectureLinkParams {
-    /// The views below the canvas, named as in a lesson's `show:` line. The default is the timeline.
+    /// The comma-separated names of the views to show below the canvas, such as `logs,time`, as in a lesson's `show:` line.
+    /// `None` shows only the timeline.
     views_shown_below_canvas: Option<String>,
     stops: Vec<LecturePausePoint>,
 }
@@ -41,7 +42,7 @@ impl LectureLinkParams {
         self.views_shown_below_canvas.is_some() || !self.stops.is_empty()
     }
 
-    /// Sets the views from the value of a parameter such as `show=logs,time`.
+    /// Sets which views appear below the canvas. `parts` is the value of a link's `show=` parameter, such as `logs,time`.
     pub fn set_view_names(&mut self, parts: &str) {
         self.views_shown_below_canvas = Some(clean_caption(parts));
     }
@@ -65,7 +66,7 @@ impl LectureLinkParams {
         Ok(())
     }
 
-    /// Writes these settings as link parameters.
+    /// Formats the lecture's views and stops as the link parameters `&show=…&stop=…`.
     fn to_link_params(&self) -> String {
         let show =
             self.views_shown_below_canvas.iter().map(|parts| format!("&show={}", percent_encode(parts)));
@@ -77,7 +78,8 @@ impl LectureLinkParams {
     }
 }
 
-/// Puts text from a link on one line and limits its length.
+/// Sanitises text from a link for display: replaces control characters such as newlines with spaces, and truncates it to
+/// [`MAX_CAPTION_CHARS`].
 fn clean_caption(text: &str) -> String {
     let blank = |c: char| if c.is_control() { ' ' } else { c };
     text.trim().chars().map(blank).take(MAX_CAPTION_CHARS).collect()
@@ -101,11 +103,11 @@ pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String 
     format!("{}&{stage}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
 }
 
-/// The open lecture.
+/// A run that is being presented or embedded, with the views to show and the times at which it pauses for a caption.
 #[derive(Clone, Debug)]
 pub struct ActiveLecture {
     params: LectureLinkParams,
-    /// The caption before the first stop.
+    /// The caption that is shown from the start of the run until the lecture first pauses.
     opening_caption: String,
     /// The run that the captions describe.
     captioned_run: Run,
@@ -115,8 +117,8 @@ pub struct ActiveLecture {
 }
 
 impl State {
-    /// Opens a link's lecture, with the first line of `caption` as its opening. If the link has stops and also opened the run
-    /// (`is_new_run`), playback rewinds to the start.
+    /// Starts the lecture that `params` describes, if any, and shows the first line of `caption` until its first stop. If it has
+    /// stops and came from a link that also opened the run (`is_new_run`), playback rewinds to the start.
     pub(super) fn open_lecture(&mut self, params: LectureLinkParams, caption: &str, is_new_run: bool) {
         self.narration.lecture = None;
         if !params.is_any_param_set() {
@@ -139,7 +141,8 @@ impl State {
         }
     }
 
-    /// Resolves a `show=` value to the ID of a view and whether the timeline is shown.
+    /// Resolves the comma-separated view names of a link's `show=` parameter, and reports unknown ones in a toast. Returns the ID
+    /// of the view to show below the canvas, if any, and whether to show the timeline.
     fn parse_view_and_timeline_visibility(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
@@ -178,14 +181,15 @@ impl State {
         self.narration.lecture.as_ref().filter(|_| self.stage != WindowLayoutMode::AllPanels)
     }
 
-    /// Whether a lab's view and the timeline, in that order, are shown below the canvas in presentation or embedded mode.
+    /// Returns `[shows_lab_view, shows_timeline]`: which panels appear below the canvas in presentation or embedded mode. A lab
+    /// view is a tab such as the nodes' logs.
     pub fn shows_lab_view_and_timeline(&self) -> [bool; 2] {
         self.active_lecture()
             .map_or([false, true], |lecture| [lecture.view_id.is_some(), lecture.shows_timeline])
     }
 
-    /// Whether each side of a comparison shows its lab's whiteboard. In a lesson or a lecture, the author's choice of view
-    /// decides.
+    /// Whether each side of a side-by-side comparison shows its lab's overview diagram. In a lesson or a lecture, the author's
+    /// choice of view decides.
     pub(crate) fn comparison_shows_overviews(&self) -> bool {
         if self.lesson.is_some() {
             return self.is_overview_shown();
@@ -205,18 +209,19 @@ impl State {
         self.active_lecture().map_or(&[], |lecture| &lecture.params.stops)
     }
 
-    /// Whether a lecture with stops is active.
+    /// Whether a lecture is active and has at least one stop, where the run pauses to show a caption.
     pub fn has_lecture_pause_points(&self) -> bool {
         !self.lecture_stops().is_empty()
     }
 
-    /// All of the lecture's captions, starting with its opening.
+    /// All of the active lecture's captions in order, starting with the one that is shown before the first pause.
     pub fn lecture_captions(&self) -> impl Iterator<Item = &str> {
         let opening = self.active_lecture().map(|lecture| lecture.opening_caption.as_str());
         opening.into_iter().chain(self.lecture_stops().iter().map(|stop| stop.caption.as_str()))
     }
 
-    /// The caption of the most recent stop. Empty if the run has been changed, because the captions may no longer be true.
+    /// The caption of the lecture stop that playback passed most recently, or the opening caption before the first stop. Empty if
+    /// the run has been edited, because the captions may no longer be true.
     pub fn current_lecture_caption(&self) -> &str {
         let Some(lecture) =
             self.active_lecture().filter(|lecture| lecture.captioned_run == *self.playback.run())
@@ -228,14 +233,14 @@ impl State {
         last.map_or(&lecture.opening_caption, |stop| &stop.caption)
     }
 
-    /// The time of the lecture's next stop.
+    /// The time at which the active lecture next pauses to show a caption, or `None` if no such stop lies ahead in the run.
     pub fn next_lecture_stop(&self) -> Option<Time> {
         let (shown, end) = (self.seek_target_or_current(), self.playback.run().end);
         let next = self.lecture_stops().iter().find(|stop| RunPosition::end_of(stop.at) > shown);
         next.map(|stop| stop.at).filter(|at| *at <= end)
     }
 
-    /// Moves to the next or previous stop.
+    /// Plays on to the lecture's next stop, or jumps back to the previous one, as `request` asks.
     pub(super) fn apply_lecture_action(&mut self, request: action::LectureAction) {
         let next = self.next_lecture_stop();
         match request {
@@ -265,7 +270,8 @@ impl State {
         format!("{say}{}", lecture.params.to_link_params())
     }
 
-    /// Pauses if forward playback has reached this stop.
+    /// Pauses playback if it is running forwards and has reached `stop`, the time of the lecture's next caption. Does nothing if
+    /// `stop` is `None`.
     pub(super) fn pause_if_stop_time_reached(&mut self, stop: Option<Time>) {
         if stop.is_some_and(|stop| self.playback.shown_moment().at >= stop)
             && self.pace.motion == PlaybackDirection::Forwards

@@ -27,7 +27,8 @@ pub struct ActiveLesson {
     is_step_skipped: bool,
     /// The last step whose view was brought to the front. That happens once, so the learner can then choose another view.
     last_step_that_switched_view: Option<usize>,
-    /// The step in which the learner's program was last loaded in place of the starter.
+    /// The index of the step that last checked whether to load the learner's program in place of the starter code, so that this
+    /// happens only once on entering a step.
     last_step_that_loaded_program: Option<usize>,
     pause_scheduler: LessonPauseScheduler,
 }
@@ -51,7 +52,7 @@ pub struct LessonPrimaryButton {
     pub words: String,
     /// The action that pressing the button triggers.
     pub ask: action::LessonAction,
-    /// Whether it is enabled. A question needs a selected answer first.
+    /// Whether the button is enabled. During a prediction question, it is disabled until the learner selects an answer.
     pub ready: bool,
 }
 
@@ -84,7 +85,8 @@ impl ActiveLesson {
         ))
     }
 
-    /// The view to put in front, once for each step that names one. A lesson that is resumed starts on the last view named so far.
+    /// The name of the view tab that the lesson last asked to bring to the front, in this step or an earlier one. Each step's
+    /// request is returned only once, and later calls return `None`.
     pub(super) fn take_view_tab_to_show(&mut self) -> Option<String> {
         let steps = &self.lesson().steps[..=self.step_index()];
         let (index, strip) =
@@ -92,7 +94,8 @@ impl ActiveLesson {
         (self.last_step_that_switched_view.replace(index) != Some(index)).then_some(strip)
     }
 
-    /// Whether the learner's program should now replace the starter. This is true once each time that a continuing step is entered.
+    /// Whether to load the learner's own program in place of the lesson's starter code now. It is true once each time the learner
+    /// enters a step that continues the program from an earlier step.
     pub(super) fn take_learner_program_load_flag(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
@@ -100,7 +103,8 @@ impl ActiveLesson {
             && self.current_step().continued_lesson_and_step_ids(self.lesson()).is_some()
     }
 
-    /// Records a command that the learner gave while working on the goal. Returns whether the run should play.
+    /// Records that the learner issued a command while working on the step's goal, and schedules the next pause. Returns true if
+    /// the run should play now, and false if it should pause for another command.
     pub(super) fn should_play_after_recording_command(&mut self, playback: &Playback) -> bool {
         self.pause_scheduler.count_command_and_check_autoplay(self.session.step(), playback)
     }
@@ -121,8 +125,9 @@ impl ActiveLesson {
         Ok((course, playback))
     }
 
-    /// Resumes a lesson from a link or from saved state. `reference` may name the step by its ID, which then overrides
-    /// `position`; see [`lessons::steps`].
+    /// Resumes a lesson from a link or from saved state, and returns it with its run. `reference` is the lesson's name,
+    /// optionally followed by `~` and a step ID. `position` is the zero-based step number to use without an ID; see
+    /// [`lessons::step_references`].
     ///
     /// # Errors
     /// A message for the user, if there is no such lesson or the step cannot be reached.
@@ -187,7 +192,8 @@ impl ActiveLesson {
         &self.session.lesson().id
     }
 
-    /// The reference to the current step, which stays valid when the lesson gains steps.
+    /// Identifies the current step as `LESSON~STEP_ID`, which stays valid when steps are added to the lesson. For a lesson that
+    /// is not built in, it is only the lesson's name.
     pub fn stable_step_reference(&self) -> String {
         step_references::format_step_reference(self.lesson_id(), &self.current_step().id)
     }
@@ -211,8 +217,8 @@ impl ActiveLesson {
         self.session.phase()
     }
 
-    /// Whether the lesson is waiting for something to happen in the run, in which case uneventful time passes quickly. It is
-    /// false while the lesson waits for the learner, or the run would end before they had read the instructions.
+    /// Whether the lesson is waiting for something to happen in the run, in which case playback fast-forwards through uneventful
+    /// time. It is false while the lesson waits for the learner, so that the run does not end while they read the instructions.
     pub fn is_waiting_on_simulation(&self) -> bool {
         match self.phase() {
             StepPhase::AutoPlaying => true,
@@ -221,8 +227,8 @@ impl ActiveLesson {
         }
     }
 
-    /// The primary button, if the current phase has one. If a question's step has its own button, that button also submits the
-    /// answer. After the last step, the button leads to an unfinished lesson.
+    /// The lesson panel's primary button, or `None` if the step's current phase has none. If a step has both a question and its
+    /// own button, that button also submits the answer. After the last step, the button starts another lesson.
     pub fn main(&self, saved: &SavedState) -> Option<LessonPrimaryButton> {
         let (step, session) = (self.current_step(), &self.session);
         let main = |words: &str, action, ready| {
@@ -264,7 +270,8 @@ impl ActiveLesson {
         }
     }
 
-    /// Notes that the learner gave a command. That submits an open question, with the selected choice or else "I am not sure".
+    /// Call this when the learner issues a command. If a prediction question is still unanswered, this submits the selected
+    /// choice, or "I am not sure" if there is none.
     pub fn on_learner_command(&mut self, saved: &mut SavedState) {
         if self.is_prediction_pending() {
             let unknown =
@@ -289,7 +296,7 @@ impl ActiveLesson {
         self.session.answer_feedback(playback)
     }
 
-    /// The hints that are due after the learner's idle time.
+    /// The current step's hints that should be visible, given how long the learner has been idle.
     pub fn hints_due_after_idle_time(&self) -> Vec<&HintKind> {
         self.session.due_hints(self.idle_duration()).collect()
     }
@@ -309,17 +316,18 @@ impl ActiveLesson {
         Span((self.idle_seconds.max(0.0) * 1e9) as u64)
     }
 
-    /// Adds to the learner's idle time.
+    /// Adds `seconds` of real time to how long the learner has been idle, which determines when hints appear.
     pub fn add_learner_idle_seconds(&mut self, seconds: f64) {
         self.idle_seconds += seconds;
     }
 
-    /// Resets the learner's idle time.
+    /// Restarts the idle timer that determines when hints appear.
     pub fn reset_idle_time(&mut self) {
         self.idle_seconds = 0.0;
     }
 
-    /// Plays until `until`, or until the lesson has a signal for the window.
+    /// Advances the run to the time `until`, but stops early if the step is completed or needs the learner, and returns that
+    /// phase change. A completed step is recorded in `saved`.
     pub fn play_until(
         &mut self,
         playback: &mut Playback,
@@ -353,7 +361,8 @@ impl ActiveLesson {
         None
     }
 
-    /// Checks the step's goal after the user has moved or changed the run.
+    /// Re-evaluates the current step's goal after the user has moved through or edited the run. Returns the step's phase change,
+    /// if any, and records a completed step in `saved`.
     pub fn check_goal(&mut self, playback: &Playback, saved: &mut SavedState) -> Option<StepPhaseChange> {
         let signal = self.session.update_phase(playback);
         self.save_progress_on_phase_change(signal, saved)

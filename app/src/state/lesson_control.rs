@@ -15,7 +15,8 @@ impl State {
         self.lesson.as_ref().is_some_and(ActiveLesson::is_prediction_pending)
     }
 
-    /// Whether this part of the window may be shown. A lesson hides the parts that none of its steps has introduced yet.
+    /// Whether the UI element named `part`, such as `verdict`, may be shown. A lesson hides an element until one of its steps
+    /// introduces it.
     pub fn is_ui_element_revealed(&self, part: &str) -> bool {
         match &self.lesson {
             Some(active_lesson) => active_lesson.session().is_element_visible(part),
@@ -105,7 +106,8 @@ impl State {
         }
     }
 
-    /// Replaces the open run with a resumed lesson.
+    /// Makes `active_lesson` the open lesson and `playback` the open run, and shows the panels that the lesson has introduced so
+    /// far.
     pub(super) fn switch_to_resumed_lesson(&mut self, active_lesson: ActiveLesson, playback: run::Playback) {
         self.playback = playback;
         self.narration.shared_run_summary = None;
@@ -143,7 +145,8 @@ impl State {
         }
     }
 
-    /// Responds to a signal from the lesson by pausing and showing the panels that it needs. The welcome screen keeps playing.
+    /// If the lesson's step has changed phase (`signal` is `Some`), pauses playback and shows the panels that the step needs. The
+    /// welcome screen keeps playing.
     pub(super) fn handle_lesson_phase_change(&mut self, signal: Option<StepPhaseChange>) {
         if signal.is_none() || self.is_welcome_screen() {
             return;

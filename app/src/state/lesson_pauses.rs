@@ -10,7 +10,8 @@ use lessons::{Condition, LessonStep};
 use run::Playback;
 use sim::Time;
 
-/// When the run should pause for the learner's next command.
+/// Decides when a lesson's run pauses to wait for the learner's next command, following the timing of the step's recorded
+/// solution.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LessonPauseScheduler {
     /// How many commands the learner has given in this step.
@@ -18,7 +19,8 @@ pub(super) struct LessonPauseScheduler {
     pending_pause: Option<ScheduledPlaybackPause>,
 }
 
-/// The run pauses once this time has come and this condition holds.
+/// A pending pause in a lesson's run. It takes effect once `earliest_pause_at` has been reached and its condition, if it has one,
+/// holds.
 #[derive(Clone, Debug)]
 struct ScheduledPlaybackPause {
     earliest_pause_at: Time,
@@ -26,7 +28,8 @@ struct ScheduledPlaybackPause {
 }
 
 impl LessonPauseScheduler {
-    /// Counts a command by the learner, and returns whether the run should play.
+    /// Counts a command that the learner gave in `step`, and schedules a pause for when the step's solution would give its next
+    /// command. Returns true if the run should play now, and false if that pause is already due.
     pub fn count_command_and_check_autoplay(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;
@@ -63,7 +66,7 @@ impl LessonPauseScheduler {
         pause.map_or(target, |pause| target.min(pause.earliest_pause_at))
     }
 
-    /// Whether the run should pause now. This is true only once.
+    /// Returns true if the scheduled pause is due, and then clears it, so that each pause happens only once.
     pub fn take_due_pause(&mut self, playback: &Playback) -> bool {
         let is_due = |pause: &mut ScheduledPlaybackPause| {
             playback.shown_moment().at >= pause.earliest_pause_at

@@ -15,7 +15,7 @@
 //! | `step=…` | the ID of that step, in a built-in lesson; it overrides the number |
 //! | `text=…` | that lesson's packed text |
 //!
-//! The parameters that restore the view, such as `view=` and `range=`, are in the `linkable_view` module. Unknown parameters are
+//! The parameters that restore the view, such as `view=` and `range=`, are in the `view_params` module. Unknown parameters are
 //! ignored, because they may come from a later version.
 
 use lessons::Assignment;
@@ -31,9 +31,9 @@ use super::{AppShellRequest, State};
 use crate::action::{self, ComparedRunDifference, SidePanelTab, WindowLayoutMode};
 use crate::command::Command as Key;
 
-/// [`State::finish_background_work`] gives up after this many frames, and leaves partial results.
+/// The maximum number of frames that [`State::finish_background_work`] runs before it gives up and leaves partial results.
 const MAX_FRAMES_FINISHING_BACKGROUND_WORK: u32 = 10_000;
-/// The limit on the address, in bytes. Some chat apps truncate longer ones.
+/// The maximum length of the part of the URL after `#`, in bytes. Some chat apps truncate longer links.
 const MAX_URL_FRAGMENT_BYTES: usize = 1_900;
 
 /// A parsed link: its encoded run and its parameters.
@@ -45,19 +45,19 @@ pub struct ParsedLinkParams {
     pub stage: WindowLayoutMode,
     /// Whether playback starts immediately.
     pub play: bool,
-    /// The lecture's views and stops.
+    /// The link's `show=` and `stop=` parameters: which views a lecture shows, and when it pauses for a caption.
     pub lecture: LectureLinkParams,
     /// The assignment that the link contains.
     pub assignment: Option<Assignment>,
-    /// The sender's caption.
+    /// The `say=` parameter: a caption that the link's sender wrote to explain the run.
     pub say: Option<String>,
-    /// The variant to compare the run with.
+    /// The `beside=` parameter: the other setting or lab to run side by side with this run.
     pub beside: Option<ComparedRunDifference>,
     /// The lesson to open, and its step, from 0.
     pub lesson: Option<(String, usize)>,
     /// The lesson's text, if the link contains it.
     pub text: Option<String>,
-    /// The name of the assignment's file, if it has to be downloaded from next to the page.
+    /// The name of an assignment file to download from the same web directory as the app, if the link refers to one.
     pub file: Option<String>,
     /// An error message about a parameter that could not be parsed.
     pub wrong: Option<String>,
@@ -73,7 +73,8 @@ impl ParsedLinkParams {
         shown || self.assignment.is_some() || self.file.is_some() || self.wrong.is_some()
     }
 
-    /// Parses a link in any form that [`run::link::words`] accepts.
+    /// Parses a link, which may be a whole URL or just the part that [`run::link::url_payload`] extracts. Unknown parameters are
+    /// ignored.
     pub fn parse(link: &str) -> ParsedLinkParams {
         let mut linked = ParsedLinkParams::default();
         let (mut task, mut goal, mut faults) = (String::new(), None, None);
@@ -124,7 +125,8 @@ impl ParsedLinkParams {
         linked
     }
 
-    /// Parses the value of `assignment=`, which is packed text or a file name.
+    /// Parses the value of a link's `assignment=` parameter, which is either the name of a `.md` file or the whole assignment,
+    /// encoded for a URL. Stores the result, or an error message, in `self`.
     fn parse_assignment_param(&mut self, value: &str) {
         let name = percent_decode(value);
         if name.ends_with(".md") {
@@ -148,7 +150,8 @@ pub fn parse_run_variation(text: &str) -> Option<ComparedRunDifference> {
     catalog::lab(text).map(|lab| ComparedRunDifference::Lab(lab.about().id))
 }
 
-/// Parses `lost-write.3` as a lesson and a step index from 0. A file name without a number means the first step.
+/// Parses the value of a link's `lesson=` parameter into a lesson ID and a zero-based step index: `lost-write.3` gives
+/// `("lost-write", 2)`. A `.md` file name without a step number means the first step.
 fn parse_lesson_id_and_step(text: &str) -> Option<(String, usize)> {
     if text.ends_with(".md") {
         return Some((text.to_owned(), 0));
@@ -158,7 +161,7 @@ fn parse_lesson_id_and_step(text: &str) -> Option<(String, usize)> {
 }
 
 impl State {
-    /// Starts the assignment that these link parameters describe, on the open run. `None` leaves the open assignment.
+    /// Starts the assignment that `link_params` describes, on the open run. `None` closes the current assignment.
     pub(super) fn set_assignment_from_params(&mut self, link_params: Option<&str>) {
         let linked = link_params.map(ParsedLinkParams::parse).unwrap_or_default();
         self.assignment = linked.assignment.map(ActiveAssignment::new);
@@ -213,7 +216,7 @@ impl State {
         Ok(state)
     }
 
-    /// Pauses playback and blocks until the per-frame background work has finished.
+    /// Pauses playback, then runs frames until background work, such as a seek or a consistency check, has finished.
     pub fn finish_background_work(&mut self) {
         self.pause_playback();
         let _ = (0..MAX_FRAMES_FINISHING_BACKGROUND_WORK).find(|_| !self.tick(0.0));
@@ -233,14 +236,14 @@ impl State {
         }
     }
 
-    /// The sender's caption, if a summary of the current run is shown.
+    /// The caption that the sender attached to the opened link (`say=`). `None` unless a summary of the current run is shown.
     fn shared_link_caption(&self) -> Option<&str> {
         self.visible_summary()
             .filter(|telling| telling.is_summary_of(self.playback.run()))
             .map(RunSummaryState::link_caption)
     }
 
-    /// The link to share: this run at this moment, the run beside it, the sharer's caption, and the view.
+    /// A link that reopens this run at the current moment, with its side-by-side comparison, its caption and the current view.
     pub fn share_link(&self) -> String {
         self.link_without_view_params() + self.view_link_params().as_str()
     }

@@ -74,7 +74,8 @@ use saved_state::SavedState;
 use search::SearchPanelState;
 use toast::ToastQueue;
 
-/// A task for the shell. The state itself has no access to the clipboard, files or the screen.
+/// A request to the app shell, the UI layer around [`State`], for something that the state cannot do itself, such as using the
+/// clipboard, files or the screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum AppShellRequest {
     /// Copy this text to the clipboard.
@@ -88,7 +89,8 @@ pub enum AppShellRequest {
     SaveComparisonScreenshot,
     /// Save these bytes under this file name, or offer them as a download.
     Save(String, Vec<u8>),
-    /// Download the file with this name from next to the page, and pass the result to [`State::on_file_fetched`].
+    /// Download the file with this name from the same web directory as the app, and pass the result to
+    /// [`State::on_file_fetched`].
     Fetch(String),
     /// Submit this link under this student name to the teacher's server, which also serves the page.
     HandIn {
@@ -97,7 +99,7 @@ pub enum AppShellRequest {
     },
     /// Apply the theme, text size and motion preferences, which have changed.
     ApplyPreferences,
-    /// Delete the backup of unusable saved state.
+    /// Delete the backup that was made when the state saved by an earlier visit could not be loaded.
     DeleteSavedStateBackup,
 }
 
@@ -118,9 +120,10 @@ pub struct State {
     pub why: Option<EventId>,
     /// The causes or the point of view that the canvas and the timeline highlight.
     highlight_mode: highlight::HighlightMode,
-    /// The timeline's range, for links.
+    /// The view state that links save and restore, such as the timeline's visible time range.
     pub(crate) linkable_view: view_params::LinkableViewState,
-    /// The branch comparison and the search for the point of no return.
+    /// Background analyses of how the run could have gone: a comparison with another branch, and replays with new seeds that find
+    /// when a violation became inevitable.
     alternative_runs: alternative_runs::AlternativeRunsState,
     /// The section of the home page that is shown in place of the run, if any.
     pub home: Option<AppPage>,
@@ -132,17 +135,17 @@ pub struct State {
     pub saved: SavedState,
     /// The figures page's selection, form and computed results.
     pub figures: FiguresPageState,
-    /// The search for a run that violates a guarantee.
+    /// The state of the panel that searches for a run that violates a guarantee.
     pub search: SearchPanelState,
-    /// The map of consistency models.
+    /// The state of the page that shows which consistency models a history satisfies.
     pub models: consistency_models::ConsistencyModelsPage,
     /// The window's overall layout.
     pub stage: WindowLayoutMode,
     /// The open assignment.
     pub assignment: Option<assignment::ActiveAssignment>,
-    /// The download of the files that a link names.
+    /// The progress of downloading the lesson, assignment or course files that a link refers to.
     linked_file_download: user_lessons::LinkedFileDownload,
-    /// The action that is waiting for a lesson's text.
+    /// A user action that has been postponed until the lessons' text has been downloaded.
     deferred_action: Option<deferred::ActionAwaitingDownload>,
     /// Whether a clipboard is available. A page served without HTTPS has none.
     pub clipboard: bool,
@@ -152,11 +155,12 @@ pub struct State {
     pub page_address: String,
     /// The side-by-side comparison with a variant of the open run, if one is shown.
     pub beside: Option<comparison::SideBySideComparison>,
-    /// The summary and the lecture that explain the open run.
+    /// The text that explains the open run: a shared link's summary and a lecture's captions.
     narration: narration::NarrationState,
     /// An imported history, which is shown instead of the run.
     pub history: Option<history::ImportedHistorySession>,
-    /// The backup of saved state that could not be used: the JSON of a [`SavedState`], possibly damaged.
+    /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
+    /// [`SavedState`], possibly damaged.
     pub aside: Option<String>,
     /// The runs that Back and Forward lead to.
     navigation_history: run_navigation::RunNavigationHistory,
@@ -164,7 +168,7 @@ pub struct State {
     pub toasts: ToastQueue,
     /// The progress of a long seek, from 0 to 1, while one is under way.
     pub working: Option<f32>,
-    /// Pending tasks for the shell, oldest first.
+    /// Requests that the UI layer has yet to carry out, such as copying to the clipboard, oldest first.
     pub requests: Vec<AppShellRequest>,
     /// Whether the window is wide enough to dock the inspector at its side.
     pub wide: bool,

@@ -7,16 +7,19 @@ use super::State;
 use super::lecture::ActiveLecture;
 use super::run_summary::{self, RunSummaryState};
 
-/// The explanations that come with a run, and that stay with it on Back and Forward. An embedded run can have both.
+/// The text that explains a run: a shared link's summary, a lecture's captions or, for an embedded run, both. It stays with the
+/// run on Back and Forward.
 #[derive(Default)]
 pub(super) struct NarrationState {
-    /// The summary of a shared run, which may still be in progress.
+    /// The summary that is shown for a run opened from a shared link. It may still be being computed.
     pub shared_run_summary: Option<RunSummaryState>,
-    /// The views and stops for presentation or embedded mode.
+    /// The lecture that came with the run's link: which views to show, and when to pause for a caption. It applies only in
+    /// presentation or embedded mode.
     pub lecture: Option<ActiveLecture>,
 }
 
-/// Describes the latest significant fact or command up to the current moment, with its time.
+/// Describes the latest significant protocol event or executed command up to the current moment, as `TIME: SENTENCE`. If there is
+/// none, returns only the current time.
 fn describe_latest_event(playback: &Playback) -> String {
     let shown = playback.shown_moment();
     let events = playback.view().events;

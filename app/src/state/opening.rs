@@ -150,7 +150,7 @@ impl State {
         }
     }
 
-    /// Discards the analyses of the previous run.
+    /// Clears what was derived from the previous run: the causal highlight, the branch comparison and the failure forecast.
     pub(super) fn reset_run_analyses(&mut self) {
         self.highlight_mode = HighlightMode::default();
         self.alternative_runs = AlternativeRunsState::default();

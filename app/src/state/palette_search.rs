@@ -40,7 +40,7 @@ pub enum SearchEntryKind {
 }
 
 impl SearchEntryKind {
-    /// The name that users see.
+    /// The category's name in search results, such as "Lesson" or "Glossary".
     pub const fn display_name(self) -> &'static str {
         match self {
             SearchEntryKind::Link => "Link",
@@ -64,7 +64,7 @@ pub enum SearchEntryEffect {
     Does(Vec<UiAction>),
     /// Opens this link or run text.
     Opens(String),
-    /// Nothing, because the entry's text is the answer. [`entries()`] makes no such entries.
+    /// Does nothing, because the entry's text already answers the query. [`all_entries`] never creates such an entry.
     NoAction,
 }
 
@@ -73,13 +73,13 @@ pub enum SearchEntryEffect {
 pub struct SearchEntry {
     pub kind: SearchEntryKind,
     pub label: String,
-    /// A one-sentence description, such as a term's definition or a failure's story.
+    /// A one-sentence description of the entry, such as a glossary term's definition or a summary of a failure in the gallery.
     pub told: String,
     /// Synonyms for the label, separated by commas. For a setting, pothole or guarantee, this is its name on the command line.
     pub also: &'static str,
     /// The title of the lab that the entry belongs to. Empty if that lab is open, or if there is none.
     pub of: &'static str,
-    /// The window command that it runs, which may have a keyboard shortcut.
+    /// The UI command that the entry runs, if any, which may have a keyboard shortcut.
     pub key: Option<Key>,
     /// What choosing the entry does.
     pub chosen: SearchEntryEffect,
@@ -107,13 +107,13 @@ impl SearchEntry {
             && self.actions().contains(&UiAction::ShowTab(SidePanelTab::Verdict))
     }
 
-    /// The word that is shown beside the entry: "Lesson", "Guarantee".
+    /// The category that is shown beside the entry in search results, such as "Lesson" or "Guarantee".
     pub fn category_label(&self) -> &'static str {
         if self.is_guarantee() { "Guarantee" } else { self.kind.display_name() }
     }
 }
 
-/// The results for one query, best first. To search the same entries repeatedly, keep an [`SearchIndex`].
+/// Returns the `entries` that match `query`, best first. To search the same entries repeatedly, keep a [`SearchIndex`].
 pub fn search_entries(state: &State, query: &str, entries: &[SearchEntry]) -> Vec<SearchEntry> {
     SearchIndex::new(state, entries.to_vec()).search(state, query)
 }

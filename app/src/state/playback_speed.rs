@@ -8,10 +8,10 @@ use sim::{ClusterView, Time};
 
 use crate::within::Within;
 
-/// The direction of playback.
+/// Whether a run is paused, playing forwards or playing backwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PlaybackDirection {
-    /// Paused.
+    /// Playback is stopped at the current moment.
     #[default]
     Paused,
     /// Playing.
@@ -23,45 +23,49 @@ pub enum PlaybackDirection {
 /// The speed slider's factors, slowest first.
 pub const SPEED_FACTORS: &[f32] = &[0.062_5, 0.125, 0.25, 0.5, 1.0, 2.0, 4.0, 8.0, 16.0];
 
-/// How long a significant message is on screen at normal speed.
+/// How long a non-routine message (not background traffic such as a heartbeat) takes to cross the screen at normal speed, in real
+/// seconds.
 const MESSAGE_ON_SCREEN_SECONDS: f64 = 1.0;
-/// How long a routine message, such as a heartbeat, is on screen at normal speed.
+/// How long a routine message, such as a heartbeat, takes to cross the screen at normal speed, in real seconds.
 const ROUTINE_MESSAGE_ON_SCREEN_SECONDS: f64 = 0.35;
-/// The longest time spent on a stretch with no message in flight.
+/// The real time, in seconds at normal speed, in which playback aims to reach the next event while no message is in flight.
 const MAX_SECONDS_SHOWING_IDLE_NETWORK: f64 = 0.35;
-/// The minimum rate during such a stretch, in virtual nanoseconds per second. A rate proportional only to the remaining time
-/// would never reach the end.
+/// The minimum playback rate while no message is in flight, in virtual nanoseconds per real second. Without it, the rate would
+/// shrink with the time left until the next event, and playback would never get there.
 const MIN_IDLE_PLAYBACK_RATE: f64 = 3e8;
-/// While a lesson waits, an uneventful stretch plays normally for this many seconds. The rate then doubles every
-/// [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_SPEED_WHILE_LESSON_WAITS`].
+/// When fast-forwarding to an awaited event, the real seconds without a non-routine message after which playback starts to
+/// accelerate. The rate then doubles every [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_SPEED_WHILE_LESSON_WAITS`].
 const IDLE_SECONDS_BEFORE_SPEEDUP: f64 = 0.4;
-/// While a lesson waits, significant messages move this many times faster than usual.
+/// The factor applied to the playback rate while fast-forwarding to an awaited event with a non-routine message in flight.
 const SPEEDUP_WHILE_LESSON_WAITS: f64 = 1.5;
 const IDLE_SECONDS_PER_RATE_DOUBLING: f64 = 0.2;
+/// The playback rate at which fast-forwarding stops accelerating, in virtual nanoseconds per real second. It is the fastest
+/// that a user can follow.
 const MAX_SPEED_WHILE_LESSON_WAITS: f64 = 1.5e9;
-/// If significant messages are always in flight, the learner has seen enough after this many seconds. The rate then doubles every
-/// [`BUSY_SECONDS_PER_RATE_DOUBLING`].
+/// When fast-forwarding to an awaited event, the real seconds of non-routine message traffic after which the learner has seen
+/// enough and playback starts to accelerate. The rate then doubles every [`BUSY_SECONDS_PER_RATE_DOUBLING`].
 const BUSY_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
 const BUSY_SECONDS_PER_RATE_DOUBLING: f64 = 1.2;
 /// The minimum rate in virtual nanoseconds per second, so that playback never appears to stop.
 const MIN_PLAYBACK_RATE: f64 = 1e6;
-/// The maximum rate. Any faster, and a whole run would pass too quickly to see.
+/// The maximum playback rate at normal speed, in virtual nanoseconds per real second. Any faster, and a whole run would pass too
+/// quickly to see.
 const MAX_PLAYBACK_RATE: f64 = 20e9;
 
 /// The playback direction and speed, and the state that smooths the speed between frames.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlaybackSpeed {
-    /// The direction of playback.
+    /// Whether the run is paused, playing forwards or playing backwards.
     pub motion: PlaybackDirection,
     /// The user's speed factor, one of [`SPEED_FACTORS`].
     pub factor: f32,
-    /// The previous frame's rate, from which the next frame accelerates smoothly.
+    /// The previous frame's playback rate, from which the next frame accelerates smoothly.
     virtual_ns_per_second: f64,
     /// The fraction of a virtual nanosecond carried over from the previous frame.
     leftover_fractional_ns: f64,
-    /// The number of seconds since a significant message was last in flight.
+    /// The real seconds of fast-forwarding since a non-routine message was last in flight.
     seconds_without_significant_message: f64,
-    /// The total number of seconds during the current wait in which significant messages were in flight.
+    /// The real seconds during the current fast-forward in which non-routine messages were in flight.
     significant_traffic_seconds_this_wait: f64,
 }
 
@@ -79,7 +83,7 @@ impl Default for PlaybackSpeed {
 }
 
 impl PlaybackSpeed {
-    /// A paused pace with this speed factor.
+    /// Creates a paused playback speed with the speed multiplier `factor`, where 1 is normal speed.
     pub fn new(factor: f32) -> Self {
         Self { factor, ..Self::default() }
     }
@@ -115,7 +119,8 @@ impl PlaybackSpeed {
         self.factor = SPEED_FACTORS[to];
     }
 
-    /// The virtual nanoseconds that pass in a frame of `frame_seconds`, given the `desired_rate` rate at normal speed.
+    /// Returns how many virtual nanoseconds to advance in a frame that lasts `frame_seconds` of real time. `desired_rate` is in
+    /// virtual nanoseconds per real second, before the user's speed factor and smoothing are applied.
     pub fn virtual_ns_for_frame(&mut self, frame_seconds: f64, desired_rate: f64) -> u64 {
         let desired_rate = desired_rate * f64::from(self.factor);
         // Speeding up is gradual. Slowing down is immediate, or the interesting part would be over before it took effect.
@@ -131,8 +136,9 @@ impl PlaybackSpeed {
         whole as u64
     }
 
-    /// Raises the `desired_rate` rate while the user is waiting for something. It grows with the time since the last significant
-    /// message, or with the time already spent watching such messages.
+    /// Returns `desired_rate` sped up to fast-forward to an awaited event, and adds `frame_seconds` to the wait timers. The
+    /// speed-up grows with the time since the last non-routine message or, while one is in flight, with the time spent watching
+    /// them.
     pub fn accelerated_rate_while_waiting(
         &mut self,
         frame_seconds: f64,
@@ -163,7 +169,8 @@ impl PlaybackSpeed {
     }
 }
 
-/// Doubles a rate this many times, up to the fastest rate that a waiting user can follow.
+/// Multiplies the playback `rate` by `2^doublings`, for at most 10 doublings. The result does not grow beyond
+/// [`MAX_SPEED_WHILE_LESSON_WAITS`], but a rate that is already higher is kept.
 fn rate_after_doublings(rate: f64, doublings: f64) -> f64 {
     (rate * doublings.min(10.0).exp2()).min(MAX_SPEED_WHILE_LESSON_WAITS.max(rate))
 }
@@ -183,7 +190,7 @@ pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> 
     rate.within(MIN_PLAYBACK_RATE, MAX_PLAYBACK_RATE)
 }
 
-/// The messages that are in flight and are neither held nor waiting.
+/// The messages that are still travelling, which excludes those held on a link or queued at their receiver.
 fn moving_messages(view: &ClusterView) -> impl Iterator<Item = &InFlightMessageView> {
     let now = view.moment.at;
     view.flights.iter().filter(move |flight| !flight.held && !flight.waiting && flight.arrives > now)

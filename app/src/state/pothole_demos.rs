@@ -21,7 +21,7 @@ pub struct PotholeDemo {
     pub pothole: &'static Pothole,
     /// Tells the user what to do and what to watch.
     pub hint: &'static str,
-    /// The commands that the hint describes.
+    /// The commands that a user who follows [`Self::hint`] would issue to trigger the bug.
     pub does: Vec<Command>,
     initial_run: ParsedRun,
 }

@@ -15,7 +15,8 @@ use super::saved_state::PanelLayout;
 use super::{AppShellRequest, State};
 use crate::action::WindowLayoutMode;
 
-/// A run that the user has left, with its branches, its moment, and the lesson and layout that went with it.
+/// A run that the user has navigated away from, kept so that Back or Forward can restore it with its branches, playback position,
+/// lesson and layout.
 struct SuspendedRun {
     playback: Playback,
     lesson: Option<ActiveLesson>,
@@ -42,9 +43,10 @@ pub(super) struct RunNavigationHistory {
     current_index: u32,
 }
 
-/// The limit on runs in the back stack.
+/// The maximum number of earlier runs that Back can return to. Older runs are dropped.
 const MAX_BACK_STACK_RUNS: usize = 12;
-/// The limit on the back stack's trace records, which take about 30 bytes each. The latest run is kept whatever its size.
+/// The maximum total number of trace records, about 30 bytes each, in the runs that Back can return to. The most recent run is
+/// kept whatever its size.
 const MAX_BACK_STACK_TRACE_RECORDS: usize = 4_000_000;
 
 impl RunNavigationHistory {
@@ -136,7 +138,8 @@ impl State {
         }
     }
 
-    /// Navigates towards this position in the history. Returns whether it was reached.
+    /// Goes back or forward through the opened runs until [`State::run_navigation_index`] equals `run_index`. Returns false if
+    /// the navigation history ends first.
     pub fn go_to_run_index(&mut self, run_index: u32) -> bool {
         while self.navigation_history.current_index != run_index {
             if !self.navigate_run_history(run_index < self.navigation_history.current_index) {
@@ -146,7 +149,8 @@ impl State {
         true
     }
 
-    /// Goes back or forward by one run. Returns false if there is none.
+    /// Switches to the previous run in the navigation history if `backwards` is set, and otherwise to the next. Returns false if
+    /// there is no such run.
     pub(super) fn navigate_run_history(&mut self, backwards: bool) -> bool {
         let run_history = &mut self.navigation_history;
         let Some(to) =

@@ -1,4 +1,4 @@
-//! Converts an imported history to the story that the timeline draws.
+//! Converts an imported history to the data that the timeline draws.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use super::messages;
 
 /// The spacing between consecutive events in a file without timestamps, in nanoseconds.
 const UNTIMED_EVENT_SPACING_NS: i64 = 1_000_000;
-/// The highest lane number.
+/// The highest timeline lane that gets a client ID of its own. Higher lanes share this lane's ID.
 const MAX_TIMELINE_LANE: u32 = 0x7ffe;
 
 /// A history converted for the timeline.
@@ -20,11 +20,11 @@ pub(super) struct ConvertedHistory {
     pub timeline_data: TimelineData,
     /// Whether the file has timestamps.
     pub has_timestamps: bool,
-    /// Maps an operation's index in the history to its index in the story.
+    /// Maps an operation's index in the imported history to its index in the timeline, which sorts operations by start time.
     pub timeline_index_by_history_index: Vec<u32>,
 }
 
-/// An operation of either kind of history, before the operations are sorted by time.
+/// An operation or a transaction from an imported history, converted to one common form. Its times are in nanoseconds.
 struct UnsortedHistoryOperation {
     history_index: u32,
     lane: u32,
@@ -37,7 +37,8 @@ struct UnsortedHistoryOperation {
     outcome: OperationOutcome,
 }
 
-/// Converts a history. Its first operation, fault or message is at time zero.
+/// Converts an imported history to the data that the timeline draws. Times are shifted so that the first operation, fault or
+/// message is at zero.
 pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedHistory {
     let real = imported.origins.iter().skip(imported.made_up as usize);
     let has_timestamps = imported.origins.len() > imported.made_up as usize
@@ -112,7 +113,8 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
     ConvertedHistory { timeline_data, has_timestamps, timeline_index_by_history_index }
 }
 
-/// The actor for each lane. If all lanes are named like `c3`, the clients keep those numbers.
+/// Assigns a client ID to each timeline lane, given the lanes' names. If all names look like `c3`, the clients keep those
+/// numbers. Otherwise they are numbered from 1.
 fn actors_for_lanes(lanes: &[Arc<str>]) -> Vec<ActorId> {
     let number = |name: &Arc<str>| {
         name.strip_prefix('c')?.parse().ok().filter(|number| u32::from(*number) <= MAX_TIMELINE_LANE)

@@ -12,8 +12,8 @@ use sim::{ActorId, EventId, Time, TimelineData};
 /// The limit on distinct message kinds. Any further kinds are all named "message".
 const MAX_MESSAGE_KINDS: usize = 1_000;
 
-/// Adds the messages, and lanes for the servers, to a story that has only client lanes. `to_story_time` converts a timestamp in the file
-/// to story time.
+/// Adds an arrow for each of the imported history's messages, and a lane for each server, to the timeline `story`, which so far
+/// has only client lanes. `to_story_time` converts a timestamp in the file to timeline time.
 pub(super) fn add_message_arrows(
     story: &mut TimelineData,
     imported: &ImportedHistory,
@@ -85,8 +85,8 @@ pub(super) fn add_message_arrows(
     }
 }
 
-/// The presumed cause of each message: the last arrival at its sender. The arrival of the nth message is event n, counting from
-/// 1.
+/// Guesses the event that caused each `(message, sender, receiver)` in `sent`: the latest delivery to its sender before it was
+/// sent, or event 0 if there was none. The delivery of `sent[i]` is event `i + 1`.
 fn infer_message_causes(sent: &[(&NetworkMessage, ActorId, ActorId)]) -> Vec<EventId> {
     let mut arrivals: Vec<(i64, u64, ActorId)> = (1..)
         .zip(sent)
@@ -105,7 +105,7 @@ fn infer_message_causes(sent: &[(&NetworkMessage, ActorId, ActorId)]) -> Vec<Eve
     sent.iter().map(cause).collect()
 }
 
-/// Interns the name of a message kind, because a story needs `'static` names.
+/// Interns the name of a message kind, because the timeline needs `'static` names.
 fn intern_message_kind(name: &str) -> &'static str {
     static INTERNED_NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut names = INTERNED_NAMES.lock().unwrap_or_else(PoisonError::into_inner);

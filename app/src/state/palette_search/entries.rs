@@ -13,7 +13,7 @@ use crate::command::Command as Key;
 use crate::downloads;
 use crate::state::{State, faults, gallery};
 
-/// Other names for a command of the window.
+/// Comma-separated search terms that also find this UI command, such as "kill" for crashing a node. Empty if there are none.
 const fn command_synonyms(key: Key) -> &'static str {
     match key {
         Key::CrashNode => "kill, power failure, reboot",
@@ -98,7 +98,8 @@ fn lesson_entry(lesson: &'static lessons::Lesson) -> SearchEntry {
     }
 }
 
-/// A glossary term. If it belongs to the open lab, choosing it keeps the run. Otherwise it opens the lab that shows it best.
+/// Builds the search entry for a glossary term. If the term applies to `open_lab`, choosing the entry keeps the current run.
+/// Otherwise it opens the lab that best demonstrates the term, or the glossary if there is none.
 fn glossary_entry(term: &Term, open_lab: &dyn Lab) -> SearchEntry {
     let (open_action, of) = match term.lab_ids().next().and_then(catalog::lab) {
         _ if term.lab_ids().any(|id| id == open_lab.about().id) => (UiAction::Open(None), ""),
@@ -121,7 +122,8 @@ fn definition_entry(name: &str, definition: &str, open_action: UiAction) -> Sear
         .with_description(definition)
 }
 
-/// The guarantees, potholes and settings of a lab. Choosing one that belongs to another lab opens that lab first.
+/// Appends a search entry for each of `lab`'s guarantees, potholes and settings. If `lab` is not the open lab (`is_open` is
+/// false), choosing an entry opens it first.
 fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<SearchEntry>) {
     let (about, names) = (lab.about(), lab.names());
     let of = if is_open { "" } else { about.title };
@@ -198,7 +200,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
     }
 }
 
-/// Every node and client, and the faults that can be injected into each.
+/// Appends search entries for selecting each node and client, and for the faults that can be injected into each.
 fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
     let fault =
         |label: String, command| SearchEntry::new(SearchEntryKind::Fault, label, vec![UiAction::Do(command)]);
@@ -227,7 +229,8 @@ fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
     }
 }
 
-/// A node's clock faults, disk faults and other faults, each described by its effect.
+/// Appends a search entry for each fault in the clock, disk and "other" fault menus of the node `actor`, labelled with the
+/// fault's effect.
 fn add_clock_disk_misc_faults(state: &State, actor: ActorId, entries: &mut Vec<SearchEntry>) {
     let names = state.lab().names();
     let choices = [

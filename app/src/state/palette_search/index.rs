@@ -15,7 +15,8 @@ use crate::state::State;
 const MAX_SEARCH_RESULTS: usize = 40;
 /// Results that score less than this fraction of the best one are left out.
 const MIN_FRACTION_OF_BEST_SCORE: f32 = 0.15;
-/// The factor by which each further result of one kind counts less, so that a lesson, a lab and a failure all come near the top.
+/// The score multiplier that compounds for each further search result of the same kind, so that the top results are a mix of
+/// lessons, labs and failures.
 const SAME_KIND_SCORE_DECAY: f32 = 0.75;
 /// The score that is added when the query equals an entry's label.
 const EXACT_LABEL_BONUS: f32 = 0.2;
@@ -34,7 +35,7 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// An index of these entries, which were made for this state.
+    /// Creates a search index over `entries`, which must have been built for the lab that is open in `state`.
     pub fn new(state: &State, entries: Vec<SearchEntry>) -> Self {
         Self {
             entries,
@@ -104,7 +105,8 @@ fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
     results.sort_by(|(a_score, a), (b_score, b)| b_score.total_cmp(a_score).then(a.kind.cmp(&b.kind)));
 }
 
-/// Adjusts the score of an entry's text for what kind of entry it is. `query_letters` is the query without spaces and punctuation.
+/// Adjusts the text-match `score` of `entry` for ranking: weights it by the entry's kind, and rewards a query that equals the
+/// label or abbreviates a command. `query_letters` is the query without spaces and punctuation.
 fn adjust_score_for_kind(score: f32, entry: &SearchEntry, query: &str, query_letters: &str) -> f32 {
     if entry.kind == SearchEntryKind::WindowCommand
         && score < INITIALS_MATCH_SCORE
@@ -130,7 +132,7 @@ fn adjust_score_for_kind(score: f32, entry: &SearchEntry, query: &str, query_let
     (score + bonus) * weight
 }
 
-/// Whether the letters are made of the beginnings of a label's words, in order.
+/// Whether `query_letters` abbreviates `label` by the beginnings of its words, in order: "cl" and "coli" both match "Copy link".
 pub(super) fn matches_initials(query_letters: &str, label: &str) -> bool {
     let mut left = query_letters;
     for word in label.split(' ') {

@@ -7,7 +7,7 @@ use crate::downloads::{self, DownloadableText, text_file};
 /// One line per lesson: `ID | DESCRIPTION | KEYWORDS`. A glossary term that names the lesson need not be repeated as a keyword.
 const TOPICS_FILE: DownloadableText = text_file!("src/state/palette_search/lesson_topics.txt");
 
-/// The topic of one lesson.
+/// The description and keywords by which search finds a built-in lesson.
 pub(super) struct LessonTopic {
     pub lesson_id: &'static str,
     /// Shown below the lesson's title in search results.

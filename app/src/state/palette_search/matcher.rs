@@ -7,23 +7,25 @@ use std::collections::HashMap;
 
 use super::words;
 
-/// Further words of a query are ignored.
+/// The maximum number of words of a query that are matched. The rest are ignored.
 const MAX_QUERY_WORDS: usize = 12;
-/// A phrase of at least this weight is a name of its document.
+/// The lowest weight at which a phrase counts as a name of its document. A query that contains a whole name matches the document
+/// even if its other words do not.
 const MIN_NAME_PHRASE_WEIGHT: f32 = 0.8;
-/// Breaks ties in favour of a document that has the query in its title.
+/// A small score bonus that breaks ties in favour of a document whose title matches the query.
 const TITLE_MATCH_SCORE_BONUS: f32 = 0.02;
 
 /// How well a word of a query matches a word of a document, from 0 to 1.
 mod quality {
     pub const EXACT_MATCH_SCORE: f32 = 1.0;
-    /// The query is the number of a node or client: "2" for "n2".
+    /// The score when a query word is the number of a node or client: "2" for "n2".
     pub const ACTOR_NUMBER_MATCH_SCORE: f32 = 0.9;
-    /// The query's word is still being typed: "replic".
+    /// The score when a query word is not a known word but is a prefix of the document's word, so is probably still being typed:
+    /// "replic" for "replica".
     pub const PARTIAL_WORD_MATCH_SCORE: f32 = 0.9;
     pub const STEM_MATCH_SCORE: f32 = 0.85;
     pub const MISSPELT_MATCH_SCORE: f32 = 0.8;
-    /// The query's word is a word of its own, and also begins a longer one: "log" and "logical".
+    /// The score when a query word is itself a known word and is also a prefix of the document's word: "log" for "logical".
     pub const PREFIX_MATCH_SCORE: f32 = 0.5;
 }
 
@@ -86,7 +88,8 @@ impl QueryMatcher {
         scores
     }
 
-    /// The query with one space removed ("fail over") or added ("splitbrain"), if that gives known words.
+    /// Tries to fix the query's spacing by joining two words ("fail over") or splitting one ("splitbrain"). Returns the corrected
+    /// words, or `None` if neither gives known words.
     fn join_or_split_query_words(&self, query_words: &[String]) -> Option<Vec<String>> {
         let replaced = |start: usize, count: usize, words: &[&str]| {
             let mut query_words = query_words.to_vec();
@@ -167,8 +170,8 @@ impl QueryMatcher {
         }
     }
 
-    /// Matches an unknown word against the vocabulary as a misspelling, and returns a quality for each vocabulary word. Longer
-    /// words may have more typing errors.
+    /// Treats `text`, which matches no known word, as a typo, and returns a score for each vocabulary word: nonzero if `text`
+    /// could be a misspelling of it. Longer words may have more typing errors.
     fn misspelling_match_scores(&self, text: &str) -> Vec<f32> {
         let errors = usize::from(text.len() > 4) + usize::from(text.len() > 8);
         let is_near = |word: &WordWithStem| {
@@ -184,13 +187,14 @@ impl QueryMatcher {
 }
 
 struct QueryWord {
-    /// How well it matches each word of the vocabulary.
+    /// How well this query word matches each vocabulary word, from 0 to 1, in vocabulary order.
     word_match_scores: Vec<f32>,
     /// The word's weight within the query. The weights of a query's words add up to 1.
     importance: f32,
 }
 
-/// Adds two parts, each from 0 to 1: how much of the query the document covers, and how close its best phrase is to the query.
+/// Scores how well a document's `phrases` match `query`, from 0 (no match) to about 2. The score mainly adds two parts, each from
+/// 0 to 1: how much of the query the document covers, and how close its best phrase is to the query.
 fn score_document(query: &[QueryWord], phrases: &[WeightedPhrase]) -> f32 {
     let mut best_matches = [0.0_f32; MAX_QUERY_WORDS + 1];
     let mut closest = 0.0_f32;

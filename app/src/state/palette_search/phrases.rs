@@ -14,20 +14,21 @@ use super::{SearchEntry, SearchEntryKind, lesson_topics, words};
 use crate::action::{LessonAction, UiAction};
 use crate::state::gallery;
 
-/// The weight of the entry's own names.
+/// The search weight of an entry's label and its other names. It is the highest weight.
 const NAME_PHRASE_WEIGHT: f32 = 1.0;
-/// The weight of a subject that the entry is about.
+/// The search weight, from 0 to 1, of a topic that an entry covers, such as a lesson's keyword.
 const TOPIC_PHRASE_WEIGHT: f32 = 0.9;
-/// The weight of a glossary term that the entry illustrates.
+/// The search weight, from 0 to 1, of a glossary term that an entry is an example of, such as a concept that a lab demonstrates.
 const GLOSSARY_TERM_WEIGHT: f32 = 0.85;
-/// The weight of a term that occurs in a lab, and of the name of the lab that the entry belongs to.
+/// The search weight, from 0 to 1, of phrases that only give context, such as the name of an entry's lab or a glossary term that
+/// also occurs in a lab.
 const LAB_CONTEXT_WEIGHT: f32 = 0.55;
-/// The weight of descriptions and other running text.
+/// The search weight, from 0 to 1, of an entry's description and other prose.
 const DESCRIPTION_WEIGHT: f32 = 0.35;
-/// The factor by which a synonym counts less than the name that it stands for.
+/// The multiplier for a synonym's search weight, so that it counts slightly less than the name that it stands for.
 const SYNONYM_WEIGHT_FACTOR: f32 = 0.92;
 
-/// How many of the names on a failure's `also:` line count fully.
+/// How many of a gallery failure's alternative names (its `also:` line) get the full search weight. Later ones count less.
 const MAX_FULL_WEIGHT_ALIASES: usize = 6;
 
 /// The terms by the [`words::normalized_name_key`] of each standard name and synonym.
@@ -41,7 +42,8 @@ fn name_and_synonyms(term: &Term) -> impl Iterator<Item = &'static str> + use<> 
     std::iter::once(term.name()).chain(term.synonyms())
 }
 
-/// The weighted phrases of an entry, starting with its label. `open_lab` is the lab that was open when the entry was made.
+/// The phrases by which search can find `entry`, each with a weight from 0 to 1. The first is the entry's label. `open_lab` is
+/// the lab that was open when the entry was made.
 pub(super) fn weighted_phrases<'a>(
     entry: &'a SearchEntry,
     open_lab: &'static dyn Lab,

@@ -13,7 +13,8 @@ const STOP_WORDS: &[&str] = &[
 const LOW_IMPORTANCE_WORDS: &[&str] =
     &["avoid", "distributed", "handle", "happen", "prevent", "protocol", "system", "use"];
 
-/// Endings that [`stem`] removes. The first that fits is used, so a longer ending comes before any ending of its own.
+/// The suffixes that [`stem`] removes. It uses the first match, so a longer suffix such as "ation" must come before a shorter one
+/// such as "ion".
 #[rustfmt::skip]
 const STEM_SUFFIXES: &[&str] = &[
     "ability", "able", "ation", "ating", "ated", "ator", "ate", "ence", "ency", "ent", "ance", "ant", "ness", "ion", "ing",
