@@ -77,7 +77,7 @@ Command names from earlier versions still work, such as `cut` for `partition`,
 `mend` for `reconnect`, `lie` for `byzantine`, `bend` for `tamper` and `redraw`
 for `reseed`.";
 
-/// A summary of what `check` can read and check.
+/// The help text that lists the history formats, data models and guarantees that `potholes check` supports.
 const HISTORY_FORMATS_HELP: &str = "\
 Formats:
   edn, json          Jepsen histories in EDN or JSON
@@ -111,7 +111,7 @@ Guarantees:
 Two more guarantees for single objects, weak-causal and causal-convergence, are checked only if you
 select them with --guarantee.";
 
-/// A summary of the protocol that programs must speak.
+/// The help text that summarises the Maelstrom protocol, which programs run by `potholes node` must speak.
 const NODE_PROTOCOL_HELP: &str = "\
 A node reads JSON messages from standard input and writes them to standard output, one per line:
   {\"src\":\"c0\",\"dest\":\"n0\",\"body\":{\"type\":\"echo\",\"msg_id\":3,\"echo\":\"hello\"}}

@@ -2,7 +2,8 @@
 
 use std::sync::LazyLock;
 
-/// Set by packagers, including `cargo web package`. Asking git in every build would recompile the app after each commit.
+/// The git commit that this program was built from, if the packager (such as `cargo web package`) set `POTHOLES_BUILT_FROM`.
+/// Asking git in every build would recompile the app after each commit.
 const BUILD_COMMIT: Option<&str> = option_env!("POTHOLES_BUILT_FROM");
 
 /// The version, followed by the commit in parentheses if it is known.
@@ -15,7 +16,8 @@ pub(super) static VERSION_TEXT: LazyLock<String> = LazyLock::new(|| {
     built_from.map_or_else(|| version.to_owned(), |commit| format!("{version} ({commit})"))
 });
 
-/// `cargo install --git` builds in a folder named after the commit: `git/checkouts/potholes-0123456789abcdef/531ba62/app`.
+/// Extracts the abbreviated commit hash from the path of a Cargo git checkout, or returns `None` for any other path. `cargo
+/// install --git` builds in a folder named after the commit: `git/checkouts/potholes-0123456789abcdef/531ba62/app`.
 fn commit_from_checkout_path(folder: &str) -> Option<&str> {
     let mut names = folder.split(['/', '\\']).skip_while(|name| *name != "checkouts").skip(2);
     names.next().filter(|name| name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit()))

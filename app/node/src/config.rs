@@ -13,7 +13,7 @@ pub const MAX_NODES: u16 = 200;
 /// The maximum number of clients.
 pub const MAX_CLIENTS: u32 = 2_000;
 
-/// The configuration of one run.
+/// The configuration for running a cluster of real programs: the executable, workload, network, faults and limits.
 #[derive(Clone, Debug)]
 pub struct RunConfig {
     /// The workload that clients run.
@@ -30,11 +30,12 @@ pub struct RunConfig {
     pub rate: f64,
     /// How long clients send requests.
     pub time: Duration,
-    /// The recovery time between healing all faults and the final reads.
+    /// How long the nodes get to converge after all faults have healed, before the clients perform their final reads.
     pub rest: Duration,
     /// The latency between nodes, and between nodes and services.
     pub latency: LatencyDistribution,
-    /// The probability of losing a message between nodes, from 0 to 1.
+    /// The probability, from 0 to 1, of losing a message between two nodes or between a node and a service. Client messages are
+    /// never lost.
     pub loss: f64,
     /// The kinds of fault to inject, in rotation.
     pub faults: Vec<FaultKind>,
@@ -44,11 +45,12 @@ pub struct RunConfig {
     pub topology: Topology,
     /// The consistency models that transactions must satisfy.
     pub levels: Vec<Guarantee>,
-    /// The fraction of requests that must succeed, if any.
+    /// The fraction of requests that must succeed, or `None` if there is no such requirement.
     pub availability: Option<RequiredAvailability>,
     /// The workload's key count, writes per key and transaction length.
     pub asked: WorkloadOptions,
-    /// Which messages are reported to the caller individually.
+    /// Whether to report each sent or received message to the progress callback, as a
+    /// [`RunProgressEvent::Message`](crate::RunProgressEvent::Message).
     pub overhears: MessageTracingOptions,
     /// The random seed. It determines the schedule of faults, but not the timing of the programs.
     pub seed: u64,
@@ -57,7 +59,7 @@ pub struct RunConfig {
 }
 
 impl RunConfig {
-    /// Creates a plan with Maelstrom's defaults.
+    /// Creates a configuration with Maelstrom's defaults, in which every node runs `program`.
     pub fn new(workload: Workload, program: impl Into<PathBuf>) -> Self {
         Self {
             workload,
@@ -89,7 +91,7 @@ impl RunConfig {
         self
     }
 
-    /// Returns the client timeout.
+    /// Returns how long a client waits for a response: `limits.answer` if it is set, and otherwise the workload's default.
     pub(crate) fn client_timeout(&self) -> Duration {
         let usual = match self.workload {
             Workload::LinKv => (self.latency.mean * 10).max(Duration::from_secs(1)),
@@ -102,15 +104,17 @@ impl RunConfig {
 /// The resource limits for programs. A program that exceeds one is reported with its node and output line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResourceLimits {
-    /// The timeout for responding to `init`.
+    /// How long a node may take to reply to a setup message (`init` or `topology`).
     pub start: Duration,
-    /// The client timeout. The default is 5 s, or for `lin-kv` ten times the mean latency and at least 1 s.
+    /// How long a client waits for a response. With `None`, it waits 5 s, or for `lin-kv` ten times the mean latency but at least
+    /// 1 s.
     pub answer: Option<Duration>,
-    /// The maximum length of a line, in bytes.
+    /// The maximum length of a line of a program's output, in bytes.
     pub line: usize,
-    /// The maximum number of messages in flight, and of messages queued for one node.
+    /// The maximum number of messages in flight. The same limit applies to the messages queued for one node, and to a node's
+    /// messages to clients that match no pending request. Exceeding it ends the run.
     pub waiting: u64,
-    /// The size of the history, in bytes, at which the run ends.
+    /// The maximum size of the history's EDN text, in bytes. The run ends early if the history grows beyond it.
     pub history: usize,
     /// The maximum number of messages recorded for export. All messages are counted.
     pub messages: usize,
@@ -129,7 +133,7 @@ impl Default for ResourceLimits {
     }
 }
 
-/// Which messages are reported to the caller individually.
+/// Selects whether each message is reported to the run's progress callback when it is sent, when it is received, or both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MessageTracingOptions {
     /// Report each message when it is sent.
@@ -172,7 +176,7 @@ impl FromStr for LatencyDistributionKind {
     }
 }
 
-/// A kind of fault.
+/// A kind of fault that can be injected into the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultKind {
     /// A network partition between nodes.
@@ -193,7 +197,7 @@ impl FromStr for FaultKind {
     }
 }
 
-/// How many clients: `10`, or `2n` for twice as many as there are nodes.
+/// The number of clients, given either directly (`10`) or per node (`2n` means twice as many clients as nodes).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientConcurrency {
     /// A fixed number of clients.

@@ -3,21 +3,24 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The environment variable that holds the marker.
+/// The environment variable that tags a node's process with its run and node. Descendants inherit it, so even daemons can be
+/// found and killed.
 pub(crate) const DAEMON_TRACKING_ENV_VAR: &str = "POTHOLES_NODE";
 
-/// Returns a new marker prefix for one run, of the form `PID.RUN.`
+/// Returns a new prefix for the environment markers that tag one run's processes. It has the form `PID.RUN.`, where `PID` is this
+/// process's ID and `RUN` is a counter.
 pub(crate) fn new_process_marker_prefix() -> String {
     static RUN_MARKER_COUNTER: AtomicU64 = AtomicU64::new(0);
     format!("{}.{}.", std::process::id(), RUN_MARKER_COUNTER.fetch_add(1, Ordering::Relaxed))
 }
 
-/// Kills all processes spawned by any run in this process. Call it before exiting abruptly.
+/// Kills every node program started by this process, in any run, and every process that they spawned. Call it before exiting
+/// abruptly. It does nothing except on Linux.
 pub fn kill_all_daemons() {
     kill_processes_by_marker_prefix(&format!("{}.", std::process::id()));
 }
 
-/// Kills all processes whose marker starts with `marker_prefix`, and returns their number.
+/// Kills all processes whose [`DAEMON_TRACKING_ENV_VAR`] starts with `marker_prefix`, and returns how many there were.
 #[cfg(target_os = "linux")]
 pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
     use std::collections::BTreeSet;
@@ -45,11 +48,12 @@ pub(crate) fn kill_processes_by_marker_prefix(marker_prefix: &str) -> u64 {
 }
 
 #[cfg(not(target_os = "linux"))]
-pub(crate) fn end(_mark: &str) -> u64 {
+pub(crate) fn kill_processes_by_marker_prefix(_marker_prefix: &str) -> u64 {
     0
 }
 
-/// Returns the IDs of the processes whose marker starts with `marker_prefix`. Zombies have no environment, so they are skipped.
+/// Returns the IDs of the processes whose [`DAEMON_TRACKING_ENV_VAR`] starts with `marker_prefix`. Zombies have no environment,
+/// so they are skipped.
 #[cfg(target_os = "linux")]
 fn pids_with_marker_env_prefix(marker_prefix: &str) -> Vec<i32> {
     let wanted = format!("{DAEMON_TRACKING_ENV_VAR}={marker_prefix}");

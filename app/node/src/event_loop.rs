@@ -36,25 +36,26 @@ use setup::AwaitedSetupReply;
 const EVENT_QUEUE_CAPACITY: usize = 4_096;
 /// The interval for polling child processes and the stop signal, in nanoseconds.
 const POLL_INTERVAL_NS: u64 = 50_000_000;
-/// A loop iteration that takes longer than this, in nanoseconds, means that this process was suspended.
+/// If one iteration of the event loop takes longer than this, in nanoseconds, the loop assumes that this process was suspended
+/// (by Ctrl-Z, for example) and does not count the time.
 const LOOP_STALL_MEANING_SUSPENSION_NS: u64 = 1_000_000_000;
 /// How long to drain standard error after killing the programs, in nanoseconds.
 const STDERR_DRAIN_TIMEOUT_NS: u64 = 2_000_000_000;
-/// How many queued events are handled before checking the timers again.
+/// How many queued outputs of the programs the event loop handles before it checks its timers again.
 const EVENT_BATCH_SIZE: usize = 256;
 
 /// A progress notification during a run.
 pub enum RunProgressEvent<'a> {
     /// A line on a node's standard error.
     Said {
-        /// The node.
+        /// The name of the node that wrote the line.
         node: &'a str,
         /// The time since the start of the run.
         at: Duration,
-        /// The line.
+        /// The text of the line, without its newline.
         line: &'a str,
     },
-    /// A message, as a node reads or writes it.
+    /// A message was sent or received. This is reported only if [`RunConfig::overhears`] asks for it.
     Message {
         /// True if the message was sent, and false if it was received.
         sent: bool,
@@ -81,7 +82,7 @@ enum RunPhase {
     Finished,
 }
 
-/// A scheduled action of the event loop.
+/// Something that the event loop does when a timer expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum ScheduledAction {
     /// Send the next client request.
@@ -94,7 +95,7 @@ enum ScheduledAction {
     NextPhase,
     /// Restart a random Kafka client.
     RestartClient,
-    /// A lagging client repeats its final read.
+    /// The Kafka client with this index polls again, because its last poll at the end of the run returned nothing.
     RetryFinalRead(usize),
 }
 
@@ -109,16 +110,17 @@ struct NodeState {
     program: Option<RunningProgram>,
     incarnation: u32,
     awaited_setup_reply: Option<AwaitedSetupReply>,
-    /// Its first message, for as long as no newline has followed it.
+    /// The text of the node's first message, if the node has written it without a terminating newline. It is kept to explain why
+    /// setup is stuck.
     unterminated_output: Option<String>,
     stderr: StderrLog,
     /// The number of messages that the node has sent.
     sent_message_count: u64,
-    /// The number of its messages to clients that matched no pending request.
+    /// The number of messages from this node to clients that matched no pending request.
     unexpected_message_count: u64,
     /// When the node last sent a message, in nanoseconds since the start of the run.
     last_sent_at: u64,
-    /// The number of requests to the node that have timed out since it last sent a message.
+    /// The number of requests to this node that have timed out since the node last sent a message.
     timed_out_request_count: u64,
 }
 
@@ -130,7 +132,7 @@ pub(crate) struct UncheckedRunResults {
     pub misbehaviour_findings: Vec<MisbehaviourFinding>,
     pub warnings: Vec<MisbehaviourFinding>,
     pub participant_names: Vec<String>,
-    /// Each node's standard error, as lines with their times.
+    /// The lines that each node wrote to standard error, each with its time in nanoseconds since the start of the run.
     pub stderr_by_node: Vec<Vec<(u64, String)>>,
     /// The run's duration, in nanoseconds.
     pub duration_ns: u64,
@@ -150,22 +152,24 @@ pub(crate) struct EventLoop<'a> {
     network: Network,
     scheduled_actions: BinaryHeap<Reverse<(u64, ScheduledAction)>>,
     phase: RunPhase,
-    /// Since when a request has been overdue because all clients are busy.
+    /// When the next request was due, in nanoseconds since the start of the run, if it is still unsent because all clients are
+    /// busy.
     request_overdue_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
     time_without_idle_client_ns: u64,
-    /// The number of operations started before the time limit.
+    /// The number of operations that clients started while the workload was running, excluding final reads. It is used to compute
+    /// the achieved request rate.
     started_operation_count: u64,
-    /// The active fault.
+    /// The kind of fault that is in effect, or `None` between faults.
     active_fault: Option<crate::FaultKind>,
     injected_faults: Vec<InjectedFault>,
-    /// The nemesis has its own generator, so that the seed alone determines the faults.
+    /// The random number generator for fault injection. It is separate from `rng`, so that the seed alone determines the faults.
     nemesis_rng: SplitMix64,
     rng: SplitMix64,
     /// For the election workload, the reported leader of each term.
     leader_by_term: LeaderByTerm,
     log_checker: KafkaLogChecker,
-    /// The rules that have been reported. Each is reported once.
+    /// The kinds of Kafka log anomaly that already have a finding, so that each kind is reported only once.
     reported_log_anomalies: BTreeSet<LogAnomaly>,
     kafka_generator: KafkaGenerator,
     history: HistoryRecorder,
@@ -173,9 +177,11 @@ pub(crate) struct EventLoop<'a> {
     findings: FindingList,
     /// Warnings about unusual behaviour that does not fail the run.
     warnings: FindingList,
-    /// Traced messages that have not been passed to the caller yet.
+    /// Traced messages that have not been passed to the progress callback yet. Each holds whether it was sent (true) or received
+    /// (false), its time in nanoseconds since the start of the run, and its JSON line.
     traced_messages_awaiting_flush: Vec<(bool, u64, String)>,
-    /// The marker prefix that identifies this run's processes.
+    /// The common prefix of the environment marker that tags every process of this run, so that leftover processes can be found
+    /// and killed.
     process_marker_prefix: String,
     early_end_reason: Option<&'static str>,
     program_events: (SyncSender<ProgramEvent>, Receiver<ProgramEvent>),
@@ -353,13 +359,14 @@ impl<'a> EventLoop<'a> {
         }
     }
 
-    /// Ends the run early.
+    /// Stops the run without going through its remaining phases. `reason` appears in the report after "the run ended early: ".
     fn end_run_early(&mut self, reason: &'static str) {
         self.early_end_reason = Some(reason);
         self.phase = RunPhase::Finished;
     }
 
-    /// Records misbehaviour that fails the run.
+    /// Records misbehaviour that fails the run. `kind` is its category, `sentence` says what `node` did, and `line` is the
+    /// program output to quote.
     fn record_finding(
         &mut self,
         kind: &'static str,
@@ -371,7 +378,8 @@ impl<'a> EventLoop<'a> {
         self.findings.add(finding);
     }
 
-    /// Records a warning, which does not fail the run.
+    /// Records unusual behaviour that does not fail the run. `kind` is its category, `sentence` says what `node` did, and `line`
+    /// is the program output to quote.
     fn record_warning(
         &mut self,
         kind: &'static str,

@@ -63,7 +63,8 @@ impl FinishedRun {
         read_history_from_bytes("history.edn", self.history.as_bytes(), &options).map_err(io::Error::other)
     }
 
-    /// Returns the recorded messages, up to the plan's limit.
+    /// Returns the recorded messages in the order in which they were sent. There are at most
+    /// [`ResourceLimits::messages`](crate::ResourceLimits::messages) of them.
     pub fn messages(&self) -> Vec<NetworkMessage> {
         let shared =
             |names: &[String]| names.iter().map(|name| Arc::from(name.as_str())).collect::<Vec<Arc<str>>>();
@@ -87,7 +88,8 @@ impl FinishedRun {
     }
 }
 
-/// Writes a message as one line of a run file. The body is a string of JSON, so that no program can make the file unreadable.
+/// Writes a message as one JSON line of a run file. The body is embedded as a string instead of as nested JSON, so that no output
+/// of a program can make the file unreadable.
 fn write_message(message: &NetworkMessage, body: Option<&String>, writer: &mut dyn Write) -> io::Result<()> {
     let NetworkMessage { from, to, name, sent, ended, lost } = message;
     let [name, from, to] = [name, from, to].map(|text| Value::from(&**text));

@@ -13,15 +13,15 @@ use crate::rng::SplitMix64;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct InjectedFault {
-    /// `partition` or `kill`.
+    /// The kind of fault: `partition` or `kill`.
     pub kind: &'static str,
-    /// When the fault began.
+    /// When the fault began, in seconds since the start of the run.
     #[serde(rename = "start")]
     pub started_at: f64,
-    /// When the fault healed, or `None` if the run ended first.
+    /// When the fault healed, in seconds since the start of the run, or `None` if the run ended first.
     #[serde(rename = "end")]
     pub healed_at: Option<f64>,
-    /// The affected nodes, in words.
+    /// A description that names the affected nodes, such as `killed n1 n3`.
     pub description: String,
 }
 
@@ -31,7 +31,7 @@ impl InjectedFault {
     }
 }
 
-/// Describes the partition that blocks these (receiver, sender) pairs.
+/// Describes a partition for the report, such as `partition n1 n2 | n3`, given the (receiver, sender) pairs that it blocks.
 pub(crate) fn describe_partition(
     blocked_links: &BTreeSet<(ParticipantIndex, ParticipantIndex)>,
     node_names: &[String],
@@ -66,7 +66,8 @@ fn shuffled_nodes(node_count: u32, rng: &mut SplitMix64) -> Vec<ParticipantIndex
     order
 }
 
-/// Picks one node, less than a third of the nodes, or half of them rounded down. The result is never empty.
+/// Picks random nodes for a fault to affect: a single node, just under a third of the cluster, or half of it rounded down. The
+/// result is sorted and never empty.
 pub(crate) fn pick_fault_targets(node_count: u32, rng: &mut SplitMix64) -> Vec<ParticipantIndex> {
     let count = match rng.random_range(0..3) {
         0 => 1,
@@ -79,7 +80,8 @@ pub(crate) fn pick_fault_targets(node_count: u32, rng: &mut SplitMix64) -> Vec<P
     targets
 }
 
-/// Picks a partition. Returns the blocked (receiver, sender) pairs and the partition's name. A single node has no pairs.
+/// Picks a random network partition. Returns the blocked (receiver, sender) pairs and a name for the partition's shape, such as
+/// `majorities-ring`. In a cluster of one node, nothing is blocked.
 pub(crate) fn pick_partition(
     node_count: u32,
     rng: &mut SplitMix64,

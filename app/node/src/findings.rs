@@ -5,12 +5,13 @@ use serde::Serialize;
 /// One instance of misbehaviour by a program.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct MisbehaviourFinding {
-    /// The category, such as `noise`, `exit`, `hang`, `flood`, `answer` or `unavailable`.
+    /// The category, such as `noise` (invalid output), `exit`, `hang`, `flood`, `answer` (an incorrect response) or
+    /// `unavailable`.
     pub kind: &'static str,
     /// The responsible node, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
-    /// The first occurrence, in seconds since the start of the run.
+    /// When the misbehaviour first occurred, in seconds since the start of the run.
     pub at: f64,
     /// What happened, in a sentence.
     pub sentence: String,
@@ -21,10 +22,10 @@ pub struct MisbehaviourFinding {
     pub times: u64,
 }
 
-/// The maximum number of distinct findings.
+/// The maximum number of distinct findings in a [`FindingList`]. Any further ones are dropped.
 const MAX_FINDINGS: usize = 50;
 
-/// The findings of a run, deduplicated per node.
+/// A list of findings in which repeats with the same kind, node and sentence are merged into one entry with a count.
 #[derive(Default)]
 pub(crate) struct FindingList(pub Vec<MisbehaviourFinding>);
 

@@ -16,9 +16,10 @@ pub struct RequestRecord {
     pub process: u64,
     /// The kind of request, such as `read`.
     pub function: &'static str,
-    /// When it was sent, in nanoseconds since the start of the run.
+    /// When the request was sent, in nanoseconds since the start of the run.
     pub invoked: u64,
-    /// When the response arrived or the request timed out.
+    /// When the response arrived or the request timed out, in nanoseconds since the start of the run. `None` if the run ended
+    /// first.
     pub completed: Option<u64>,
     /// The outcome in Jepsen's terms: `ok`, `fail` or `info`.
     pub outcome: &'static str,
@@ -26,12 +27,13 @@ pub struct RequestRecord {
     pub error: Option<u32>,
 }
 
-/// A client's identity in the history. Its process ID changes after an unknown outcome.
+/// Identifies the client behind a history event. A client gets a new process ID after a request with an unknown outcome, as in
+/// Jepsen.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ClientIdentity<'a> {
     pub process_id: u64,
     pub name: &'a str,
-    /// Whether the request is a final read.
+    /// Whether the request is one of the final reads, which check the state after all faults have healed.
     pub is_final_read: bool,
 }
 
@@ -39,12 +41,14 @@ pub(crate) struct ClientIdentity<'a> {
 pub(crate) struct HistoryRecorder {
     workload: Workload,
     pub edn_text: String,
-    /// The indices of the events that are excluded from checking.
+    /// The `:index` of each event that the checker skips, in ascending order. These are a counter workload's reads before the
+    /// final ones, which may be stale.
     pub event_indices_excluded_from_checking: Vec<u64>,
     pub requests: Vec<RequestRecord>,
     /// The node that received each request, by the `:index` of its invocation.
     pub node_by_event_index: BTreeMap<u64, ParticipantIndex>,
-    /// The nemesis's actions, with their times.
+    /// Each step that injected or healed a fault, as its time in nanoseconds since the start of the run and a description such as
+    /// `kill n1`.
     pub nemesis_actions: Vec<(u64, String)>,
     event_count: u64,
 }
@@ -62,7 +66,8 @@ impl HistoryRecorder {
         }
     }
 
-    /// Records an invocation and returns the request's index.
+    /// Records that `client` sent `request` to `node` at time `at`, in nanoseconds since the start of the run. Returns the
+    /// request's index in `requests`, to be passed to `record_completion`.
     pub(crate) fn record_invocation(
         &mut self,
         at: u64,
@@ -84,7 +89,8 @@ impl HistoryRecorder {
         self.requests.len() - 1
     }
 
-    /// Records a request's response or timeout.
+    /// Records the response or timeout of a request at time `at`, in nanoseconds since the start of the run. `index` is the value
+    /// that `record_invocation` returned for it.
     pub(crate) fn record_completion(
         &mut self,
         at: u64,
@@ -104,7 +110,8 @@ impl HistoryRecorder {
         }
     }
 
-    /// Records an action of the nemesis.
+    /// Records that a fault was injected or healed at time `at`, in nanoseconds since the start of the run. `name` is the Jepsen
+    /// operation, such as `kill`, and `targets` describes the affected nodes.
     pub(crate) fn record_nemesis_action(&mut self, at: u64, name: &str, targets: &str) {
         self.nemesis_actions.push((at, format!("{name} {targets}").trim_end().to_owned()));
         self.begin_edn_event(at, "info", ":nemesis");
@@ -112,7 +119,7 @@ impl HistoryRecorder {
         self.end_edn_event();
     }
 
-    /// Returns a request's `:f` in the history.
+    /// Returns the operation name that the Jepsen history uses for a request in its `:f` field, such as `read`.
     fn jepsen_function_name(&self, request: &WorkloadRequest) -> &'static str {
         match (self.workload, request.function) {
             (Workload::Broadcast, "add") => "broadcast",
@@ -184,8 +191,8 @@ impl HistoryRecorder {
         self.end_edn_event();
     }
 
-    /// Ends an event. The first event of an eventually consistent workload lists the guarantees that it must keep, so
-    /// that `potholes check` does not fail the history for a stale read.
+    /// Closes the EDN map of the event being written. For an eventually consistent workload, the first event also gets a
+    /// `:potholes-asked` list of the guarantees to check, so that `potholes check` does not fail the history for a stale read.
     fn end_edn_event(&mut self) {
         if self.event_count == 1 && self.workload.has_final_reads() {
             let expected = required_guarantees(self.workload);
@@ -197,7 +204,8 @@ impl HistoryRecorder {
         self.edn_text.push_str("}\n");
     }
 
-    /// Returns the text to check and, for each of its lines, the line number in the full history.
+    /// Returns the history's EDN text without the events that are excluded from checking. Also returns, for each remaining line,
+    /// its 1-based line number in the full history.
     pub(crate) fn checkable_text_with_line_numbers(&self) -> (String, Vec<u64>) {
         let mut unchecked_events = self.event_indices_excluded_from_checking.iter().peekable();
         let (mut text, mut lines) = (String::new(), Vec::new());
@@ -211,7 +219,8 @@ impl HistoryRecorder {
     }
 }
 
-/// Writes a JSON value as EDN. If `is_transaction` is true, it is a list of micro-operations that each start with a keyword.
+/// Appends a JSON value to `out` as EDN. If `is_transaction` is true, `value` is a list of micro-operations, and each one's name
+/// becomes a keyword: `["r", 1, null]` is written as `[:r 1 nil]`.
 fn write_edn(value: &Value, is_transaction: bool, out: &mut String) {
     match value {
         Value::Null => out.push_str("nil"),

@@ -76,16 +76,16 @@ pub enum StartError {
 /// # Errors
 /// If the nodes are invalid or the program cannot be started.
 pub fn run_cluster(
-    plan: &RunConfig,
+    config: &RunConfig,
     interrupted: &AtomicBool,
     on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
 ) -> Result<FinishedRun, StartError> {
     let is_valid_name =
         |name: &String| !name.is_empty() && !name.starts_with('c') && !name.contains('-') && name.len() <= 40;
-    let mut names = plan.nodes.clone();
+    let mut names = config.nodes.clone();
     names.sort_unstable();
     names.dedup();
-    if names.len() != plan.nodes.len() || !names.iter().all(is_valid_name) {
+    if names.len() != config.nodes.len() || !names.iter().all(is_valid_name) {
         let rule = "node names must be unique and 1 to 40 characters long. They cannot contain a hyphen or start \
              with “c”, which is reserved for clients";
         return Err(StartError::Nodes(rule.to_owned()));
@@ -96,10 +96,10 @@ pub fn run_cluster(
             names.len()
         )));
     }
-    let found = program::resolve_executable(&plan.program)
-        .ok_or_else(|| StartError::NoProgram(plan.program.clone()))?;
-    let plan = &RunConfig { program: found, ..plan.clone() };
-    let hub = event_loop::EventLoop::new(plan).map_err(|error| {
+    let found = program::resolve_executable(&config.program)
+        .ok_or_else(|| StartError::NoProgram(config.program.clone()))?;
+    let config = &RunConfig { program: found, ..config.clone() };
+    let hub = event_loop::EventLoop::new(config).map_err(|error| {
         let hint = match error.kind() {
             std::io::ErrorKind::PermissionDenied => ". Make the file executable with `chmod +x`",
             _ if error.raw_os_error() == Some(8) => {
@@ -107,10 +107,10 @@ pub fn run_cluster(
             }
             _ => "",
         };
-        StartError::NotStarted { program: plan.program.clone(), error, hint }
+        StartError::NotStarted { program: config.program.clone(), error, hint }
     })?;
     let results = hub.run(interrupted, on_progress);
-    Ok(FinishedRun::new(plan, results, interrupted, on_progress))
+    Ok(FinishedRun::new(config, results, interrupted, on_progress))
 }
 
 crate::deprecated::aliases!(crate);

@@ -10,18 +10,20 @@ const MAX_QUOTED_CHARS: usize = 200;
 /// A message that a program wrote to its standard output.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct StdoutMessage {
-    /// Usually the node itself, but a node that forwards a client's request keeps the client's name.
+    /// The message's `src` field. It is usually the node's own name, but a node that forwards a client's request keeps the
+    /// client's name.
     pub from: String,
     pub to: String,
     pub body: Value,
 }
 
-/// An error in a line of output.
+/// A line on a program's standard output that is not a valid message, and the reason why.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct InvalidOutputLineError {
-    /// The error, phrased to follow the node's name.
+    /// What is wrong, as a phrase that completes a sentence starting with the node's name, such as "wrote a line longer than 100
+    /// bytes".
     pub reason: String,
-    /// The line, or its beginning.
+    /// The invalid line, truncated for display.
     pub line: String,
 }
 
@@ -40,9 +42,9 @@ impl<R: BufRead> BoundedLineReader<R> {
         Self { reader, max_line_bytes, line: Vec::new(), is_skipping_overlong_line: false }
     }
 
-    /// Reads the next line, and returns whether it is complete, or `None` at the end of the input. An overlong line is
-    /// returned truncated as soon as it exceeds the limit, because it may never end. `on_partial_line` receives the line
-    /// so far whenever the reader has to wait for the rest.
+    /// Reads the next line into `self.line`. Returns `Some(true)` for a whole line, `Some(false)` for a truncated one, and `None`
+    /// at the end of the input. An overlong line is truncated as soon as it exceeds the limit, because it may never end.
+    /// `on_partial_line` receives the line so far whenever the reader has to wait for the rest.
     pub(crate) fn read_bounded_line(
         &mut self,
         mut on_partial_line: impl FnMut(&[u8]),
@@ -85,7 +87,7 @@ impl<R: BufRead> BoundedLineReader<R> {
     }
 }
 
-/// Truncates a line for display.
+/// Converts a line to text for display. Beyond [`MAX_QUOTED_CHARS`] characters, it is cut off and ends in an ellipsis.
 pub(crate) fn truncate_for_display(line: &[u8]) -> String {
     let text = String::from_utf8_lossy(&line[..line.len().min(MAX_QUOTED_CHARS * 4)]);
     let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();

@@ -12,21 +12,21 @@ use crate::network::{Message, ParticipantIndex};
 pub(crate) struct MessageRecord {
     pub from: ParticipantIndex,
     pub to: ParticipantIndex,
-    /// Its type, as an index into [`MessageLog::type_names`].
+    /// The message's type, as an index into [`MessageLog::type_names`].
     pub type_index: u32,
     pub sent_at: u64,
     pub delivered_or_dropped_at: u64,
     pub outcome: MessageOutcome,
 }
 
-/// The outcome of a message.
+/// Whether a logged message is still in flight, has arrived, or was dropped and why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageOutcome {
     InFlight,
     Arrived,
     Lost,
     Partitioned,
-    /// Its receiver was down.
+    /// The message was dropped because the receiving node was not running.
     ReceiverDown,
 }
 
@@ -41,7 +41,7 @@ pub struct MessageCounts {
     pub per_operation: f64,
 }
 
-/// Message counts by type of endpoint.
+/// The message counts of a run: in total, and split into client traffic and server traffic.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct NetworkStats {
     /// All messages.
@@ -52,10 +52,11 @@ pub struct NetworkStats {
     pub servers: MessageCounts,
 }
 
-/// The message counts and the records of the first messages of a run.
+/// Counts every message of a run, and keeps an individual record of each one until `max_records` is reached.
 pub(crate) struct MessageLog {
     pub records: Vec<MessageRecord>,
-    /// The bodies of the first records, as JSON.
+    /// The JSON body of each message in `records`, at the same index. Later messages have no entry once the bodies reach their
+    /// total size limit.
     pub bodies: Vec<String>,
     body_bytes: usize,
     pub type_names: Vec<String>,
@@ -64,9 +65,11 @@ pub(crate) struct MessageLog {
     pub traffic_counts: NetworkStats,
 }
 
-/// The maximum number of distinct message types, because a program could invent one per message. Others share a generic name.
+/// The maximum number of distinct message type names to store, because a program could invent one per message. Any further types
+/// are logged as `message`.
 const MAX_MESSAGE_TYPES: usize = 1_000;
-/// The total size of the recorded bodies, in bytes, after which messages are recorded without them.
+/// The limit on the total size of the recorded message bodies, in bytes. Once it is reached, messages are recorded without their
+/// bodies.
 const MAX_LOGGED_MESSAGE_BODY_BYTES: usize = 64 << 20;
 
 impl MessageLog {
@@ -92,7 +95,8 @@ impl MessageLog {
         });
     }
 
-    /// Records the body of the message that is about to be sent.
+    /// Stores the body of the message that is about to be sent, unless the log has reached its limit on messages or on total body
+    /// size.
     pub(crate) fn record_outgoing_message_body(&mut self, body: &Value) {
         if self.bodies.len() < self.max_records && self.body_bytes < MAX_LOGGED_MESSAGE_BODY_BYTES {
             let text = body.to_string();
@@ -101,7 +105,7 @@ impl MessageLog {
         }
     }
 
-    /// Says what the log had to leave out, if anything.
+    /// Returns a warning that says how many messages and bodies were recorded, or `None` if the log's limits left nothing out.
     pub(crate) fn describe_unlogged_messages(&self) -> Option<String> {
         let (sent, records, bodies) = (self.traffic_counts.all.sent, self.records.len(), self.bodies.len());
         ((bodies as u64) < sent).then(|| {
@@ -111,7 +115,8 @@ impl MessageLog {
         })
     }
 
-    /// Records that a message was sent. IDs must be consecutive.
+    /// Counts a sent message and, if the log still has room, adds a record for it. Message IDs must be consecutive from 0,
+    /// because they index the records.
     pub(crate) fn record_send(
         &mut self,
         sent_at: u64,
@@ -148,7 +153,8 @@ impl MessageLog {
         kind
     }
 
-    /// Records a message's outcome.
+    /// Records that `message` was delivered or dropped at time `at`, in nanoseconds since the start of the run. `involves_client`
+    /// says whether to count it as client traffic or as server traffic.
     pub(crate) fn record_outcome(
         &mut self,
         at: u64,
@@ -165,7 +171,7 @@ impl MessageLog {
         }
     }
 
-    /// Returns the counts, with per-request rates for this number of requests.
+    /// Returns the message counts, with each `per_operation` set to the number of messages sent divided by `request_count`.
     pub(crate) fn traffic_stats(&self, request_count: u64) -> NetworkStats {
         let mut net = self.traffic_counts;
         for counts in [&mut net.all, &mut net.clients, &mut net.servers] {

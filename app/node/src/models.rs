@@ -25,8 +25,9 @@ pub struct ModelVerdict {
     pub reason: String,
 }
 
-/// Returns the guarantee that stands for a model in [`RunConfig::levels`](crate::RunConfig::levels), if there is one. A
-/// transaction counts as a single operation on the whole database, so linearizability means strict serializability.
+/// Returns the guarantee to put in [`RunConfig::levels`](crate::RunConfig::levels) in order to check `model`, or `None` if no
+/// guarantee corresponds to it. A transaction counts as a single operation on the whole database, so linearizability maps to
+/// strict serializability.
 pub fn guarantee_for_model(model: Model) -> Option<Guarantee> {
     match model {
         Model::Linearizable => Some(Guarantee::StrictSerializable),
@@ -36,8 +37,9 @@ pub fn guarantee_for_model(model: Model) -> Option<Guarantee> {
 }
 
 impl FinishedRun {
-    /// Checks a transactional history against those of `models` that [`guarantee_for_model`] does not cover. A violation
-    /// becomes a finding in the report, and an undecided model makes the run inconclusive.
+    /// Checks a transactional history against each of `models` that has no equivalent guarantee (see [`guarantee_for_model`]),
+    /// and appends the results to `model_verdicts`. A violation becomes a finding in the report, and an undecided model makes the
+    /// run inconclusive.
     pub fn check_remaining_isolation_models(&mut self, models: &[Model], interrupted: &AtomicBool) {
         let models: Vec<Model> =
             models.iter().copied().filter(|model| guarantee_for_model(*model).is_none()).collect();

@@ -13,13 +13,13 @@ use serde_json::Value;
 use crate::config::{LatencyDistribution, LatencyDistributionKind};
 use crate::rng::SplitMix64;
 
-/// A sender or receiver, as an index into the list of names.
+/// Identifies a node, service or client by its index in the run's `participant_names`.
 pub(crate) type ParticipantIndex = u32;
 
 /// A message in flight.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Message {
-    /// Its sequence number in the run.
+    /// The message's sequence number in the run, starting at 0.
     pub id: u64,
     pub from: ParticipantIndex,
     pub to: ParticipantIndex,
@@ -36,14 +36,14 @@ pub(crate) enum DeliveryOutcome {
     Lost,
 }
 
-/// The messages in flight and the active partition.
+/// The simulated network, which delays messages, loses them at random and drops those that cross a partition.
 pub(crate) struct Network {
     latency: LatencyDistribution,
     loss_probability: f64,
     rng: SplitMix64,
     in_flight: BinaryHeap<Reverse<InFlightMessage>>,
     sent_message_count: u64,
-    /// The blocked (receiver, sender) pairs.
+    /// The (receiver, sender) pairs between which the active partition drops messages.
     blocked_links: BTreeSet<(ParticipantIndex, ParticipantIndex)>,
 }
 
@@ -92,7 +92,8 @@ impl Network {
         }
     }
 
-    /// Sends a message and returns its ID. `involves_client` marks a message from or to a client, which is never delayed or lost.
+    /// Puts a message in flight at time `now`, in nanoseconds since the start of the run, and returns its ID. `involves_client`
+    /// marks a message from or to a client, which is never delayed or lost.
     pub(crate) fn send(
         &mut self,
         now: u64,
@@ -128,7 +129,8 @@ impl Network {
         }
     }
 
-    /// Removes and returns the next message that is due by `now`, with its fate.
+    /// Removes the earliest message that is due by `now`, and returns it together with whether it arrives, is lost or is blocked
+    /// by a partition.
     pub(crate) fn pop_due(&mut self, now: u64) -> Option<(Message, DeliveryOutcome)> {
         let Reverse(first) = self.in_flight.peek()?;
         if first.arrives_at > now {
@@ -148,7 +150,8 @@ impl Network {
         self.sent_message_count
     }
 
-    /// When the next message arrives.
+    /// Returns when the next message in flight is due, in nanoseconds since the start of the run, or `None` if no message is in
+    /// flight.
     pub(crate) fn next_arrival_time(&self) -> Option<u64> {
         self.in_flight.peek().map(|Reverse(first)| first.arrives_at)
     }

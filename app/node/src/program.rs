@@ -22,13 +22,14 @@ pub(crate) struct ProgramEvent {
 }
 
 pub(crate) enum ProgramOutput {
-    /// A line on standard output.
+    /// A line on standard output, parsed as a message, or the reason why it is not a valid message.
     StdoutLine(Result<StdoutMessage, InvalidOutputLineError>),
-    /// The first message on standard output, which no newline has followed so far.
+    /// The program's first output is a valid message, but no newline has followed it yet. Holds the message's text, truncated for
+    /// display.
     UnterminatedMessage(String),
     /// A line on standard error.
     StderrLine(String),
-    /// Its standard output ended.
+    /// The program's standard output was closed.
     StdoutClosed,
 }
 
@@ -38,9 +39,10 @@ pub(crate) struct SpawnOptions<'a> {
     pub incarnation: u32,
     pub program: &'a Path,
     pub arguments: &'a [OsString],
-    /// The maximum length of a line, in bytes.
+    /// The maximum length of a line of the program's output, in bytes.
     pub max_line_bytes: usize,
-    /// The marker that identifies its descendants; see [`daemons`].
+    /// The value of the environment variable that tags this process and its descendants, so that they can all be found and
+    /// killed. See [`daemons`].
     pub process_marker: &'a str,
 }
 
@@ -48,9 +50,10 @@ pub(crate) struct SpawnOptions<'a> {
 pub(crate) struct RunningProgram {
     child: Child,
     stdin_queue: Sender<Vec<u8>>,
-    /// The number of lines queued for its standard input.
+    /// The number of lines waiting to be written to the program's standard input.
     queued_stdin_line_count: Arc<AtomicU64>,
-    /// The messages held back until its first output, and `None` after that.
+    /// The input lines held back until the program writes its first message, which shows that it has handled `init`. `None` once
+    /// they have been released.
     messages_held_until_first_output: Option<Vec<Vec<u8>>>,
 }
 
@@ -92,10 +95,11 @@ impl RunningProgram {
         })
     }
 
-    /// Queues a message for the program, and returns the queue's length.
+    /// Queues a line for the program's standard input, or holds it back if the program has not written a message yet. Returns the
+    /// number of lines queued or held.
     ///
-    /// Messages are held back until the program's first output. Otherwise a program that starts slowly would receive them
-    /// together with `init`, and one that handles each line in its own thread could handle them before it knows its ID.
+    /// Without this delay, a program that starts slowly would receive other messages together with `init`, and one that handles
+    /// each line in its own thread could handle them before it knows its ID.
     pub(crate) fn enqueue_line_once_program_ready(&mut self, line: Vec<u8>) -> u64 {
         match &mut self.messages_held_until_first_output {
             Some(early) => {
@@ -106,14 +110,16 @@ impl RunningProgram {
         }
     }
 
-    /// Releases the held messages, because the program's first output shows that it has handled `init`.
+    /// Queues the lines that were held back until the program had handled `init`, and stops holding back new ones. It is called
+    /// when the program writes a message.
     pub(crate) fn release_messages_held_for_init(&mut self) {
         for line in self.messages_held_until_first_output.take().into_iter().flatten() {
             self.enqueue_stdin_line(line);
         }
     }
 
-    /// Queues a line without holding it back, and returns the queue's length.
+    /// Queues a line for the program's standard input, even if the program has not handled `init` yet. Returns the number of
+    /// queued lines, or 0 if the program no longer accepts input.
     pub(crate) fn enqueue_stdin_line(&self, line: Vec<u8>) -> u64 {
         let queued_count = self.queued_stdin_line_count.fetch_add(1, Ordering::Relaxed) + 1;
         // A failed write means that the program has exited, which polling detects.
@@ -125,7 +131,8 @@ impl RunningProgram {
         self.stdin_queue = mpsc::channel().0;
     }
 
-    /// Whether the program has written nothing and can do nothing until it gets more input. False if that is unknown.
+    /// Whether the program has not written a message yet and is blocked reading standard input, so that it can do nothing until
+    /// it gets more. Returns false if that cannot be determined.
     pub(crate) fn is_awaiting_input_without_output(&self) -> bool {
         self.messages_held_until_first_output.is_some() && is_blocked_on_stdin(self.child.id())
     }
@@ -152,7 +159,7 @@ impl Drop for RunningProgram {
 /// The maximum length of a line of standard error, in bytes.
 const MAX_STDERR_LINE_BYTES: usize = 10_000;
 
-/// The size of the buffer for each of a program's outputs, in bytes.
+/// The size of each buffer for reading a program's standard output and standard error, in bytes.
 const READ_BUFFER_BYTES: usize = 64 << 10;
 
 /// Parses each line of standard output and passes it to `send`, until `send` returns false.
@@ -204,7 +211,8 @@ fn is_blocked_on_stdin(_pid: u32) -> bool {
     false
 }
 
-/// Writes queued lines to standard input, flushing whenever the queue is empty.
+/// Writes the lines from `lines` to a program's standard input, and flushes whenever the queue is empty. Decrements
+/// `queued_count` for each line written.
 fn write_lines(stdin: ChildStdin, lines: &Receiver<Vec<u8>>, queued_count: &AtomicU64) {
     let mut stdin = BufWriter::new(stdin);
     while let Ok(first) = lines.recv() {

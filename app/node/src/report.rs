@@ -20,9 +20,11 @@ use crate::network::ParticipantIndex;
 use crate::statistics::{self, RequestStats, SetElementStats};
 use crate::verdict::{self, HistoryCheckResult};
 
-/// A correct program may reject this many requests of one kind in a row, such as compare-and-sets with stale values.
+/// A correct program may reject several requests of one kind in a row, such as compare-and-sets with stale values. If none
+/// succeeded but fewer than this many were sent, the finding adds that chance may be the cause.
 const MAX_CONSECUTIVE_BENIGN_REJECTIONS: u64 = 20;
-/// How the finding about a missed `--availability` target ends.
+/// The last words of the finding that reports a missed `--availability` target. The `results.edn` writer recognises that finding
+/// by this suffix.
 pub(crate) const MISSED_AVAILABILITY_MESSAGE_SUFFIX: &str = "% were required";
 
 /// The overall verdict of a run.
@@ -47,7 +49,7 @@ pub struct OutcomeCounts {
     pub unknown: u64,
 }
 
-/// The results of a run.
+/// The summary of a cluster run: the verdict on each guarantee, any misbehaviour of the programs, and statistics.
 #[derive(Clone, Debug, Serialize)]
 pub struct ClusterRunReport {
     /// The version of the report's JSON schema.
@@ -73,7 +75,8 @@ pub struct ClusterRunReport {
     pub notes: Vec<MisbehaviourFinding>,
     /// The message counts.
     pub messages: NetworkStats,
-    /// For set workloads, statistics on the elements.
+    /// How many of the added elements became visible or were lost. `None` unless the workload is checked as a set, as broadcast
+    /// is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub elements: Option<SetElementStats>,
     /// Reasons for an undecided verdict besides those in `claims`, such as a run that ended early.
@@ -95,9 +98,9 @@ impl ClusterRunReport {
     }
 }
 
-/// A finished run.
+/// Everything that a cluster run produced: its report, history, faults, messages and the nodes' standard error.
 pub struct FinishedRun {
-    /// The results.
+    /// The verdicts, findings and statistics of the run.
     pub report: ClusterRunReport,
     /// The history, as Jepsen's EDN.
     pub history: String,
@@ -105,13 +108,15 @@ pub struct FinishedRun {
     pub said: Vec<(String, Vec<(Duration, String)>)>,
     /// All client requests.
     pub asked: Vec<RequestRecord>,
-    /// The nemesis's actions, with times in nanoseconds since the start of the run.
+    /// Each step that injected or healed a fault, as its time in nanoseconds since the start of the run and a description such as
+    /// `kill n1`.
     pub marks: Vec<(u64, String)>,
     /// The seed that determined the faults.
     pub seed: u64,
     /// The injected faults, in order.
     pub faults: Vec<InjectedFault>,
-    /// The results of [`FinishedRun::check_remaining_isolation_models`].
+    /// The verdicts on consistency models that have no guarantee of their own, such as cursor stability. Empty until
+    /// [`FinishedRun::check_remaining_isolation_models`] is called.
     pub model_verdicts: Vec<ModelVerdict>,
     node_by_event_index: BTreeMap<u64, ParticipantIndex>,
     pub(crate) participant_names: Vec<String>,
@@ -120,7 +125,7 @@ pub struct FinishedRun {
 
 impl FinishedRun {
     pub(crate) fn new(
-        plan: &RunConfig,
+        config: &RunConfig,
         results: UncheckedRunResults,
         interrupted: &AtomicBool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
@@ -138,7 +143,7 @@ impl FinishedRun {
         } = results;
         on_progress(RunProgressEvent::Phase("checking the history", Duration::from_nanos(duration_ns)));
         let HistoryCheckResult { guarantee_results, undecided_reason, parsed_history } =
-            verdict::check_history(plan, &history, interrupted);
+            verdict::check_history(config, &history, interrupted);
         let functions = statistics::stats_by_operation_type(&history.requests);
         let mut operations = OutcomeCounts::default();
         for function in statistics::merge_commit_stats_into_polls(&functions).values() {
@@ -149,12 +154,12 @@ impl FinishedRun {
         let asked = operations.ok + operations.failed + operations.unknown;
         let availability = operations.ok as f64 / asked.max(1) as f64;
         if early_end_reason.is_none() {
-            misbehaviour_findings.extend(availability_findings(plan, &functions, availability, duration_ns));
+            misbehaviour_findings.extend(availability_findings(config, &functions, availability, duration_ns));
         }
         let report = ClusterRunReport {
             schema: 1,
-            workload: plan.workload,
-            nodes: plan.nodes.len() as u64,
+            workload: config.workload,
+            nodes: config.nodes.len() as u64,
             seconds: duration_ns as f64 / 1e9,
             operations,
             functions,
@@ -165,7 +170,7 @@ impl FinishedRun {
             messages: message_log.traffic_stats(asked),
             elements: parsed_history
                 .as_ref()
-                .filter(|_| plan.workload.model_name() == "set")
+                .filter(|_| config.workload.model_name() == "set")
                 .and_then(statistics::set_element_stats),
             open: early_end_reason
                 .map(|why| format!("the run ended early: {why}"))
@@ -182,7 +187,7 @@ impl FinishedRun {
             said: stderr_by_node,
             asked: history.requests,
             marks: history.nemesis_actions,
-            seed: plan.seed,
+            seed: config.seed,
             faults,
             model_verdicts: Vec::new(),
             node_by_event_index: history.node_by_event_index,
@@ -191,13 +196,15 @@ impl FinishedRun {
         }
     }
 
-    /// Returns the node that received an operation of a proof.
+    /// Returns the name of the node that received `operation`, which is part of a counterexample to a guarantee. Returns `None`
+    /// if the node is not known.
     pub fn node_of(&self, operation: &CounterexampleOperation) -> Option<&str> {
         let node = self.node_by_event_index.get(&u64::try_from(operation.index?).ok()?)?;
         Some(&self.participant_names[*node as usize])
     }
 
-    /// Returns the first fault that was active during an operation of a proof.
+    /// Returns the first injected fault that overlapped in time with `operation`, which is part of a counterexample to a
+    /// guarantee.
     pub fn first_fault_active_during(&self, operation: &CounterexampleOperation) -> Option<&InjectedFault> {
         let invoked = operation.invoked?;
         let (from, to) = (invoked as f64 / 1e9, operation.answered.unwrap_or(invoked) as f64 / 1e9);
@@ -206,7 +213,8 @@ impl FinishedRun {
             .find(|fault| fault.started_at <= to && fault.healed_at.is_none_or(|end| from <= end))
     }
 
-    /// Returns the report as JSON, with the seed, the faults, and the node and fault of each operation in a proof.
+    /// Returns the report as JSON, with the seed and the injected faults added. Each operation in a counterexample also gets the
+    /// node that received it and the fault that was active at the time.
     pub fn to_json(&self) -> Value {
         let mut document = json!(self.report);
         document["seed"] = self.seed.into();
@@ -225,9 +233,10 @@ impl FinishedRun {
     }
 }
 
-/// Returns findings for kinds of request that never succeeded, failed echoes, and availability below the target.
+/// Returns a finding for each availability problem: a kind of request that never succeeded, any unsuccessful request in the echo
+/// workload, or a success fraction (`availability`) below the configured target.
 fn availability_findings(
-    plan: &RunConfig,
+    config: &RunConfig,
     functions: &BTreeMap<&str, RequestStats>,
     availability: f64,
     duration_ns: u64,
@@ -243,11 +252,11 @@ fn availability_findings(
                 ""
             };
             sentences.push(format!("no {name} request succeeded ({} sent){advice}", failed + unknown));
-        } else if plan.workload == Workload::Echo && failed + unknown > 0 {
+        } else if config.workload == Workload::Echo && failed + unknown > 0 {
             sentences.push(format!("{} of the {name} requests did not succeed", failed + unknown));
         }
     }
-    if let Some(required) = plan.availability.filter(|required| availability < required.0) {
+    if let Some(required) = config.availability.filter(|required| availability < required.0) {
         let (is, due) = (availability * 100.0, required.0 * 100.0);
         sentences.push(format!(
             "only {is:.1} % of the requests succeeded, but {due:.1} {MISSED_AVAILABILITY_MESSAGE_SUFFIX}"

@@ -9,7 +9,7 @@ use crate::report::{ClusterRunReport, MISSED_AVAILABILITY_MESSAGE_SUFFIX, Overal
 use crate::statistics::{LatencyQuantiles, RequestStats, merge_commit_stats_into_polls};
 
 impl ClusterRunReport {
-    /// Returns the contents of `results.edn`.
+    /// Formats the report like Maelstrom's `results.edn` file.
     pub fn to_results_edn(&self) -> String {
         let mut text = format!("{{:stats {},\n", self.format_stats());
         let is_available = !self
@@ -65,7 +65,8 @@ impl ClusterRunReport {
         )
     }
 
-    /// The entries of `:workload`: whether the responses were correct, each violation, and the statistics of a set.
+    /// Returns the key-value entries of the `:workload` map in `results.edn`: whether the responses were correct, any violations,
+    /// and the element statistics of a set workload.
     fn workload_section_edn_entries(&self) -> Vec<String> {
         let mut responses_only = self.clone();
         responses_only.findings.retain(|finding| matches!(finding.kind, "answer" | "model"));

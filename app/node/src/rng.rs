@@ -4,7 +4,7 @@ use std::convert::Infallible;
 
 use rand::TryRng;
 
-/// Steele, Lea and Flood's SplitMix64.
+/// The SplitMix64 pseudorandom number generator by Steele, Lea and Flood. The field is its state, which starts as the seed.
 #[derive(Clone, Debug)]
 pub(crate) struct SplitMix64(pub u64);
 

@@ -71,8 +71,9 @@ pub(crate) fn stats_by_operation_type(requests: &[RequestRecord]) -> BTreeMap<&'
     functions.into_iter().map(done).collect()
 }
 
-/// Counts operations as Maelstrom does: a Kafka commit is part of the poll before it, whose outcome is unknown if the commit
-/// does not succeed.
+/// Returns a copy of the per-request statistics in which each Kafka poll and the commit after it count as one operation, as in
+/// Maelstrom. The `commit_offsets` entry is removed, and each commit that did not succeed turns a successful poll into one with
+/// an unknown outcome.
 pub(crate) fn merge_commit_stats_into_polls(
     functions: &BTreeMap<&'static str, RequestStats>,
 ) -> BTreeMap<&'static str, RequestStats> {
@@ -90,19 +91,23 @@ pub(crate) fn merge_commit_stats_into_polls(
 pub struct SetElementStats {
     /// The number of elements that clients tried to add.
     pub attempted: u64,
-    /// The number of elements that all reads include from some point on.
+    /// The number of elements that became permanently visible: from some point on, every read includes them.
     pub stable: u64,
-    /// The number of stable elements missing from a read that began after they were acknowledged or seen.
+    /// The number of elements that became permanently visible, but only after a stale read: one that omitted the element although
+    /// it began after the element was acknowledged or first seen.
     pub stale: u64,
     /// The number of elements that were acknowledged or seen, but are missing from the final reads.
     pub lost: u64,
-    /// The number of elements for which no read began after they were acknowledged or seen.
+    /// The number of elements that are neither stable nor lost, usually because no read began after they were acknowledged or
+    /// first seen.
     pub never_read: u64,
-    /// The time from an element being acknowledged or seen until all reads include it.
+    /// Quantiles, in milliseconds, of the time from when an element was acknowledged or first seen until the last read that
+    /// omitted it began. `None` if no element became permanently visible.
     pub stable_latency_ms: Option<LatencyQuantiles>,
 }
 
-/// When an element became known, and when reads last included and omitted it, in nanoseconds plus 1. 0 means never.
+/// The times that determine whether one element of a set is stable, stale or lost: when it was first acknowledged or seen, and
+/// when the last reads that included and omitted it began. Each is stored as nanoseconds plus 1, so that 0 can mean never.
 #[derive(Clone, Copy, Default)]
 struct SetElementVisibilityTimes {
     first_known_at: u64,

@@ -11,9 +11,9 @@ use workload::Workload;
 use crate::config::RunConfig;
 use crate::history_recorder::HistoryRecorder;
 
-/// The time limit for checking.
+/// How long the consistency checker may run on a history. Guarantees that it has not settled by then are left undecided.
 const CHECK_TIME_LIMIT: Duration = Duration::from_secs(30);
-/// The number of checker steps between checks of the time limit.
+/// The number of steps that the consistency checker runs before the time limit and the interrupt flag are tested again.
 const CHECKER_STEPS_PER_SLICE: u64 = 5_000;
 
 /// The result of checking a history.
@@ -25,7 +25,8 @@ pub(crate) struct HistoryCheckResult {
     pub parsed_history: Option<ImportedHistory>,
 }
 
-/// The guarantees that the complete history of a workload must keep, including the reads that a run does not judge.
+/// Returns the guarantees that a workload's full history must satisfy. Counters need only converge, because their full history
+/// includes reads that may be stale, which the run's own check leaves out.
 pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
     if workload.checks_only_final_reads() {
         return vec![Guarantee::Convergent];
@@ -34,11 +35,11 @@ pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
 }
 
 pub(crate) fn check_history(
-    plan: &RunConfig,
+    config: &RunConfig,
     record: &HistoryRecorder,
     interrupted: &AtomicBool,
 ) -> HistoryCheckResult {
-    let workload = plan.workload;
+    let workload = config.workload;
     let Ok(model) = workload.model_name().parse() else { return HistoryCheckResult::default() };
     let (text, lines) = record.checkable_text_with_line_numbers();
     let options =
@@ -53,7 +54,7 @@ pub(crate) fn check_history(
         Err(error) => return open(error.to_string()),
     };
     let guarantees = if model.is_transactional() {
-        plan.levels.clone()
+        config.levels.clone()
     } else {
         let mut guarantees = required_guarantees(workload);
         if workload.checks_only_final_reads() {

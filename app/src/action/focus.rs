@@ -2,10 +2,10 @@
 
 use sim::{ActorId, Time};
 
-/// The part of the run that the timeline should show unless the user chooses another.
+/// The time range and the actors that the timeline fits into view, unless the user has chosen what to show.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct TimelineAutoFitTarget {
-    /// From the first key event to the last. With `None`, the timeline keeps the range that it has.
+    /// The start and end of the time range to show. With `None`, the timeline keeps its current range.
     pub range: Option<(Time, Time)>,
     /// The actors whose lanes should be in view, most important first.
     pub actors: Vec<ActorId>,

@@ -12,16 +12,17 @@ pub enum WindowLayoutMode {
     Presentation,
 }
 
-/// A page that covers or replaces the workbench.
+/// A page of the app, such as the glossary, that covers or replaces the main view of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AppPage {
-    /// The home page, which leads back to the open run and on to everything else. Lessons, labs and failures are its sections.
+    /// The home page, which has sections for lessons, labs and well-known failures, and links to the open run and to the other
+    /// pages.
     Home,
     /// The list of labs.
     Labs,
     /// The list of lessons.
     Lessons,
-    /// The field guide: the violations that the learner has caused, each with a link.
+    /// The page that lists the violations that the learner has caused, each with a link. The UI calls it the field guide.
     ViolationsCausedByLearner,
     /// Preferences and keyboard shortcuts.
     Settings,
@@ -58,9 +59,9 @@ pub enum SidePanelTab {
     Verdict,
     /// The list of the run's commands.
     Commands,
-    /// Settings, potholes, the seed and the chaos level.
+    /// The panel for the lab's settings, its potholes (deliberate bugs), the seed and the level of random fault injection.
     Settings,
-    /// Sends requests as one of the clients.
+    /// The panel in which the user sends requests as one of the clients.
     #[serde(rename = "Client")]
     ClientRequests,
     /// The search for a run that violates a guarantee.
@@ -72,17 +73,17 @@ pub enum SidePanelTab {
     /// The side-by-side comparison with another run.
     #[serde(rename = "Beside")]
     Comparison,
-    /// The cluster, in layouts that have no separate space for it.
+    /// The diagram of the cluster, in layouts that have no separate space for it.
     Cluster,
 }
 
-/// The ID of the tab with charts over the run's time, which every lab has.
+/// The ID of the tab that charts measurements over simulated time. Every lab has this tab.
 pub const CHARTS_TAB_ID: &str = "Figures";
 
-/// The ID and title of the tab with the lab's picture.
+/// The ID and title of the tab that shows the lab's diagrams of its current state.
 pub const OVERVIEW_TAB_ID: &str = "Overview";
 
-/// The ID and title of the tab with the lab's rule card.
+/// The ID and title of the tab that lists the rules of the lab's protocol.
 pub const RULES_TAB_ID: &str = "Rules";
 
 crate::deprecated::aliases!(action::layout);

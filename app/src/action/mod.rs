@@ -21,18 +21,18 @@ pub use panel_actions::{
 };
 pub use selection::Selection;
 
-/// A change that the UI requests from the state.
+/// A change to the app's state that a UI component requests. Components return actions instead of changing the state themselves.
 #[derive(Clone, Debug, PartialEq)]
 pub enum UiAction {
     /// Replaces the selection.
     Select(Selection),
     /// Adds an actor to the selection, or removes it if it is already selected.
     Toggle(ActorId),
-    /// Runs a command at the current moment.
+    /// Applies a simulator command, such as a crash or a partition, at the current moment of the run.
     Do(Command),
-    /// Runs a command that heals a fault or turns off a pothole.
+    /// Applies a simulator command that heals a fault or turns off a pothole (a deliberate bug in the lab's protocol).
     Mend(Command),
-    /// Previews the effect of the command under the pointer. `None` ends the preview.
+    /// Describes what the simulator command under the mouse pointer would do, without applying it. `None` ends the preview.
     Preview(Option<Command>),
     /// Seeks to this moment.
     Seek(RunPosition),
@@ -40,9 +40,9 @@ pub enum UiAction {
     ShowEvent(EventId),
     /// Shows the causes of an event in the inspector.
     OpenWhy(EventId),
-    /// Runs until this condition, written in the lessons' condition language, holds.
+    /// Runs the simulation until this condition holds. It uses the same syntax as the conditions in lessons.
     RunUntil(String),
-    /// Runs a window command, as if its shortcut had been pressed.
+    /// Runs a UI command (as opposed to a simulator command), as if its keyboard shortcut had been pressed.
     Window(command::Command),
     /// Opens a page. `None` closes the open page.
     Open(Option<AppPage>),
@@ -54,7 +54,7 @@ pub enum UiAction {
     TogglePlot(String),
     /// Starts a new run of the lab with this ID.
     OpenLab(&'static str),
-    /// Opens a link or the text of a run.
+    /// Opens a run, given either a link to it or the contents of a run file.
     OpenText(String),
     /// Edits the run's definition or its branches.
     Edit(RunEdit),
@@ -62,17 +62,17 @@ pub enum UiAction {
     Lesson(LessonAction),
     /// Controls the figures page.
     Figures(FiguresAction),
-    /// Opens and plays the gallery failure with this title.
+    /// Opens and plays the example with this title from the gallery of well-known failures.
     PlayFailure(&'static str),
     /// Switches the window's layout.
     Stage(WindowLayoutMode),
-    /// Starts the assignment that these link parameters describe (`&task=…&goal=…`). `None` leaves the open assignment.
+    /// Starts the assignment that these link parameters describe (`&task=…&goal=…`). `None` closes the open assignment.
     Assign(Option<String>),
     /// Controls the side-by-side comparison.
     Beside(ComparisonAction),
     /// Controls the summary of a shared run.
     Tale(RunSummaryAction),
-    /// Moves through the lecture that a link opened.
+    /// Moves to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
     Lecture(LectureAction),
     /// Controls the map of consistency models.
     Models(ConsistencyMapAction),
@@ -82,7 +82,8 @@ pub enum UiAction {
     Search(ViolationSearchAction),
     /// Sets the playback speed as a factor of the normal speed: 0.25 is a quarter.
     Pace(f32),
-    /// Controls the search for the point of no return, and the comparison of branches.
+    /// Compares branches, or controls the search for the point of no return: the step after which a violation became almost
+    /// inevitable.
     Futures(AlternativeRunsAction),
     /// Exports part of the run to a file.
     Export(ExportRequest),
@@ -94,7 +95,7 @@ pub enum UiAction {
     Save(String, Vec<u8>),
     /// Submits the assignment to the teacher's server, under this student name.
     HandIn(String),
-    /// Opens, saves or deletes the backup of unusable saved state.
+    /// Opens, saves or deletes the backup that is kept when saved state crashes the app or cannot be read.
     Aside(RecoveryBackupAction),
     /// Shows this message as a toast.
     Say(String),

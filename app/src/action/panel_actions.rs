@@ -31,23 +31,25 @@ pub enum RunEdit {
     NameBranch(usize, String),
 }
 
-/// A press of the presenter's remote.
+/// A move to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LectureAction {
-    /// Plays to the next stop.
+    /// Plays until the next stop (a time at which the lecture pauses to show a caption). During playback, it jumps straight
+    /// there.
     PlayToNextCaption,
-    /// Returns to the previous stop.
+    /// Seeks back to the previous stop (a time at which the lecture pauses to show a caption), or to the start if there is none.
     GoToPreviousPausePoint,
 }
 
-/// An action of the lesson panel.
+/// A user action in the lesson panel.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LessonAction {
     /// Starts the lesson with this name.
     Begin(String),
-    /// Selects a choice by its index, without submitting it. The index after the last choice means "I am not sure".
+    /// Selects an answer to the lesson's multiple-choice question by its index, without submitting it. An index one past the last
+    /// answer means "I am not sure".
     Choose(usize),
-    /// Submits the selected choice.
+    /// Submits the selected answer to the lesson's multiple-choice question.
     SubmitAnswer,
     /// Continues to the next step, or skips the current step if its goal has not been met.
     NextStep,
@@ -61,28 +63,28 @@ pub enum LessonAction {
     CloseLesson,
 }
 
-/// An action of the figures page.
+/// A user action on the figures page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum FiguresAction {
     /// Shows another figure.
     Show(FigureChoice),
     /// Replaces the contents of the custom figure's form.
     Fill(CustomFigureForm),
-    /// Computes the selected figure. For a published figure, the value is the number of runs to use.
+    /// Computes the selected figure. For a reproduction of a published figure, `Some` overrides the number of runs to simulate.
     Compute(Option<u64>),
     /// Stops computing and keeps the partial result.
     CancelComputation,
 }
 
-/// Which figure the page shows.
+/// Which figure is selected on the figures page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FigureChoice {
     /// The lab's first published figure, or the custom figure if it has none.
     #[default]
     LabDefault,
-    /// One of the lab's published figures, by index.
+    /// The reproduction of a figure from a publication, by its index among the lab's figures.
     Published(usize),
-    /// A custom figure: any measure, over many seeds of the open run.
+    /// A figure that the user defines, which plots any measure over many seeds of the open run.
     CustomFigure,
 }
 
@@ -93,18 +95,18 @@ pub struct CustomFigureForm {
     pub runs: u64,
     /// The setting to vary along the x axis. With `None`, the figure is a distribution.
     pub along: Option<String>,
-    /// The setting's values, separated by commas.
+    /// The values to try for the setting on the x axis, separated by commas.
     pub values: String,
-    /// Whether to draw the distribution as fractions of runs instead of as a histogram.
+    /// Whether to draw the distribution as a cumulative distribution function instead of as a histogram.
     pub shares: bool,
 }
 
-/// An action of the side-by-side comparison.
+/// A user action in the side-by-side comparison of two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ComparisonAction {
     /// Starts comparing the run with a variant of it.
     Compare(ComparedRunDifference),
-    /// Seeks to the time of the first difference.
+    /// Seeks to this time, at which the two compared runs first differ.
     ToDifference(Time),
     /// Saves a picture of both runs.
     SavePicture,
@@ -117,40 +119,43 @@ pub enum ComparisonAction {
 pub enum ComparedRunDifference {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
-    /// Another lab, with its default settings.
+    /// The second run uses the lab with this ID, with its default settings.
     Lab(&'static str),
 }
 
-/// An action on the summary that is shown with a shared run.
+/// A user action on the summary that explains a run to someone who opens a shared link to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RunSummaryAction {
     /// Previews the summary that a link to this run would show, so that the sender can write a caption.
     EditCaption,
-    /// Sets the sender's caption: a headline, and optionally an explanation on the following lines.
+    /// Sets the caption that the person sharing the run writes for it: a headline, and optionally an explanation on the following
+    /// lines.
     Say(String),
-    /// Rewinds to just before the failure's first cause, so that the reader can try something else.
+    /// Rewinds to just before the first event that led to the failure, so that the person viewing the shared run can try
+    /// something else.
     RewindToFirstCause,
-    /// Plays the alternative with this index in `Telling::what_if_alternatives`.
+    /// Plays a what-if variant of the run, such as one that skips a manual step, as a new branch. The value is an index into
+    /// `RunSummaryState::what_if_alternatives`.
     Otherwise(usize),
     /// Closes the summary and shows all panels.
     Close,
 }
 
-/// An action of the map of consistency models.
+/// A user action on the page that maps how the consistency models relate to each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConsistencyMapAction {
-    /// Explains this model.
+    /// Selects this consistency model and shows its explanation.
     Choose(Model),
     /// Switches between single-object models and transactional models.
     Show(ModelHistoryKind),
 }
 
-/// An action of the view of an imported history.
+/// A user action in the viewer for a history imported from a file.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ImportedHistoryAction {
     Seek(RunPosition),
     Select(Selection),
-    /// Seeks to the fault marker with this event number.
+    /// Seeks to the fault in the imported history that has this event ID.
     Flag(u64),
     /// Shows the evidence that this guarantee was violated.
     Choose(Guarantee),
@@ -158,16 +163,16 @@ pub enum ImportedHistoryAction {
     Close,
 }
 
-/// An action of the search for a run that violates a guarantee.
+/// A user action in the panel that searches for a run that violates a guarantee.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ViolationSearchAction {
     /// Selects the guarantee to violate.
     Choose(SearchGoal),
-    /// Sets whether every attempt includes the open run's commands.
+    /// Sets whether every run that the search tries also includes the commands of the open run.
     Keep(bool),
     /// Starts searching for the selected goal.
     StartSearch,
-    /// Selects the goal with this name and starts searching.
+    /// Starts searching for a run that violates the property with this name.
     BeginWith(&'static str),
     /// Stops the search and keeps the best result so far.
     StopSearch,
@@ -179,21 +184,23 @@ pub enum ViolationSearchAction {
     PlayFoundRun,
 }
 
-/// An action of the search for the point of no return, or of the comparison of branches. A future is a replay that continues from
-/// some step of the run with a new random seed.
+/// A user action that compares branches or looks for the point of no return: the step after which a violation became almost
+/// inevitable. The search replays the run from several steps with new random seeds, and each such replay is called a future.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AlternativeRunsAction {
-    /// Searches for the first violation's point of no return, with this many futures per step.
+    /// Starts searching for the step after which the first violation became almost inevitable. The value is the number of
+    /// reseeded replays to run from each step.
     Begin(u32),
-    /// Stops the search and keeps the results so far.
+    /// Stops the search for the step at which a violation became almost inevitable, and keeps the results so far.
     StopForecast,
     Close,
-    /// Opens one of a step's futures as a branch: one that violates the guarantee if `breaks`, and otherwise one that does not.
+    /// Opens, as a new branch, one of the reseeded replays that were forked at `step`. If `breaks` is true, it picks a replay
+    /// that violates the guarantee, and otherwise one that does not.
     Open {
         step: usize,
         breaks: bool,
     },
-    /// Returns to the run that the futures started from.
+    /// Returns from a reseeded replay to the run that it was forked from.
     ReturnToOriginalRun,
     /// Compares the branch with this index with the current branch. `None` ends the comparison.
     Compare(Option<usize>),
@@ -205,7 +212,7 @@ pub struct ExportRequest {
     pub format: ExportFormat,
     /// The time range to export, such as `1s..2.5s`.
     pub window: String,
-    /// Whether to export only the selection's causes and effects.
+    /// Whether to export only the events that are causes or effects of the selection.
     pub causes: bool,
     /// The file's name.
     pub name: String,
@@ -214,7 +221,7 @@ pub struct ExportRequest {
 /// An action on the backup of saved state that crashed the app or could not be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecoveryBackupAction {
-    /// Opens the backup's run.
+    /// Opens the run that is stored in the backup.
     OpenBackedUpRun,
     /// Saves the backup as a file.
     SaveToFile,

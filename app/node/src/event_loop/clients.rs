@@ -14,11 +14,14 @@ use crate::config::RunConfig;
 use crate::history_recorder::ClientIdentity;
 use crate::network::ParticipantIndex;
 
-/// The maximum lag behind the request schedule that clients catch up on, in nanoseconds.
+/// How far the clients may fall behind the request schedule and still catch up, in nanoseconds. Any lag beyond this is dropped
+/// instead of causing a burst of requests.
 const MAX_REQUEST_CATCH_UP_NS: u64 = 100_000_000;
-/// The delay before a lagging client repeats its final read.
+/// How long a Kafka client waits before polling again when a poll at the end of the run returned nothing, so that the node can
+/// catch up.
 const FINAL_READ_RETRY_DELAY: Duration = Duration::from_millis(100);
-/// With fewer operations than this, the achieved rate varies too much by chance to warn about it.
+/// A run that is expected to perform fewer operations than this gets no warning about a low request rate, because its rate varies
+/// too much by chance.
 const MIN_OPERATIONS_FOR_RATE_WARNING: f64 = 100.0;
 /// A run that achieves less than this fraction of the requested rate gets a warning.
 const LOW_RATE_WARNING_FRACTION: f64 = 0.75;
@@ -28,11 +31,11 @@ pub(super) struct ClientState {
     participant: ParticipantIndex,
     process_id: u64,
     workload_client: WorkloadClient,
-    /// For the Kafka workload, the client's position in its logs.
+    /// For the Kafka workload, the client's read offset in each log that is assigned to it.
     pub consumer: KafkaConsumer,
     pub has_started_final_polls: bool,
     pending_request: Option<PendingRequest>,
-    /// How many messages it has sent.
+    /// The number of requests that the client has sent, which is also the `msg_id` of the latest one.
     sent_message_count: u64,
     /// The IDs of the requests that timed out.
     timed_out_message_ids: BTreeSet<u64>,
@@ -42,19 +45,19 @@ pub(super) struct ClientState {
 pub(super) struct PendingRequest {
     pub request: WorkloadRequest,
     message_id: u64,
-    /// The request's index in the recorded history.
+    /// The request's index in `HistoryRecorder::requests`.
     history_index: usize,
     is_final_read: bool,
     node: ParticipantIndex,
-    /// When it was sent, in nanoseconds.
+    /// When the request was sent, in nanoseconds since the start of the run.
     pub invoked_at: u64,
 }
 
 impl ClientState {
-    pub(super) fn new(plan: &RunConfig, client_index: u32, participant: ParticipantIndex) -> Self {
+    pub(super) fn new(config: &RunConfig, client_index: u32, participant: ParticipantIndex) -> Self {
         let short = |number: u32| u16::try_from(number).unwrap_or(u16::MAX);
         let workload_client =
-            WorkloadClient::with_options(plan.workload, short(client_index), short(plan.clients), plan.asked)
+            WorkloadClient::with_options(config.workload, short(client_index), short(config.clients), config.asked)
                 .without_zero_writes();
         Self {
             participant,
@@ -106,7 +109,7 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Adds a note if the clients fell well short of the requested rate, and says why.
+    /// Adds a warning, with the likely cause, if the clients fell well short of the requested rate.
     pub(super) fn warn_of_low_request_rate(&mut self) {
         let (rate, seconds) = (self.config.rate, self.config.time.as_secs_f64());
         let achieved = self.started_operation_count as f64 / seconds;
@@ -128,7 +131,8 @@ impl EventLoop<'_> {
         self.record_warning("rate", None, sentence, None);
     }
 
-    /// Makes a client continue as a new process. A Kafka client also forgets its logs, except during the final polls.
+    /// Gives a client a new process ID in the history, as Jepsen does after a crash. A Kafka client also forgets its assigned
+    /// logs and offsets, unless it has started its final polls.
     pub(super) fn restart_client(&mut self, client_index: usize) {
         let client_count = self.clients.len() as u64;
         let client = &mut self.clients[client_index];
@@ -138,7 +142,8 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Sends a client's next final read, if it has one.
+    /// Sends this client's next final read, which checks the state after all faults have healed. Does nothing if the client is
+    /// awaiting a response or has no reads left.
     pub(super) fn send_final_read(&mut self, client_index: usize) {
         if self.clients[client_index].pending_request.is_some() {
             return;
@@ -239,8 +244,8 @@ impl EventLoop<'_> {
         self.complete_request(client_index, &pending, &answer);
     }
 
-    /// Replaces 0 with null in the results of reads. Many programs return 0 for an unwritten register. No client writes 0, so
-    /// this is unambiguous, and Maelstrom accepts it too.
+    /// Replaces 0 with null in a transaction's read results, and records a warning if there were any. Many programs return 0 for
+    /// an unwritten register. No client writes 0, so this is unambiguous, and Maelstrom accepts it too.
     fn replace_zero_reads_with_null(&mut self, from: ParticipantIndex, micro_operations: &mut [Value]) {
         let mut replaced_any = false;
         for step in micro_operations.iter_mut().filter(|step| step[0] == "r" && step[2] == 0) {
@@ -254,8 +259,8 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Returns a response without the flaws that Maelstrom tolerates: repeated elements in a set, and null as the result of
-    /// polling no logs.
+    /// Repairs two flaws that Maelstrom tolerates in a response body. Duplicates are removed from a read of a set, with a
+    /// warning, and `"msgs": null` becomes an empty object if the Kafka poll asked for no logs.
     fn normalize_response<'b>(
         &mut self,
         from: ParticipantIndex,
@@ -283,7 +288,8 @@ impl EventLoop<'_> {
         Cow::Owned(normalized)
     }
 
-    /// Checks that all responses name the same leader for a term.
+    /// Records the term and leader in `output`, an election response from node `from`. Adds a finding if an earlier response
+    /// named a different leader for that term.
     fn check_one_leader_per_term(&mut self, from: ParticipantIndex, output: &[Value]) {
         if let Some((term, leader, known)) = self.leader_by_term.record_or_find_conflict(output) {
             let sentence = format!(
@@ -345,7 +351,7 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Ends the run if no request is open and no final read remains.
+    /// Ends the run if no client is awaiting a response or still has a final read to send.
     pub(super) fn end_run_if_idle(&mut self) {
         let will_read = match self.phase {
             RunPhase::AwaitingConvergence => self.config.workload.has_final_reads(),
@@ -357,7 +363,8 @@ impl EventLoop<'_> {
     }
 }
 
-/// Returns the elements without repeated integers, or `None` if no integer is repeated.
+/// Returns a copy of `elements` that keeps only the first occurrence of each integer, or `None` if no integer is repeated. Other
+/// values are always kept.
 fn without_duplicates(elements: &[Value]) -> Option<Vec<Value>> {
     let mut seen = BTreeSet::new();
     let distinct: Vec<&Value> =

@@ -95,7 +95,8 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Reports that a node is flooding the network, and ends the run.
+    /// Reports that node `from` is flooding the network, and ends the run. `cause` is a sentence that says which limit was
+    /// exceeded.
     pub(super) fn abort_on_message_flood(&mut self, from: ParticipantIndex, cause: &str) {
         let wrote = self.nodes.get(from as usize).map_or(0, |node| node.sent_message_count);
         let sentence = format!("sent {wrote} messages, faster than they could be handled. {cause}");

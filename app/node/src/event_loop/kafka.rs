@@ -32,7 +32,8 @@ impl EventLoop<'_> {
         self.schedule_client_restart();
     }
 
-    /// Returns a client's next final poll. Before the first one, the client restarts at offset 0 of every log.
+    /// Returns the next poll with which a Kafka client reads every log at the end of the run, or `None` once it has caught up.
+    /// The first call restarts the client at offset 0 of every log.
     pub(super) fn next_final_poll(&mut self, client_index: usize) -> Option<WorkloadRequest> {
         if !self.clients[client_index].has_started_final_polls {
             self.restart_client(client_index);

@@ -75,7 +75,7 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Heals the active fault.
+    /// Heals the active fault, if there is one, by ending the partition or restarting the nodes that are down.
     pub(super) fn heal_fault(&mut self) {
         let now = self.elapsed_ns();
         if let Some(fault) = self.injected_faults.last_mut() {

@@ -31,7 +31,7 @@ impl EventLoop<'_> {
         Ok(())
     }
 
-    /// Returns the marker that identifies the processes spawned by this node.
+    /// Returns the value of the environment marker that tags this node's process and its descendants, in the form `PID.RUN.NODE.`
     pub(super) fn marker_for_spawned_processes(&self, node_index: ParticipantIndex) -> String {
         format!("{}{}.", self.process_marker_prefix, self.participant_names[node_index as usize])
     }
@@ -51,7 +51,7 @@ impl EventLoop<'_> {
         self.nodes[node_index as usize].stderr.push(at, line);
     }
 
-    /// Adds a note for each node whose standard error was too long to keep in full.
+    /// Adds a warning for each node whose standard error was too long to keep in full.
     pub(super) fn warn_of_truncated_stderr(&mut self) {
         for node_index in 0..self.nodes.len() as ParticipantIndex {
             let omitted = self.nodes[node_index as usize].stderr.omitted_line_count;
@@ -65,7 +65,7 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Adds a note for each running node that has stopped responding.
+    /// Adds a warning for each running node that has let a request time out and has sent nothing since.
     pub(super) fn warn_of_hung_nodes(&mut self) {
         for node_index in 0..self.nodes.len() as ParticipantIndex {
             let NodeState { program, last_sent_at, timed_out_request_count, .. } =

@@ -12,9 +12,10 @@ use crate::program::ProgramOutput;
 /// The `msg_id` of every `init`, as in Maelstrom.
 const INIT_MESSAGE_ID: u64 = 1;
 const TOPOLOGY_MESSAGE_ID: u64 = 2;
-/// How long a node may appear to be stuck before the run ends, in nanoseconds.
+/// How long a node may appear unable to reply to `init` or `topology` before the run ends, in nanoseconds. This ends a hopeless
+/// run sooner than the setup timeout would.
 const STUCK_NODE_GRACE_NS: u64 = 1_500_000_000;
-/// How long a silent node gets to flush its output after its standard input is closed.
+/// How long to wait for buffered output after closing the standard input of a node that has not replied to `init` or `topology`.
 const FLUSH_TIMEOUT_AFTER_STDIN_CLOSES: Duration = Duration::from_secs(1);
 
 /// A setup message that a node has not answered yet. Times are in nanoseconds since the start of the run.
@@ -23,7 +24,8 @@ pub(super) struct AwaitedSetupReply {
     message_id: u64,
     reply_type: &'static str,
     sent_at: u64,
-    /// Since when the node has looked as if it will never reply.
+    /// When the node began to look unable to reply, in nanoseconds since the start of the run. That is the case if its first
+    /// message lacks a newline, or if it is waiting for input without having written anything.
     stuck_since: Option<u64>,
 }
 
@@ -53,7 +55,8 @@ impl EventLoop<'_> {
         self.send_message(setup_client, node_index, body);
     }
 
-    /// Handles a node's response to a setup message.
+    /// Checks a node's reply to `init` or `topology`, and ends the run if the reply is malformed. During setup, the next phase
+    /// starts once every node has replied.
     pub(super) fn on_setup_reply(&mut self, node_index: ParticipantIndex, body: &Value) {
         let Some(node) = self.nodes.get_mut(node_index as usize) else { return };
         let Some(AwaitedSetupReply { message_id, reply_type, .. }) = node.awaited_setup_reply else { return };
@@ -81,7 +84,7 @@ impl EventLoop<'_> {
         }
     }
 
-    /// Ends the run if a node has missed its setup deadline, or evidently will.
+    /// Ends the run if a node has not replied to `init` or `topology` in time, or has appeared stuck for [`STUCK_NODE_GRACE_NS`].
     pub(super) fn detect_failed_setup(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
         let now = self.elapsed_ns();
         for (node_index, node) in (0..).zip(&mut self.nodes) {
@@ -126,8 +129,8 @@ impl EventLoop<'_> {
         self.record_finding("hang", Some(node_index), sentence, stderr);
     }
 
-    /// Closes a node's standard input, which makes most programs exit and flush their output. Returns whether the output
-    /// contains the reply. The run cannot continue afterwards.
+    /// Closes a node's standard input, which makes most programs exit and flush their output. Returns true if a message of type
+    /// `reply_type` then appears, which shows that the program had only failed to flush it. The run cannot continue afterwards.
     fn close_stdin_to_flush_reply(
         &mut self,
         node_index: ParticipantIndex,
