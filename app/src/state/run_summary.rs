@@ -1,8 +1,8 @@
 //! The summary that a shared link opens with: one sentence on what happened, the two or three steps that led to it, and the
 //! cause.
 //!
-//! The summary (a [`Tale`]) is computed by replaying the run in the background. The sender can replace its sentence with a
-//! caption.
+//! The summary (a [`RunSummary`]) is computed by replaying the run in the background. The link's author can replace its
+//! sentence with a caption.
 
 use run::{LiveVerdict, Playback, PlaybackProgress, Run, ViolationCause};
 use sim::command::{self, Command};
@@ -19,38 +19,40 @@ use crate::action::{self, SidePanelTab};
 use crate::text_format::truncate_numbers_to_three_decimals;
 use crate::theme::Verdict;
 
-/// The limit on the sender's caption, in characters.
+/// The maximum length, in characters, of the caption that a user can attach to a shared link.
 pub const MAX_CAPTION_CHARS: usize = 600;
-/// The limit on steps in a summary.
+/// The maximum number of steps listed in a run summary.
 const MAX_STEPS_IN_SUMMARY: usize = 3;
 /// The number of events replayed immediately on opening a link. That completes most summaries before the first frame.
 const EVENTS_REPLAYED_ON_LINK_OPEN: u64 = 120_000;
-/// The number of events replayed per frame after that.
+/// The number of events that the background replay processes per frame while a summary is still incomplete.
 const REPLAY_EVENTS_PER_FRAME: u64 = 6_000;
-/// The summary of a longer run covers only this many events.
+/// The maximum number of events replayed to compute a summary. Later events in the run are ignored.
 const MAX_SUMMARIZED_EVENTS: u64 = 400_000;
 
-/// A generated summary of a run.
+/// An automatically generated explanation of a run: one sentence on what happened, the key steps, and the cause.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RunSummary {
     /// One sentence on what happened.
     pub sentence: String,
     /// The steps that led to the failure, in order.
     pub chapters: Vec<SummaryStep>,
-    /// Sentences that explain the cause.
+    /// Sentences that explain what caused the failure.
     pub because: Vec<String>,
-    /// The setting that turns off the responsible pothole, such as `ack_before_fsync=off`.
+    /// The setting that turns off the pothole (planted bug) that caused the failure, such as `ack_before_fsync=off`. `None` if
+    /// there is no such setting.
     pub without: Option<String>,
-    /// The ID of the violated guarantee or invariant. It is empty for an outage, and `None` if nothing went wrong.
+    /// The ID of the violated guarantee or invariant. `Some("")` stands for an outage, and `None` for a run without a failure.
     violated_property_id: Option<&'static str>,
-    /// The commands behind the manual steps, as a user would type them.
+    /// For each manual step, its moment and its command as a user would type it.
     manual_step_commands: Vec<(RunPosition, String)>,
     /// The time range and the actors that the timeline shows with this summary.
     pub(super) timeline_auto_fit_target: TimelineAutoFitTarget,
 }
 
 impl RunSummary {
-    /// The command that a step describes, as a user would type it. Only manual steps have one.
+    /// Returns the command behind `step` as a user would type it, such as `crash n1`, or `None` if the step is not a manual
+    /// command.
     pub fn command_for_step(&self, step: &SummaryStep) -> Option<&str> {
         self.manual_step_commands
             .iter()
@@ -58,7 +60,8 @@ impl RunSummary {
             .map(|(_, command)| command.as_str())
     }
 
-    /// Puts each actor's role before its ID.
+    /// Rewrites the summary's text so that actor IDs are introduced by their role in `cast`: `n5` becomes `consumer n5`, for
+    /// example.
     fn with_roles_before_actor_ids(mut self, cast: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
@@ -67,7 +70,7 @@ impl RunSummary {
         self
     }
 
-    /// Looks up the commands behind the manual steps.
+    /// Fills in `manual_step_commands` with the text of the command behind each manual step, taken from `playback`.
     fn with_manual_fault_commands_resolved(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
@@ -80,34 +83,35 @@ impl RunSummary {
     }
 }
 
-/// One step of a summary.
+/// One of the few key events that a run summary lists, such as a write being acknowledged or a node crashing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SummaryStep {
     /// The moment just after the step.
     pub moment: RunPosition,
     /// A sentence that describes the step.
     pub told: String,
-    /// Whether the step is a manual command, which the reader can skip.
+    /// Whether the step is a command given by hand, such as `crash n1`. Only such steps can be skipped in a what-if alternative.
     pub by_hand: bool,
 }
 
-/// An alternative that the reader can try, such as fixing the bug or skipping a step.
+/// A modified version of the summarised run that the user can play to see whether it still fails, for example with the bug fixed
+/// or one fault skipped.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WhatIfAlternative {
-    /// The button's label.
+    /// The label of the button that plays this alternative, such as `Fix the bug`.
     pub words: String,
     /// The run with the change applied.
     changed_run: Run,
-    /// The moment from which it differs from the original.
+    /// A moment just before `changed_run` is expected to differ from the original. Playback of the alternative starts here.
     diverges_at: RunPosition,
 }
 
-/// The outcome of a run that the reader has changed.
+/// Whether the original failure still happens after the user has edited the summarised run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EditedRunOutcome {
     /// The run has not reached the moment of the original failure yet.
     Pending,
-    /// The same failure occurred.
+    /// The edited run has failed in the same way as the original.
     SameFailure,
     /// The run has passed the moment of the original failure without failing.
     FailureAvoided,
@@ -124,16 +128,17 @@ impl SummaryStep {
 pub struct RunSummaryState {
     /// The run that is summarised.
     summarized_run: Run,
-    /// The sender's caption: a headline, and an explanation on the following lines.
+    /// The caption that the link's author wrote: a headline on the first line, then an optional explanation.
     caption_from_shared_link: String,
     generated_summary: RunSummary,
     /// The summary covers the run up to this moment.
     summarized_until: RunPosition,
-    /// The background replay, or `None` once the summary is complete.
+    /// A second playback of the run, which is advanced in the background to compute the summary. `None` once the summary is
+    /// complete.
     background_replay: Option<Box<Playback>>,
-    /// The moment to which the reader has rewound in order to try an alternative.
+    /// The moment that the user rewound to in order to try a what-if alternative, or `None` if they have not rewound.
     pub tries: Option<RunPosition>,
-    /// Whether the sender is editing the caption.
+    /// Whether the user is editing the caption that will go into the shared link.
     pub writes: bool,
 }
 
@@ -156,25 +161,28 @@ impl RunSummaryState {
         }
     }
 
-    /// The headline: the sender's if there is one, and otherwise the generated sentence. Empty until either exists.
+    /// The summary's headline: the first line of the link's caption if there is one, and otherwise the generated sentence. Empty
+    /// if neither exists yet.
     pub fn headline(&self) -> &str {
         let caption = self.caption_from_shared_link.lines().next().unwrap_or_default().trim();
         if caption.is_empty() { &self.generated_summary.sentence } else { caption }
     }
 
-    /// The sentences that explain the cause, starting with the sender's.
+    /// The sentences that explain why the run failed: first the caption's lines after its headline, then the generated
+    /// explanation.
     pub fn cause_sentences(&self) -> impl Iterator<Item = &str> {
         let caption =
             self.caption_from_shared_link.lines().skip(1).map(str::trim).filter(|line| !line.is_empty());
         caption.chain(self.generated_summary.because.iter().map(String::as_str))
     }
 
-    /// The generated summary.
+    /// The summary computed from the run itself, without the caption that the link's author wrote.
     pub fn generated_summary(&self) -> &RunSummary {
         &self.generated_summary
     }
 
-    /// The sender's whole caption.
+    /// The full caption that the link's author wrote: a headline on the first line, then an optional explanation. Empty if there
+    /// is none.
     pub fn link_caption(&self) -> &str {
         &self.caption_from_shared_link
     }
@@ -184,12 +192,13 @@ impl RunSummaryState {
         self.writes || !self.headline().is_empty()
     }
 
-    /// Whether the summary describes exactly this run. It does not apply to an edited run.
+    /// Whether `run` is exactly the run that was summarised. This is false once the user has edited the run.
     pub fn is_summary_of(&self, run: &Run) -> bool {
         self.summarized_run == *run
     }
 
-    /// The alternatives that the reader can try: turning off the pothole, or skipping one of the manual steps.
+    /// The modified runs that the user can play: one with the responsible pothole (planted bug) turned off, if there is one, and
+    /// one for each manual step that can be skipped.
     pub fn what_if_alternatives(&self) -> Vec<WhatIfAlternative> {
         let mut alternatives = Vec::new();
         let mut changed_run = self.summarized_run.clone();
@@ -222,7 +231,8 @@ impl RunSummaryState {
         alternatives
     }
 
-    /// The outcome so far of `playback`, which is the reader's changed version of the summarised run.
+    /// Reports whether the original failure has recurred so far in `playback`, which plays the user's edited version of the
+    /// summarised run.
     pub fn outcome_of_edited_run(&self, playback: &Playback) -> EditedRunOutcome {
         let failed = match self.generated_summary.violated_property_id {
             Some("") => playback.current_outage().is_some(),
@@ -237,13 +247,14 @@ impl RunSummaryState {
         }
     }
 
-    /// Does the first batch of work, which usually completes the summary.
+    /// Replays up to about `EVENTS_REPLAYED_ON_LINK_OPEN` events at once, which is usually enough to complete the summary.
     fn compute_first_summary_batch(&mut self) {
         let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
         let _ = (0..slices).find(|_| !self.advance_replay(REPLAY_EVENTS_PER_FRAME));
     }
 
-    /// Replays about this many more events. Returns whether more work remains.
+    /// Advances the background replay by about `event_budget` events, and generates the summary once the replay has finished.
+    /// Returns true if more work remains.
     fn advance_replay(&mut self, event_budget: u64) -> bool {
         let Some(replay) = self.background_replay.as_deref_mut() else { return false };
         if replay.advance_pending_work(event_budget) != PlaybackProgress::Done {
@@ -282,7 +293,7 @@ struct ViolationOrOutage {
 }
 
 impl ViolationOrOutage {
-    /// The failure that the current headline reports, if any.
+    /// Returns the violation or outage that the verdict headline reports for `playback`, or `None` if it reports neither.
     fn from_playback(playback: &Playback) -> Option<Self> {
         let headline = VerdictHeadline::for_playback(playback);
         let violated_property_id = match headline.about {
@@ -362,7 +373,8 @@ impl ViolationOrOutage {
         })
     }
 
-    /// The proof's last operation, and the latest other one that completed before it was invoked.
+    /// Returns `(last, predecessor)`: the counterexample's last operation, and the latest of its other operations that completed
+    /// before `last` was invoked. For a lost write, these are typically the read and the acknowledged write that it missed.
     fn last_counterexample_op_and_predecessor<'a>(
         &'a self,
         playback: &'a Playback,
@@ -423,7 +435,8 @@ impl ViolationOrOutage {
         }
     }
 
-    /// A timeline focus that covers the violation, its proof and all the steps.
+    /// Chooses what the timeline shows with the summary: a range that covers the failure, the counterexample's operations and all
+    /// of `steps`.
     fn compute_timeline_auto_fit_target(
         &self,
         playback: &Playback,
@@ -455,7 +468,8 @@ impl ViolationOrOutage {
             .filter_map(|id| all.iter().find(|operation| operation.id == *id))
     }
 
-    /// The summary's steps: the acknowledged operation, the faults that undid it, and the result.
+    /// Picks the steps that explain this failure, in time order: the acknowledged operation if there is one, the faults that led
+    /// to the failure, and the operation or event that revealed it.
     fn summary_steps(&self, playback: &Playback) -> Vec<SummaryStep> {
         let decisive = self.counterfactual_causes(playback);
         let told = |operation: &OperationRecord| {
@@ -508,12 +522,14 @@ impl ViolationOrOutage {
     }
 }
 
-/// Formats text as a line of its own, with rounded numbers and a capital letter. Actor IDs keep their case: `n1 crashes`.
+/// Tidies a sentence for the summary: drops its final full stop, truncates numbers to three decimals and capitalises the first
+/// letter. A leading actor ID keeps its case, as in `n1 crashes`.
 fn capitalize_and_shorten_decimals(text: &str) -> String {
     capitalized(&truncate_numbers_to_three_decimals(text.trim_end_matches('.')))
 }
 
-/// The value that an operation wrote, with its key unless the value is text.
+/// Formats the value that `operation` wrote, as in `x = 5`. The key is omitted if it is empty or the value is text. Returns
+/// `None` if the operation wrote nothing.
 fn describe_written_value(operation: &OperationRecord) -> Option<String> {
     let value = headline::written_value(operation)?;
     let is_word = matches!(value, Value::Text(_)) || operation.key.is_empty();
@@ -529,7 +545,8 @@ fn latest_event_of(operation: &OperationRecord) -> EventId {
     operation.completed_by.unwrap_or(operation.invoked_by)
 }
 
-/// The manual commands that affected the run: faults, and lab commands such as `leave n3`.
+/// The faults and lab-specific commands (such as `leave n3`) that were given by hand and had an effect. Client requests and
+/// faults injected by chaos mode are excluded.
 fn manual_fault_commands(playback: &Playback) -> impl Iterator<Item = &ExecutedCommand> {
     let is_fault = |mark: &ExecutedCommand| {
         let command = command::parse_command(&mark.text);
@@ -541,7 +558,7 @@ fn manual_fault_commands(playback: &Playback) -> impl Iterator<Item = &ExecutedC
     })
 }
 
-/// Describes a command that ran, as a sentence.
+/// Describes a command that has run, as a sentence: `crash n2` becomes `n2 crashes`.
 pub(super) fn describe_executed_command(lab: &dyn Lab, mark: &ExecutedCommand) -> String {
     command::parse_command(&mark.text)
         .map_or_else(|_| mark.text.to_string(), |command| lab.names().describe_command(&command))
@@ -561,7 +578,8 @@ fn summary_step_at_event(
     Some(SummaryStep { moment, told: capitalize_and_shorten_decimals(description), by_hand: is_manual })
 }
 
-/// The summary of a run without a failure, which only lists its manual commands. It is shown only with a sender's caption.
+/// Summarises a run that did not fail by listing its first few manual commands up to `until`. Such a summary has no headline, so
+/// it is shown only if the link has a caption.
 fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummary {
     let first = manual_fault_commands(playback).filter(|mark| mark.at <= until.at).take(MAX_STEPS_IN_SUMMARY);
     RunSummary {
@@ -571,7 +589,8 @@ fn summary_without_failure(playback: &Playback, until: RunPosition) -> RunSummar
 }
 
 impl State {
-    /// Starts summarising the newly opened run up to `until`, with the sender's caption.
+    /// Starts summarising the run that a link has just opened, up to the moment `until`. `caption` is the text that the link's
+    /// author wrote, and may be empty.
     pub(super) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
         summary.compute_first_summary_batch();
@@ -589,7 +608,8 @@ impl State {
         self.narration.shared_run_summary = Some(summary);
     }
 
-    /// Does one frame's work on the summary, unless the open run is still seeking. Returns whether more work remains.
+    /// Advances the background replay that computes the run summary by one frame's share of events. Returns true if more work
+    /// remains. While the open run is still seeking, it does nothing and returns false.
     pub(super) fn advance_run_summary(&mut self) -> bool {
         let waits = self.working.is_some();
         let Some(summary) = self.narration.shared_run_summary.as_mut().filter(|_| !waits) else {
@@ -633,7 +653,8 @@ impl State {
         }
     }
 
-    /// Rewinds to just before the first manual step and shows all panels, so that the reader can try something else.
+    /// Rewinds to just before the summary's first manual command (or its first step, if none is manual) and shows all panels, so
+    /// that the user can try something else.
     fn rewind_before_first_manual_step(&mut self) {
         let Some(summary) = &mut self.narration.shared_run_summary else { return };
         let steps = &summary.generated_summary.chapters;
@@ -644,7 +665,8 @@ impl State {
         self.seek(before);
     }
 
-    /// Plays the alternative with this index as a branch, so that Undo returns to the original.
+    /// Opens the entry at `index` in [`RunSummaryState::what_if_alternatives`] on a new branch and plays it. Undo returns to the
+    /// original run.
     fn play_alternative_as_branch(&mut self, index: usize) {
         let alternatives = self
             .narration
@@ -658,7 +680,7 @@ impl State {
         self.pace.motion = PlaybackDirection::Forwards;
     }
 
-    /// Whether the reader has changed the summarised run and is waiting for the outcome.
+    /// Whether the user has rewound from the summary to try a what-if alternative and has since changed the run.
     pub(super) fn is_playing_what_if(&self) -> bool {
         let run = self.playback.run();
         self.narration
@@ -667,7 +689,8 @@ impl State {
             .is_some_and(|summary| summary.tries.is_some() && !summary.is_summary_of(run))
     }
 
-    /// The summary's steps as timeline markers, with their times and numbers. Empty while a prediction is pending.
+    /// Returns a timeline marker for each step of the summary, as `(time, label)` with the labels "1", "2" and so on. Empty if
+    /// the run has been edited, or while the learner has a prediction question to answer.
     pub fn summary_step_markers(&self) -> impl Iterator<Item = (Time, String)> {
         let tale = self
             .visible_summary()

@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 use crate::action::SidePanelTab;
 use crate::within::Within;
 
-/// The storage key of the saved state.
+/// The key under which [`SavedState`] is kept, as JSON, in the app's persistent storage.
 pub const STATE_STORAGE_KEY: &str = "potholes";
-/// The storage key of the backup of saved state that could not be read or that crashed the app.
+/// The storage key for a backup copy of the saved state. The copy is made when the state cannot be read or has crashed the app.
 pub const BACKUP_STORAGE_KEY: &str = "potholes-unread";
-/// The storage key of the number of consecutive starts that crashed. `page.js` also writes it.
+/// The storage key for the number of times in a row that the app has crashed on startup. `page.js` also writes this value.
 pub const CRASH_COUNT_STORAGE_KEY: &str = "potholes-stops";
-/// The size limit for saved state. This app never writes a larger document.
+/// The maximum size of the saved state's JSON, in bytes. The app never writes a larger document, and refuses to load one.
 const MAX_SAVED_BYTES: usize = 4 << 20;
 
 /// The colour theme: a serialisable equivalent of [`ThemePreference`].
@@ -114,19 +114,19 @@ pub struct PanelLayout {
     pub verdict: bool,
     /// Whether the inspector's drawer is open, in a window too narrow to dock it.
     pub drawer: bool,
-    /// The side panel's tab.
+    /// The selected tab of the side panel.
     pub tab: SidePanelTab,
-    /// The tab of the phone's bottom sheet.
+    /// The selected tab of the bottom sheet in the phone layout.
     pub sheet: SidePanelTab,
-    /// Whether the lab's views are in front of the timeline, in layouts where they share one space.
+    /// Whether the lab's views are shown rather than the timeline, in layouts that have room for only one of the two.
     pub logs_before_time: bool,
-    /// Whether the charts tab is offered next to the lab's views.
+    /// Whether the tabs below the cluster diagram include the Charts tab.
     pub figures: bool,
     /// The user's choice of view for each lab, by lab ID.
     pub shelves: SortedMap<String, LabTabSelection>,
 }
 
-/// The user's choice of what one lab shows below the canvas.
+/// The tab and the charts that the user has chosen to see below the cluster diagram in one lab.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LabTabSelection {
@@ -136,9 +136,9 @@ pub struct LabTabSelection {
     pub plots: Option<Vec<String>>,
 }
 
-/// The limit on charts shown at once.
+/// The maximum number of charts that the Charts tab shows at once.
 pub const MAX_CHARTS_SHOWN: usize = 12;
-/// The limit on labs whose choice of view is saved.
+/// The maximum number of labs for which the user's choice of tab is remembered.
 const MAX_LAB_TAB_SELECTIONS: usize = 200;
 
 impl Default for PanelLayout {
@@ -166,7 +166,7 @@ impl PanelLayout {
         self.figures = true;
     }
 
-    /// Shows the panel that a lesson step calls by this name.
+    /// Shows the panel that lesson files call `panel`, such as `timeline` or `inspector`. Unknown names are ignored.
     pub(super) fn reveal_panel(&mut self, panel: &str) {
         match panel {
             "logs" | "strip" => self.logs = true,
@@ -215,7 +215,7 @@ impl PanelLayout {
     }
 }
 
-/// An entry in the field guide: a violation that the user has caused, with a link to it.
+/// A violation that the user has caused, with a link that reproduces it. The "Field guide" page lists these.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserCausedViolation {
     /// A sentence that describes the violation.
@@ -242,9 +242,11 @@ pub struct LessonProgress {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SavedProgram {
-    /// For a lab, the run that the program belongs to, as text, without its commands. For a draft, the editor's text.
+    /// The saved text. For a lab's program, this is the run that contains the program, in its text format and without commands.
+    /// For a draft, it is the editor's contents.
     pub run: String,
-    /// The number of times that it has been saved. When two tabs have saved the same program, the higher number wins.
+    /// How many times the program has been saved. When two browser tabs have saved the same program, the copy with the higher
+    /// count wins.
     pub edition: u32,
 }
 
@@ -256,19 +258,21 @@ pub struct SavedState {
     pub layout: PanelLayout,
     /// The learner's progress, by lesson ID.
     pub progress: SortedMap<String, LessonProgress>,
-    /// The field guide, newest last.
+    /// The violations that the user has caused, as listed on the "Field guide" page, newest last.
     pub field_guide: Vec<UserCausedViolation>,
-    /// The text of the open run, including its current moment.
+    /// The open run in its text format, including the playback position. `None` if no run was open.
     pub run: Option<String>,
-    /// The open lesson's reference and step index.
+    /// The open lesson, as `(reference, zero-based step index)`. The reference is the lesson's ID. For a built-in lesson it also
+    /// has the step's ID, as in `lesson~step`, so it stays valid when steps are added.
     pub lesson: Option<(String, usize)>,
     /// The part of the page's URL after `#`, at the time of saving.
     pub address: Option<String>,
-    /// The latest program of each lab, by the lab's ID, and the draft of each lesson step and assignment.
+    /// The user's code. Each lab's latest program is keyed by the lab's ID, and the editor drafts of lesson steps and assignments
+    /// have keys of their own.
     pub programs: SortedMap<String, SavedProgram>,
     /// The user-written lessons that were opened last. The open lesson may be one of them.
     pub folder: Option<lessons::LessonFolder>,
-    /// The open assignment, as link parameters.
+    /// The open assignment, encoded as the URL parameters of a link that reopens it.
     pub assignment: Option<String>,
 }
 
@@ -322,7 +326,7 @@ impl SavedState {
         self.progress.get(lesson).is_some_and(|progress| progress.finished)
     }
 
-    /// Whether a run or a lesson was open.
+    /// Whether a run or a lesson was open when this state was saved.
     pub fn has_open_run(&self) -> bool {
         self.run.is_some() || self.lesson.is_some()
     }
@@ -379,7 +383,8 @@ impl SavedState {
         serde_json::to_string(self).unwrap_or_default()
     }
 
-    /// Clamps loaded values to their valid ranges and size limits.
+    /// Brings values that were loaded or merged back within their limits, for example the text scale and the length of the field
+    /// guide.
     fn clamp_to_limits(&mut self) {
         let within = |value: f32, low: f32, high: f32| {
             if value.is_finite() { value.within(low, high) } else { 1.0 }
@@ -401,7 +406,7 @@ impl SavedState {
     }
 }
 
-/// The limit on entries in the field guide. The oldest are dropped first.
+/// The maximum number of violations kept for the "Field guide" page. The oldest are dropped first.
 pub const MAX_FIELD_GUIDE_ENTRIES: usize = 200;
 
 crate::deprecated::aliases!(state::saved_state);

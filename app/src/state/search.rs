@@ -20,7 +20,7 @@ const LEAD_IN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 /// The interval for polling a background search, in seconds.
 const POLL_INTERVAL_SECONDS: f64 = 0.1;
 
-/// A search that is running or has ended.
+/// A background search for a run that violates a guarantee. It keeps its result after it has ended.
 pub struct ViolationSearch {
     base_run: Run,
     goal: SearchGoal,
@@ -32,7 +32,8 @@ pub struct ViolationSearch {
     coverage: background::SearchCoverage,
     /// Whether the learner has been told of the first failure.
     is_failure_announced: bool,
-    /// The failure that was opened while the search was still shrinking.
+    /// The failing run that was opened as a preview while the search was still shrinking it, if any. The final result replaces
+    /// it.
     failing_run_opened_while_shrinking: Option<Run>,
 }
 
@@ -76,7 +77,8 @@ impl ViolationSearch {
         self.status.best.as_ref().map(|(run, violation, shrink_stats)| (run, violation, *shrink_stats))
     }
 
-    /// How many of the base run's single faults have been tried. `None` unless that run is short.
+    /// How many of the possible single faults (such as one lost message or one crash) the search has tried on the base run.
+    /// `None` if there are none to try: they are only enumerated for runs of at most `MAX_EVENTS_IN_SHORT_RUN` events.
     pub fn single_fault_progress(&self) -> Option<SingleFaultCoverage> {
         self.coverage.single_fault_coverage
     }
@@ -109,7 +111,7 @@ impl ViolationSearch {
         }
     }
 
-    /// Updates the status. Returns whether the search ended in this call.
+    /// Polls the background search and updates `status`. Returns true only from the call that sees the search end.
     fn poll_returning_whether_ended(&mut self) -> bool {
         let Some(running) = &mut self.background_task else { return false };
         if let Some((run, violation)) = self.regression_replays.poll_failing_run() {
@@ -137,7 +139,7 @@ impl ViolationSearch {
     }
 }
 
-/// The search panel's options and the latest search.
+/// The state of the panel that searches for violations: the options that the user has chosen, and the latest search.
 #[derive(Default)]
 pub struct SearchPanelState {
     selected_goal: Option<(&'static str, SearchGoal)>,
@@ -147,14 +149,16 @@ pub struct SearchPanelState {
 }
 
 impl SearchPanelState {
-    /// The goal that is selected for this lab.
+    /// The search goal that the user has selected for `lab`, or [`SearchGoal::AnyViolation`] if their last selection was for
+    /// another lab or they have made none.
     pub fn selected_goal(&self, lab: &dyn Lab) -> SearchGoal {
         self.selected_goal
             .filter(|(of, _)| *of == lab.about().id)
             .map_or(SearchGoal::AnyViolation, |(_, goal)| goal)
     }
 
-    /// Whether every attempt includes the open run's commands.
+    /// Whether the search keeps the open run's commands in every run that it tries, instead of starting from a run without
+    /// commands.
     pub fn includes_open_run_commands(&self) -> bool {
         self.includes_open_run_commands
     }
@@ -173,7 +177,8 @@ impl SearchPanelState {
     }
 }
 
-/// The goals that a search can have in this run, each with its ID and its one-line definition.
+/// Lists what a search in this run can try to violate, as `(goal, ID, one-line definition)`. The first entry is "any guarantee",
+/// followed by the lab's claimed guarantees and its safety invariants.
 pub fn available_search_goals(run: &Run) -> Vec<(SearchGoal, &'static str, &'static str)> {
     let lab = run.lab();
     let mut goals =
@@ -193,7 +198,7 @@ pub fn available_search_goals(run: &Run) -> Vec<(SearchGoal, &'static str, &'sta
     goals
 }
 
-/// What went wrong in a failure, in a few words.
+/// A short title for a violation that the search found, used in toasts and as the name of the failing run's branch.
 fn violation_headline(lab: &'static dyn Lab, violation: &FoundViolation) -> String {
     guarantees::violation_headline(lab, violation.goal.guarantee_id(lab), &violation.sentence)
 }
@@ -256,8 +261,8 @@ impl State {
         }
     }
 
-    /// The run that every attempt starts from: the lab with its current settings and potholes, or with those of the open
-    /// challenge.
+    /// The run that the search adds its faults to: the open run with its current settings and potholes (planted bugs), and with
+    /// its commands only if the user has chosen to include them. If a challenge is open, the challenge's run is used instead.
     fn base_run_for_search(&self) -> Run {
         if let Some(challenge) = self.exercise_search_base_run() {
             return challenge;
@@ -284,7 +289,7 @@ impl State {
         }
     }
 
-    /// Starts the search that a lesson's button has requested.
+    /// Starts a search for violations if that is the open lesson's next action and no search is running.
     pub(super) fn start_lesson_search(&mut self) {
         if self.lesson.as_ref().is_some_and(|course| course.session().is_next_action_a_search())
             && !self.search.is_running()
@@ -293,8 +298,8 @@ impl State {
         }
     }
 
-    /// Follows the search. Its first failure is opened at once, and replaced by the shrunken one when the search ends, unless
-    /// the learner has turned to something else.
+    /// Polls the running search. If the search panel is visible, the first failing run opens at once, and the shrunk version
+    /// replaces it when the search ends. If the learner has moved on to something else, a toast announces the failure instead.
     pub(super) fn poll_search(&mut self) {
         self.restart_search_if_inputs_changed();
         let ended = self
@@ -336,7 +341,8 @@ impl State {
         }
     }
 
-    /// Tells the playback how many runs the program has survived. In a challenge, only the challenge's own search counts.
+    /// Records in the playback how many runs the search has generated without finding a violation, which counts towards passing
+    /// an exercise. While a challenge is open, a search counts only if it used the challenge's own settings and goal.
     fn report_survived_runs_to_playback(&mut self) {
         let Some(search) =
             self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
@@ -359,7 +365,8 @@ impl State {
         self.playback.record_violation_free_runs(&parameters, search.coverage.generated_run_count);
     }
 
-    /// Opens the run that was found, at the moment of the violation. With `should_play`, plays it from before its first command instead.
+    /// Opens the smallest failing run that the search has found, at the moment of the violation. If `should_play` is true, it
+    /// plays the run from shortly before its first command instead.
     fn open_found_run(&mut self, should_play: bool) {
         let Some((run, violation, _)) =
             self.search.latest_search.as_ref().and_then(ViolationSearch::best_failure)

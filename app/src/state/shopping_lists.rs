@@ -6,7 +6,8 @@ use sim::{ActorId, ClusterView, Time};
 
 use super::State;
 
-/// The list of one node or client.
+/// A shopping list that beginner lessons draw next to an actor: the items that a node stores, or the items that a client has
+/// written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShoppingList {
     /// The list's owner.
@@ -15,18 +16,18 @@ pub struct ShoppingList {
     pub words: Vec<ShoppingListItem>,
 }
 
-/// An item on a list.
+/// One written value on a shopping list, with its status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShoppingListItem {
     /// The written value.
     pub text: String,
-    /// The response that the client got for this write. Empty on a node's list.
+    /// A label for the write's outcome as the client knows it, such as "ok", "failed" or "missing". Empty on a node's list.
     pub told: &'static str,
     /// Whether the write was acknowledged but the item is no longer stored.
     pub gone: bool,
 }
 
-/// A write and its status at some moment.
+/// A client's write to the shopping list, with the response that the client has received so far.
 struct ShoppingListWriteStatus {
     value: String,
     response_label: &'static str,
@@ -34,8 +35,8 @@ struct ShoppingListWriteStatus {
 }
 
 impl ShoppingListWriteStatus {
-    /// Returns `None` for a read, and for a write invoked after `now`. If a write's outcome is unknown, the client's next read
-    /// decides its status.
+    /// Returns the status at `now` of the write `operation`, or `None` if it is a read or was invoked after `now`. If the write's
+    /// outcome is unknown, the next successful read in `operations` decides whether it is labelled "found" or "missing".
     fn from_operation(
         operation: &OperationRecord,
         operations: &[OperationRecord],
@@ -62,7 +63,8 @@ impl ShoppingListWriteStatus {
     }
 }
 
-/// The result of the first successful read that was invoked after `after` and has completed by `now`.
+/// Returns, as text, the result of the first successful read that was invoked at or after `after` and completed by `now`. If
+/// `after` is `None`, there is no lower bound.
 fn first_read_result_after(operations: &[OperationRecord], after: Option<Time>, now: Time) -> Option<String> {
     let reads =
         operations.iter().filter(|item| item.input.is_empty() && item.outcome == OperationOutcome::Ok);
@@ -71,7 +73,8 @@ fn first_read_result_after(operations: &[OperationRecord], after: Option<Time>, 
     Some(reads.next()?.output.last()?.to_string())
 }
 
-/// The nodes' lists, followed by the list of the client `reader`.
+/// Builds the shopping lists as of `view`'s moment: one per node with the items that it stores or has lost, followed by one for
+/// the client `reader` with the outcome of each write in `operations`.
 pub fn build_shopping_lists(
     view: &ClusterView,
     operations: &[OperationRecord],
@@ -111,7 +114,8 @@ pub fn build_shopping_lists(
 }
 
 impl State {
-    /// The lists to draw, in a lesson for newcomers: the client's list, and the nodes' lists once a step has introduced them.
+    /// The shopping lists to draw next to the actors in a beginner lesson: the client's list of writes and, once a lesson step
+    /// has revealed them, the items that each node stores. Empty outside beginner lessons.
     pub fn shopping_lists(&self) -> Vec<ShoppingList> {
         if !self.is_beginner_mode() {
             return Vec::new();

@@ -4,7 +4,8 @@ use check::names::Guarantee;
 use run::Playback;
 use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
 
-/// If the proof ends with a stale read, returns the completed operation whose value that read missed.
+/// If the playback's counterexample ends with a stale read, returns the earlier, completed operation whose value that read should
+/// have seen.
 pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&OperationRecord> {
     let operations = &playback.timeline().operations;
     let find = |id: &sim::OperationId| operations.iter().find(|operation| operation.id == *id);
@@ -13,8 +14,9 @@ pub(super) fn operation_missed_by_read(playback: &Playback) -> Option<&Operation
     find_missed_operation(&proof)
 }
 
-/// The name of the anomaly, if the usual name of this guarantee's violation would misdescribe it. A read of a value that
-/// nobody wrote violates every consistency model, but it is not stale or out of order.
+/// Returns a better name for the anomaly in the counterexample `proof`, or `None` if the usual name for violating this guarantee
+/// fits. The only such case is a read of a value that nobody wrote: it violates every consistency model, but is neither stale nor
+/// out of order.
 pub(crate) fn more_accurate_anomaly_name(
     guarantee_id: &str,
     operations: &[OperationRecord],
@@ -24,7 +26,8 @@ pub(crate) fn more_accurate_anomaly_name(
     (!is_named_in_general && reads_unwritten_value(operations, proof)).then_some("Read of unwritten value")
 }
 
-/// Whether the whole proof is one read of a value that no operation wrote to that key.
+/// Whether the counterexample `proof` consists of a single read, which returned a value that none of `operations` wrote to that
+/// key.
 fn reads_unwritten_value(operations: &[OperationRecord], proof: &[sim::OperationId]) -> bool {
     let [id] = proof else { return false };
     let Some(read) = operations.iter().find(|operation| operation.id == *id) else { return false };

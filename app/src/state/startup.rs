@@ -9,8 +9,8 @@ use super::{State, assignment};
 use crate::action::AppPage;
 
 impl State {
-    /// The state at startup. A newcomer gets the welcome screen. A returning user gets the home page, with their last run behind
-    /// it.
+    /// Creates the app state at startup from `saved`. A new user gets the welcome screen. A returning user gets the home page,
+    /// with their last run open behind it.
     pub fn restore(saved: SavedState) -> State {
         if saved.layout.first {
             return State::at_welcome_screen(saved);
@@ -51,7 +51,8 @@ impl State {
         }
     }
 
-    /// The welcome screen: a small running cluster, one sentence and one button. It is the first step of the first lesson.
+    /// Creates the app state for the welcome screen, which shows a small running cluster, one sentence and one button. That
+    /// screen is the first step of the first lesson.
     pub fn at_welcome_screen(saved: SavedState) -> State {
         let mut state =
             match lesson::find_lesson(lesson::WELCOME_LESSON_ID, None).and_then(ActiveLesson::begin) {

@@ -2,7 +2,7 @@
 
 use crate::action::UiAction;
 
-/// One temporary message.
+/// A short notification that disappears after a while.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Toast {
     /// The message's text.
@@ -19,12 +19,12 @@ pub struct ToastQueue {
     visible_toasts: Vec<Toast>,
 }
 
-/// The time allowed for noticing a toast. Reading it takes about another quarter of a second per word.
+/// The fixed part of a toast's display time, in seconds, which lets the user notice it. Reading time is added for each character.
 const BASE_DISPLAY_SECONDS: f64 = 3.0;
 const DISPLAY_SECONDS_PER_CHARACTER: f64 = 0.06;
-/// A toast with buttons stays this long, unless it is closed.
+/// How long a toast with buttons stays visible unless the user closes it, in seconds.
 const DISPLAY_SECONDS_WITH_BUTTONS: f64 = 120.0;
-/// The limit on visible toasts. Nobody would read more.
+/// The maximum number of toasts visible at once. Nobody would read more.
 const MAX_TOASTS: usize = 3;
 
 impl ToastQueue {
@@ -50,7 +50,8 @@ impl ToastQueue {
         }
     }
 
-    /// Ages the toasts and removes the expired ones. Returns the seconds until the next one expires, if any remain.
+    /// Counts every toast down by `seconds` of real time and removes the expired ones. Returns the seconds until the next one
+    /// expires, or `None` if none remain.
     pub fn advance_time(&mut self, seconds: f64) -> Option<f64> {
         for toast in &mut self.visible_toasts {
             toast.left -= seconds;

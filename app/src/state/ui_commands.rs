@@ -9,7 +9,7 @@ use crate::action::{AppPage, SidePanelTab, WindowLayoutMode};
 use crate::command::{Command as Key, CommandCategory};
 
 impl State {
-    /// Runs a window command, whether it comes from a key, a button or the palette.
+    /// Runs a UI command, such as Play or Undo, whether it comes from a keyboard shortcut, a button or the command palette.
     pub fn run_ui_command(&mut self, ui_command: Key) {
         match ui_command.entry().topic {
             CommandCategory::Playback => match &mut self.history {

@@ -9,7 +9,7 @@ use lessons::{Assignment, Lesson, LessonFolder, TeachingFileKind};
 use super::lesson::{self, ActiveLesson};
 use super::{AppShellRequest, State};
 
-/// The contents of a user-written file or folder.
+/// A lesson, course or assignment that a user wrote, loaded from a file or folder.
 #[derive(Clone, Debug, PartialEq)]
 pub enum UserLessonContent {
     /// A single lesson or a whole course.
@@ -18,7 +18,7 @@ pub enum UserLessonContent {
 }
 
 impl UserLessonContent {
-    /// Parses a file. Returns `None` if it is neither a lesson nor an assignment.
+    /// Parses the file called `name`, whose contents are `text`. Returns `Ok(None)` if it is neither a lesson nor an assignment.
     ///
     /// # Errors
     /// A message that names the invalid line and says what is expected there.
@@ -37,7 +37,8 @@ impl UserLessonContent {
     }
 }
 
-/// Checks that every name in a lesson's conditions exists. Otherwise the lesson would wait forever.
+/// Checks that the names that a lesson refers to, such as the nodes in its conditions, exist. A condition on an unknown name
+/// would make the lesson wait forever. The error describes the first problem, with its line number.
 fn validate_names_in_conditions(lesson: &Lesson) -> Result<(), String> {
     match lessons::check::check_referenced_names(lesson).first() {
         Some(error) => Err(format!("{}:{}: {error}", lesson.id, error.line)),
@@ -48,11 +49,11 @@ fn validate_names_in_conditions(lesson: &Lesson) -> Result<(), String> {
 /// The download of a lesson, an assignment or a course that a link names. The files are fetched one at a time.
 #[derive(Debug, Default)]
 pub(super) struct LinkedFileDownload {
-    /// The step to start at, from 0.
+    /// The zero-based index of the step at which to open the lesson once it has been downloaded.
     start_step_index: usize,
     /// The files that have not arrived yet, in download order.
     remaining_files: VecDeque<String>,
-    /// The part of the course that has arrived.
+    /// The course's title and the lesson files that have been downloaded so far.
     lessons_downloaded_so_far: LessonFolder,
 }
 
@@ -60,14 +61,15 @@ pub(super) struct LinkedFileDownload {
 enum LessonDownloadProgress {
     /// The course also needs the file with this name.
     CourseNeedsFile(String),
-    /// The file is a single lesson, to be opened at this step.
+    /// The file is a standalone lesson. Holds a folder with just that lesson, and the zero-based index of the step to open.
     SingleLesson(LessonFolder, usize),
     /// An assignment or a whole course has arrived.
     Complete(UserLessonContent),
 }
 
 impl LinkedFileDownload {
-    /// Adds a downloaded file: a course's list of lessons, one of those lessons, or a file that stands alone.
+    /// Processes one downloaded file, which is a course's list of lessons, one of those lessons, or a standalone lesson or
+    /// assignment. Returns either the next file to fetch or the content to open. The error is a message for the user.
     fn receive_file(&mut self, name: &str, text: &str) -> Result<LessonDownloadProgress, String> {
         if name == COURSE_FILE_NAME && TeachingFileKind::detect(name, text) == Some(TeachingFileKind::Course)
         {
@@ -107,7 +109,7 @@ impl State {
         }
     }
 
-    /// Opens a lesson of a folder at a step, from 0.
+    /// Makes `folder` the current set of user-written lessons, and opens its lesson `name` at the zero-based `step`.
     fn open_lesson_in_folder(&mut self, folder: LessonFolder, name: &str, step: usize) {
         self.saved.folder = Some(folder);
         self.begin_lesson(name);
@@ -116,7 +118,8 @@ impl State {
         }
     }
 
-    /// Reloads the open file after it was edited, and replays the lesson up to the current step.
+    /// Replaces the open lesson or assignment with `content` after its file was edited. A lesson is replayed up to the step that
+    /// the user had reached.
     pub fn reload_user_content(&mut self, content: UserLessonContent) {
         let UserLessonContent::Lessons(folder) = content else {
             return self.open_user_lesson_content(content);
@@ -142,7 +145,8 @@ impl State {
         }
     }
 
-    /// Opens a link's lesson: from its text if the link has it, and otherwise by name, downloading it if necessary.
+    /// Opens the lesson `name` from a link, at the zero-based `step`. `text` is the lesson's source, if the link embeds it.
+    /// Otherwise the lesson is looked up by name, and downloaded if it is neither built in nor saved.
     pub(super) fn open_linked_lesson(&mut self, name: &str, step: usize, text: Option<String>) {
         let is_saved = self.saved.folder.as_ref().is_some_and(|folder| folder.find_file(name).is_some());
         match text {
@@ -158,7 +162,8 @@ impl State {
         }
     }
 
-    /// Starts downloading a file from next to the page.
+    /// Starts downloading the Markdown file `name` from the folder that the web page is served from. If the file is a single
+    /// lesson, it opens at the zero-based step `start_step_index`. A name outside that folder is rejected with a toast.
     pub(super) fn start_lesson_download(&mut self, name: &str, start_step_index: usize) {
         if !is_sibling_markdown_name(name) {
             return self
@@ -173,7 +178,8 @@ impl State {
         self.requests.push(AppShellRequest::Fetch(name.to_owned()));
     }
 
-    /// Receives the result of a [`AppShellRequest::Fetch`].
+    /// Continues a lesson download with the result of an [`AppShellRequest::Fetch`]: the contents of the file `name`, or an error
+    /// message. A file that the download is not waiting for is ignored.
     pub fn on_file_fetched(&mut self, name: &str, bytes: Result<Vec<u8>, String>) {
         if self.linked_file_download.remaining_files.front().is_none_or(|download| download != name) {
             return;

@@ -18,7 +18,7 @@ use super::saved_state::MAX_CHARTS_SHOWN;
 use super::view_tabs::to_kebab_case;
 use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
 
-/// The side panels that a link can name.
+/// The side panel tabs that a link can open, each with its name in the `panel=` parameter.
 const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
     ("verdict", SidePanelTab::Verdict),
     ("commands", SidePanelTab::Commands),
@@ -27,16 +27,18 @@ const LINKABLE_PANELS_BY_NAME: [(&str, SidePanelTab); 3] = [
 /// A link selects at most this many actors.
 const MAX_ACTORS_SELECTED_BY_LINK: usize = 100;
 
-/// The part of the view that the state shares with the timeline.
+/// View settings from a link that are applied later or kept in sync with the timeline widget, such as the visible time range.
 #[derive(Default)]
 pub(crate) struct LinkableViewState {
-    /// The range that the user or a link has chosen.
+    /// The start and end of the timeline's visible range, if the user has panned or zoomed or a link has set it.
     pub timeline_range: Option<(Time, Time)>,
-    /// Whether that range comes from a link, and has not been passed to the timeline yet.
+    /// Whether `timeline_range` was set by a link and has not been applied to the timeline yet.
     pub is_linked_range_pending: bool,
-    /// The moment at which a link opened this run, if the run has commands for the timeline to fit itself to.
+    /// The simulated time at which a link opened this run. The timeline zooms to the commands leading up to it. `None` if the run
+    /// has no commands or did not come from a link.
     pub run_time_when_link_opened: Option<Time>,
-    /// The tab that a link names, until it is opened.
+    /// The tab name from a link's `view=` parameter. It is held here until the run has finished seeking and the tab can be
+    /// opened.
     pending_view_name: Option<String>,
 }
 
@@ -73,7 +75,8 @@ fn parse_time_range(text: &str) -> Option<(Time, Time)> {
 }
 
 impl State {
-    /// The link parameters for everything in the view that differs from how a link opens by default.
+    /// Encodes the current tab, selection, timeline range and other view settings as URL parameters, such as
+    /// `&select=n2&panel=settings`. Settings that have their default value are omitted.
     pub(super) fn view_link_params(&self) -> String {
         let mut params = String::new();
         let mut add = |key: &str, text: &str| {
@@ -154,7 +157,8 @@ impl State {
         Some(())
     }
 
-    /// Opens the tab that a link names, once the run has arrived at its moment: some tabs do not exist before that.
+    /// Opens the tab named by a link's `view=` parameter. It waits until the run has finished seeking to the link's position,
+    /// because some tabs do not exist before then.
     pub(super) fn open_tab_named_in_link(&mut self) {
         let Some(name) = self.linkable_view.pending_view_name.take_if(|_| self.working.is_none()) else {
             return;

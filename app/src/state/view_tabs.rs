@@ -9,13 +9,14 @@ use super::State;
 use super::saved_state::MAX_CHARTS_SHOWN;
 use crate::action::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab};
 
-/// The name of a view as it is typed in links and lessons: `open-rows`.
+/// Converts a view's ID or title to the form used in links and lessons: `Open rows` becomes `open-rows`.
 pub(super) fn to_kebab_case(name: &str) -> String {
     name.to_lowercase().replace([' ', '_'], "-")
 }
 
 impl State {
-    /// The IDs of the tabs below the canvas, starting with the lab's picture.
+    /// The IDs of the tabs below the cluster diagram, in display order: Overview, the lab's own views, Charts and Rules. Tabs
+    /// that are not available are left out.
     pub fn view_tab_ids(&self) -> Vec<&'static str> {
         let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
@@ -57,7 +58,7 @@ impl State {
         [id, self.view_title(id)].into_iter().any(|known| to_kebab_case(known) == to_kebab_case(name))
     }
 
-    /// The strip that is shown, or `None` if the tab is not one of the lab's strips.
+    /// The lab-specific view in the selected tab, or `None` if that tab is Overview, Charts or Rules.
     pub fn active_lab_view(&self) -> Option<&StatePanel> {
         let title = self.active_view_id();
         self.displayed_view().strips.iter().find(|strip| strip.title == title)
@@ -68,7 +69,7 @@ impl State {
         self.active_view_id() == CHARTS_TAB_ID
     }
 
-    /// Whether the lab's picture is the view that is shown.
+    /// Whether the selected tab is Overview, which shows the lab's overview diagram.
     pub fn is_overview_shown(&self) -> bool {
         self.active_view_id() == OVERVIEW_TAB_ID
     }
@@ -88,7 +89,8 @@ impl State {
         layout.figures |= view_id == CHARTS_TAB_ID;
     }
 
-    /// Brings the lab's picture to the front, also on a phone, unless the program editor is there.
+    /// Switches to the Overview tab, if the lab has an overview diagram. In the phone layout it also brings that tab to the
+    /// front, except in a programmable lab, where it would hide the program editor.
     pub(crate) fn bring_overview_to_front(&mut self) {
         if self.lab().has_whiteboard() {
             self.show_view(OVERVIEW_TAB_ID);

@@ -14,40 +14,40 @@ use crate::theme::{FontWeight, TextSize, spacing};
 use crate::within::Within;
 use run::figure::distribution::round_up_to_nice_step;
 
-/// The chart's preferred height without the strip's header, in points.
+/// The bar chart's preferred height in points, not counting the panel's header.
 pub const PREFERRED_HEIGHT: f32 = 132.0;
-/// The minimum and maximum distance between the centres of adjacent bars.
+/// The minimum and maximum distance between the centres of adjacent bars, in points.
 const BAR_SPACING_RANGE: [f32; 2] = [26.0, 96.0];
-/// A bar's width as a fraction of that distance.
+/// A bar's width as a fraction of the distance between the centres of adjacent bars.
 const BAR_WIDTH_TO_SPACING_RATIO: f32 = 0.56;
-/// The maximum width of a bar.
+/// The maximum width of a bar, in points.
 const MAX_BAR_WIDTH: f32 = 44.0;
-/// Below this width, the reference line's name and value go on separate lines.
+/// In a chart narrower than this many points, the reference line's name and value are drawn on separate lines.
 const REFERENCE_LABEL_WRAP_WIDTH: f32 = 480.0;
-/// The height reserved under the bars for their names.
+/// The height reserved under the bars for their names, in points.
 const NAME_LABEL_HEIGHT: f32 = 20.0;
-/// The height reserved above the tallest bar for its value.
+/// The height reserved above the tallest bar for its value label, in points.
 const VALUE_LABEL_HEIGHT: f32 = 16.0;
 
-/// The layout of one bar.
+/// The computed screen geometry of one bar in a bar chart.
 #[derive(Debug, Clone, PartialEq)]
 struct BarLayout {
-    /// The bar's whole slot, from the top of the chart down to its name.
+    /// The full-height column of the chart that belongs to this bar, including its name label and the space beside it.
     slot_rect: Rect,
     /// The stacked segments, from the bottom up.
     segments: Vec<(Rect, Emphasis)>,
-    /// The y coordinate of the bar's limit.
+    /// The y coordinate of the line that marks this bar's capacity, if it has one.
     limit_line_y: Option<f32>,
 }
 
-/// The layout of the bar chart.
+/// The computed positions of a bar chart's bars, axis ticks and reference line.
 #[derive(Debug, Clone)]
 pub(super) struct BarChartLayout<'a> {
     bars: &'a BarChart,
     plot_area: Rect,
     baseline_y: f32,
     bar_layouts: Vec<BarLayout>,
-    /// The y coordinate of the reference line.
+    /// The y coordinate of the horizontal line that marks a reference value, such as an average, if the chart has one.
     reference_line_y: Option<f32>,
     /// The axis ticks as (y coordinate, value).
     tick_positions_and_values: Vec<(f32, f64)>,
@@ -125,7 +125,7 @@ impl<'a> BarChartLayout<'a> {
     }
 }
 
-/// The value at the top of the axis.
+/// The value at the top of the y axis: slightly more than the highest bar, capacity or reference line.
 fn axis_max(bars: &BarChart) -> f64 {
     let line = bars.line.map_or(0.0, |line| line.0);
     let each = bars.bars.iter().map(|bar| bar_total(bar).max(bar.limit.unwrap_or(0.0)));
@@ -138,7 +138,7 @@ impl super::Placed for BarChartLayout<'_> {
         self.max_scroll_offset
     }
 
-    fn room(&self) -> Rect {
+    fn hover_area(&self) -> Rect {
         self.plot_area
     }
 
@@ -197,7 +197,7 @@ impl super::Placed for BarChartLayout<'_> {
         paint.painter = outer;
     }
 
-    fn hits(&self) -> Vec<HoverableElement<'_>> {
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let bars = self.bars.bars.iter().zip(&self.bar_layouts);
         let hit = |(bar, placed): (&'_ Bar, &BarLayout)| {
             let rect = placed.slot_rect.shrink2(vec2(1.0, 0.0));

@@ -24,42 +24,43 @@ use crate::text_format::truncate_with_ellipsis;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::within::Within;
 
-/// The scroll state of a strip of cells.
+/// The widget that draws each node's log as a row of cells. It keeps the scroll position between frames.
 #[derive(Default)]
 pub(super) struct LogGridView {
-    /// How many columns the view is scrolled back from the newest.
+    /// How many columns the user has scrolled left, towards older log entries. At 0, the newest entries are visible.
     columns_scrolled_from_newest: f32,
     vertical_scroll: f32,
-    /// The lab's display titles, from which the strip's title is looked up.
+    /// The lab's table of display titles, used to look up this view's title for screen readers.
     pub(super) lab_names: DisplayNames,
 }
 
-/// The width of a cell including the gap after it: `[normal, on a narrow screen]`.
+/// The minimum width of a cell in points, including the gap after it: `[normal, on a narrow screen]`.
 const NORMAL_AND_NARROW_CELL_WIDTHS: [f32; 2] = [66.0, 52.0];
 const CELL_GAP: f32 = 4.0;
-/// The width of one character in a cell. `CELL_NON_TEXT_WIDTH` is the width of the version number and the padding.
+/// The width of one character of a cell's text, in points.
 const CHAR_WIDTH: f32 = 6.7;
+/// The width that a cell needs for its version number and padding, in points.
 const CELL_NON_TEXT_WIDTH: f32 = 26.0;
-/// The minimum and maximum row height.
+/// The minimum and maximum row height, in points.
 const ROW_HEIGHT_RANGE: [f32; 2] = [16.0, 19.0];
-/// The height of the line of column numbers.
+/// The height of the row of column numbers above the log grid, in points.
 const COLUMN_HEADER_HEIGHT: f32 = 14.0;
 
-/// The preferred height of the rows without the strip's header, in points.
+/// The log grid's preferred height in points, not counting the panel's header.
 pub fn preferred_height(rows: &[LogRow]) -> f32 {
     COLUMN_HEADER_HEIGHT + 18.0 * rows.len() as f32 + 6.0
 }
 
-/// The layout of the cells.
+/// The computed position and size of the log grid's cells, for one area and scroll position.
 #[derive(Debug, Clone, PartialEq)]
 struct CellGridLayout {
-    /// The area of the cells.
+    /// The screen area in which the cells are drawn, excluding the column numbers and the row names.
     cells_area: Rect,
     /// The x coordinate of the right edge of the row names.
     row_names_right_x: f32,
     cell_width: f32,
     row_height: f32,
-    /// The visible columns.
+    /// The numbers of the first and last column on screen. In a log, these are entry indices.
     visible_columns: RangeInclusive<u64>,
     /// The x coordinate of the first visible column.
     first_column_x: f32,
@@ -77,7 +78,8 @@ fn first_and_last_column(rows: &[LogRow]) -> Option<(u64, u64)> {
     Some((first, last))
 }
 
-/// The cell width that shows every text in full, or 0 if the columns would not all fit at that width.
+/// The cell width, in points, at which no cell's text is truncated. Returns 0, so that the default width applies, if the columns
+/// would not all fit in `available_width` at that width or have no space to grow.
 fn untruncated_cell_width(rows: &[LogRow], available_width: f32) -> f32 {
     let columns = first_and_last_column(rows).map_or(1, |(first, last)| last + 2 - first);
     let share = available_width / columns as f32;
@@ -143,7 +145,7 @@ impl CellGridLayout {
         (row >= 0.0 && column >= 0.0).then(|| (row as usize, self.visible_columns.start() + column as u64))
     }
 
-    /// The maximum number of columns that the view can scroll back.
+    /// How many columns the user can scroll left from the newest log entries before reaching the oldest.
     fn max_scrollback_columns(&self, rows: &[LogRow]) -> f32 {
         let Some((first, last)) = first_and_last_column(rows) else { return 0.0 };
         let visible_count = self.visible_columns.end() - self.visible_columns.start() + 1;
@@ -339,7 +341,7 @@ fn cell_tooltip(row: &LogRow, column: u64, version_word: &str) -> Option<String>
     }
 }
 
-/// Describes an entry's progress.
+/// Describes how durable or committed a log entry is, as a phrase such as `written but not yet synced to disk`.
 fn describe_cell_state(state: LogCellState) -> &'static str {
     match state {
         LogCellState::Volatile => "in memory only, so a crash would lose it",

@@ -16,19 +16,19 @@ use crate::number_format::format_number;
 use crate::theme::{FontWeight, TextSize, blend_colours, spacing};
 use crate::within::Within;
 
-/// The minimum and maximum row height.
+/// The minimum and maximum row height, in points.
 const ROW_HEIGHT_RANGE: [f32; 2] = [20.0, 28.0];
-/// The height of the axis above the rows.
+/// The height of the axis above the rows, in points.
 const AXIS_HEIGHT: f32 = 24.0;
 /// The preferred height covers at most this many rows. Further rows scroll.
 const MAX_ROWS_WITHOUT_SCROLLING: usize = 8;
 
-/// A scale's preferred height without the strip's header, in points.
+/// The clock offset chart's preferred height in points, not counting the panel's header.
 pub fn preferred_height(scale: &ClockOffsetChart) -> f32 {
     AXIS_HEIGHT + 22.0 * scale.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32 + 8.0
 }
 
-/// The layout of the clock scale.
+/// The computed positions of the axis and rows in a chart that shows how far each node's clock is from true time.
 #[derive(Debug, Clone)]
 pub(super) struct ClockOffsetChartLayout<'a> {
     chart: &'a ClockOffsetChart,
@@ -40,7 +40,8 @@ pub(super) struct ClockOffsetChartLayout<'a> {
     /// The offsets from true time at the left and right edges, in nanoseconds.
     offset_range_nanos: (f64, f64),
     unit: TimeUnitSymbolAndNanos,
-    /// The readings' names in order of first appearance. A name's index selects the shape of its mark.
+    /// The distinct names of the clock readings, such as `wall`, in order of first appearance. A name's index selects the shape
+    /// of its marker.
     clock_reading_names: Vec<&'a str>,
     max_scroll_offset: Vec2,
 }
@@ -92,7 +93,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
         self.first_row_y + self.row_height * (row as f32 + 0.5)
     }
 
-    /// The tick offsets in nanoseconds: round values, about a hundred points apart.
+    /// The clock offsets at which the axis has ticks, in nanoseconds. They are round numbers, roughly 100 points apart on screen.
     fn tick_offsets_nanos(&self) -> Vec<f64> {
         let step = round_up_to_nice_step(
             (self.offset_range_nanos.1 - self.offset_range_nanos.0)
@@ -137,7 +138,7 @@ impl super::Placed for ClockOffsetChartLayout<'_> {
         self.max_scroll_offset
     }
 
-    fn room(&self) -> Rect {
+    fn hover_area(&self) -> Rect {
         Rect::from_min_max(pos2(self.row_names_right_x - 60.0, self.rows_area.top()), self.rows_area.max)
     }
 
@@ -197,7 +198,7 @@ impl super::Placed for ClockOffsetChartLayout<'_> {
         }
     }
 
-    fn hits(&self) -> Vec<HoverableElement<'_>> {
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let hit = |(at, row): (usize, &'_ ClockOffsetRow)| {
             let centre_y = self.row_centre_y(at);
             let (left, right) = (self.row_names_right_x - 34.0, self.rows_area.right());
@@ -217,8 +218,8 @@ impl super::Placed for ClockOffsetChartLayout<'_> {
 }
 
 impl ClockOffsetChartLayout<'_> {
-    /// Paints the legend of mark shapes under the rows if it fits, or else at the right end of the axis. Returns the x
-    /// coordinate up to which tick labels may extend.
+    /// Paints the legend that says which marker shape stands for which clock reading. It goes under the rows if it fits, and
+    /// otherwise at the right end of the axis. Returns the x coordinate up to which tick labels may extend.
     fn paint_legend(&self, paint: &mut ChartPainter<'_>) -> f32 {
         let palette = paint.palette;
         let style = LabelStyle::proportional(TextSize::Small, FontWeight::Medium);

@@ -15,15 +15,15 @@ use crate::number_format::{format_number, format_with_unit};
 use crate::theme::{FontWeight, TextSize, spacing};
 use crate::within::Within;
 
-/// The gauges' preferred height without the strip's header, in points.
+/// The gauges' preferred height in points, not counting the panel's header.
 pub const PREFERRED_HEIGHT: f32 = 90.0;
-/// The minimum and maximum width of a gauge.
+/// The minimum and maximum width of a gauge, in points.
 const GAUGE_WIDTH_RANGE: [f32; 2] = [186.0, 300.0];
 const GAUGE_CARD_HEIGHT: f32 = 84.0;
-/// The horizontal gap between two gauges.
+/// The horizontal gap between two gauges, in points.
 const GAUGE_GAP: f32 = 26.0;
 
-/// The layout of the gauges.
+/// The computed positions of the gauges' cards, for one area and scroll offset.
 #[derive(Debug, Clone)]
 pub(super) struct GaugesLayout<'a> {
     gauges: &'a [Gauge],
@@ -54,7 +54,8 @@ impl<'a> GaugesLayout<'a> {
     }
 }
 
-/// The value and the expected value as fractions of a track that starts at zero. A percentage's track reaches at least 100.
+/// Returns the positions of a gauge's value and of its expected value, if any, along the gauge's bar, each from 0 to 1. The bar's
+/// scale starts at zero, and for a percentage it extends to at least 100.
 fn value_and_expected_fractions(gauge: &Gauge) -> (f32, Option<f32>) {
     let largest = gauge.value.max(gauge.expected.unwrap_or(0.0)).max(0.0);
     let track_max = if gauge.unit == "%" { largest.max(100.0) } else { largest * 1.12 };
@@ -73,7 +74,7 @@ impl super::Placed for GaugesLayout<'_> {
         self.max_scroll_offset
     }
 
-    fn room(&self) -> Rect {
+    fn hover_area(&self) -> Rect {
         self.area
     }
 
@@ -85,7 +86,7 @@ impl super::Placed for GaugesLayout<'_> {
         paint.flush_shapes();
     }
 
-    fn hits(&self) -> Vec<HoverableElement<'_>> {
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let cards = self.gauges.iter().zip(&self.card_rects);
         cards
             .map(|(gauge, rect)| HoverableElement {
@@ -147,8 +148,8 @@ fn paint_gauge(paint: &mut ChartPainter<'_>, gauge: &Gauge, card: Rect) {
     }
 }
 
-/// Paints the track: filled up to the smaller of the two values, with the difference hatched and a notch at the expected
-/// value.
+/// Paints a gauge's horizontal bar. It is filled up to the smaller of the actual and expected values, the difference between them
+/// is hatched, and a notch marks the expected value.
 fn paint_gauge_track(paint: &mut ChartPainter<'_>, gauge: &Gauge, card: Rect, differs_from_expected: bool) {
     let palette = paint.palette;
     let track = Rect::from_min_size(card.left_top() + vec2(0.0, 49.0), vec2(card.width(), 9.0));

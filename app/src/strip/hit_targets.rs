@@ -14,7 +14,7 @@ use crate::number_format::{format_number, format_with_unit};
 use crate::text_format::format_count_with_noun;
 use crate::theme;
 
-/// An element of a strip that can be hovered or clicked.
+/// A part of a lab view, such as a table row or a bar, that the user can hover over or click.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct HoverableElement<'a> {
     pub rect: Rect,
@@ -23,7 +23,8 @@ pub(crate) struct HoverableElement<'a> {
     pub element: LabViewElement<'a>,
 }
 
-/// The data behind an interactive element.
+/// The piece of lab state that a hoverable element stands for, such as a table row or a bar. Its tooltip and accessible name are
+/// built from this.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum LabViewElement<'a> {
     /// A table row, with the table's column names.
@@ -41,7 +42,7 @@ pub(crate) enum LabViewElement<'a> {
     RingTokenWithShare(&'a HashRingToken, f64),
     /// A key on a hash ring.
     RingKey(&'a HashRingKey),
-    /// A bar, with the chart's unit.
+    /// A bar of a bar chart, and the unit of the chart's values.
     Bar(&'a Bar, &'a str),
     Gauge(&'a Gauge),
     /// A node's clock readings.
@@ -49,12 +50,14 @@ pub(crate) enum LabViewElement<'a> {
 }
 
 impl LabViewElement<'_> {
-    /// Whether the element takes keyboard focus. Table entries are announced with their row, and tokens with their node.
+    /// Whether the element takes keyboard focus. Table entries and ring tokens do not, because screen readers announce them as
+    /// part of their row or node.
     fn is_focusable(&self) -> bool {
         !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingTokenWithShare(..))
     }
 
-    /// The element's accessible name, such as `Keys, row n1` or `Key milk`.
+    /// The name that screen readers announce for the element, such as `Keys, row n1` or `Key milk`. `strip_title` is the title of
+    /// the view that contains it.
     pub fn accessible_name(&self, strip_title: &str) -> String {
         match self {
             LabViewElement::TableRow(row, _) => format!("{strip_title}, row {}", row.name),
@@ -130,7 +133,8 @@ impl LabViewElement<'_> {
     }
 }
 
-/// Describes a table entry: its text, version and tone.
+/// Describes a table entry for tooltips and screen readers: its text, its version and what its emphasis means, as in `milk
+/// (version 2), differs from the others`.
 fn describe_table_entry(entry: &TableEntry) -> String {
     let text = if entry.text.is_empty() { "empty" } else { &*entry.text };
     let version = entry.version.map(|version| format!(" (version {version})")).unwrap_or_default();
@@ -164,7 +168,8 @@ pub(super) fn bar_total(bar: &Bar) -> f64 {
     bar.parts.iter().map(|part| part.0).sum()
 }
 
-/// Input state for a strip's elements. A tapped element's tooltip stays open until the next tap.
+/// Handles hovering and clicking on the elements of a lab view, and remembers which tooltip a tap has opened. That tooltip stays
+/// open until the next tap.
 #[derive(Default)]
 pub(super) struct ElementInteractionState {
     pinned_tooltip_index: Option<usize>,
@@ -172,7 +177,8 @@ pub(super) struct ElementInteractionState {
 }
 
 impl ElementInteractionState {
-    /// Registers the visible `hits` as widgets, and appends the actions for clicks to `actions`.
+    /// Registers each element of `hits` that overlaps `clip_area` as an egui widget with a tooltip. Clicking an element that
+    /// belongs to an actor appends an action that selects the actor to `actions`.
     pub fn register_hover_targets(
         &mut self,
         ui: &mut Ui,

@@ -9,7 +9,7 @@
 //! | [`bars`] | a bar chart |
 //! | [`gauges`] | a few values compared with their expected values |
 //! | [`clock_offsets`] | clock offsets from true time |
-//! | `hits` | hit targets, tooltips and accessible names |
+//! | `hit_targets` | hit targets, tooltips and accessible names |
 //! | `tabs` | the tabs and the legend |
 //! | `formatting` | amounts and times as text |
 //!
@@ -46,33 +46,35 @@ use hit_targets::{ElementInteractionState, HoverableElement};
 pub(crate) use tabs::ViewTabs;
 use tabs::tab_title;
 
-/// The inputs for one frame of the strip panel.
+/// What [`LabViewPanel::show`] needs to draw one frame.
 #[derive(Clone, Copy)]
 pub struct LabViewPanelInputs<'a> {
-    /// The strip to draw.
+    /// The view of the lab's state to draw, such as Raft's logs.
     pub strip: &'a StatePanel,
-    /// The IDs of all views that can be shown here, if there are several.
+    /// The IDs of the views to offer as tabs. With fewer than two, only the title is shown.
     pub tabs: &'a [&'a str],
-    /// The selection. A selected actor's row name is drawn in the accent colour.
+    /// What the user has selected in the app. The row names of selected actors are drawn in the accent colour.
     pub selection: &'a Selection,
-    /// The lab's word for a cell's version number, such as `term`.
+    /// The lab's name for the version number of a log entry, such as `term` in Raft. Tooltips use it.
     pub version_word: &'a str,
 }
 
 impl<'a> LabViewPanelInputs<'a> {
-    /// Creates the inputs for a single strip without tabs.
+    /// Creates the inputs for showing the single view `strip`, with its title in place of tabs.
     pub fn without_tabs(strip: &'a StatePanel, selection: &'a Selection, version_word: &'a str) -> Self {
         Self { strip, tabs: &[], selection, version_word }
     }
 }
 
-/// The strip widget. Holds the scroll position, the open tooltip and the text cache.
+/// The panel below the cluster diagram that draws one view of a lab's state (a "strip"), such as Raft's logs or a hash ring. It
+/// keeps the scroll position, the open tooltip and the text cache between frames.
 #[derive(Default)]
 pub struct LabViewPanel {
-    /// The ID of the strip that this state belongs to. The state is reset when it changes.
+    /// The ID of the view that was drawn last. When a different view is shown, the scroll position and the open tooltip are
+    /// reset.
     lab_view_id: &'static str,
     log_grid_view: LogGridView,
-    /// The scroll offset for every form except cells.
+    /// The scroll offset in points. The log grid does not use it, because `log_grid_view` keeps its own.
     scroll_offset: Vec2,
     element_interaction: ElementInteractionState,
     label_cache: LabelCache,
@@ -84,7 +86,7 @@ pub const HEADER_HEIGHT: f32 = 30.0;
 /// How far one arrow key press scrolls, in points.
 const ARROW_KEY_SCROLL_POINTS: f32 = 48.0;
 
-/// A strip's preferred height including its header, in points.
+/// The preferred height of the panel when it shows the view `strip`, in points, including the header.
 pub fn preferred_height(strip: &StatePanel) -> f32 {
     HEADER_HEIGHT
         + match &strip.body {
@@ -97,43 +99,45 @@ pub fn preferred_height(strip: &StatePanel) -> f32 {
         }
 }
 
-/// The computed layout of a strip's body. It borrows the data that it shows.
+/// The computed layout of a lab view's content, such as a table or a bar chart, ready to be painted and hit-tested. It borrows
+/// the data that it shows.
 pub(crate) trait Placed {
     /// The maximum scroll offset to the right and down, in points.
     fn max_scroll(&self) -> Vec2;
-    /// The area of the content. Anything outside it is clipped.
-    fn room(&self) -> Rect;
-    /// Paints the body, highlighting the selected actors.
+    /// The screen area in which elements respond to the pointer. Their hover rectangles are clipped to it.
+    fn hover_area(&self) -> Rect;
+    /// Paints the view's content, highlighting the actors in `selection`.
     fn paint(&self, paint: &mut ChartPainter<'_>, selection: &Selection);
-    /// The elements that can be hovered or clicked.
-    fn hits(&self) -> Vec<HoverableElement<'_>>;
+    /// The elements that the user can hover over or click, each with its rectangle on screen.
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>>;
 }
 
-/// Paints a chevron that points in the direction `direction`, to show that there is more to scroll to.
+/// Paints a chevron with its point at `tip`, facing along the unit vector `direction`, to show that there is more to scroll to.
 fn paint_scroll_hint(paint: &mut ChartPainter<'_>, tip: Pos2, direction: Vec2) {
     let (back, side) = (tip - direction * 4.0, direction.rot90() * 4.0);
     let stroke = Stroke::new(spacing::LINE_WIDTH, paint.palette.link);
     paint.shapes.push(Shape::line(vec![back - side, tip, back + side], stroke));
 }
 
-/// The header's height in points. On a touch screen, tabs make it as tall as a touch target.
+/// The height of the panel's header in points. On a touch screen, a header with two or more tabs is as tall as a touch target.
 pub fn header_height(ui: &Ui, tab_count: usize) -> f32 {
     if theme::is_touch_mode(ui) && tab_count > 1 { spacing::TOUCH_CONTROL_HEIGHT } else { HEADER_HEIGHT }
 }
 
 impl LabViewPanel {
-    /// Sets the lab's table of display titles, which the tabs show. [`LabViewPanelInputs`] and [`UiAction::ShowStrip`] carry IDs instead.
+    /// Sets the table that maps the lab's view IDs to the titles shown on the tabs. [`LabViewPanelInputs`] and
+    /// [`UiAction::ShowStrip`] refer to views by ID, not by title.
     pub fn set_lab_names(&mut self, names: DisplayNames) {
         self.lab_names = names;
     }
 
-    /// Scrolls back to the newest columns.
+    /// Resets the log grid's scroll position, so that the newest log entries are visible.
     pub fn scroll_to_newest(&mut self) {
         self.log_grid_view = LogGridView::default();
     }
 
-    /// Paints the strip and returns the actions that the user requested. Clicking a row selects its node, and clicking a tab
-    /// shows that strip.
+    /// Paints the view in `inputs` and returns the actions that the user requested. Clicking a row selects its node, and clicking
+    /// a tab switches to that view.
     pub fn show(&mut self, ui: &mut Ui, inputs: LabViewPanelInputs<'_>) -> Vec<UiAction> {
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let mut actions = Vec::new();
@@ -204,7 +208,8 @@ impl LabViewPanel {
         layout.paint(&mut paint, inputs.selection);
         paint.flush_shapes();
         self.element_interaction.lab_names = self.lab_names;
-        self.element_interaction.register_hover_targets(ui, layout.room(), &layout.hits(), inputs, actions);
+        let (area, elements) = (layout.hover_area(), layout.hoverable_elements());
+        self.element_interaction.register_hover_targets(ui, area, &elements, inputs, actions);
     }
 
     /// Scrolls in response to drags, the wheel and arrow keys.
@@ -241,7 +246,8 @@ impl LabViewPanel {
     }
 }
 
-/// Paints a strip's header: its title and legend, or tabs if there are several views.
+/// Paints the header above a lab view: the view's title, or a row of tabs if `tabs` has several IDs, followed by `legend`.
+/// Clicking a tab appends an action to `actions`.
 pub fn show_header(
     ui: &mut Ui,
     labels: &mut LabelCache,

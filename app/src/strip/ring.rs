@@ -21,34 +21,35 @@ use crate::text_format::format_count_with_noun;
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours, spacing};
 use crate::within::Within;
 
-/// The height of a legend line.
+/// The height of one line of the legend, in points.
 const LEGEND_LINE_HEIGHT: f32 = 19.0;
-/// The space around the circle for node names.
+/// The margin around the ring that is reserved for node names, in points.
 const NODE_NAME_MARGIN: f32 = 25.0;
-/// The stroke width of the circle.
+/// The thickness of the ring's arcs, in points.
 const RING_STROKE_WIDTH: f32 = 7.0;
-/// The maximum diameter of the circle.
+/// The maximum diameter of the ring, in points.
 const MAX_RING_DIAMETER: f32 = 300.0;
-/// With more tokens than this, their names would overlap, so only the legend shows them.
+/// The maximum number of tokens that are labelled on the ring. With more, the labels would overlap, so only the legend names the
+/// nodes.
 const MAX_LABELLED_TOKENS: usize = 24;
-/// The width of one character in a key's name.
+/// The width of one character of a key's name, in points.
 const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
-/// The width of one replica in a key's legend line: its mark and its name.
+/// The width, in points, that each replica takes up in a key's legend line, including its colour swatch and node name.
 const REPLICA_LABEL_WIDTH: f32 = 32.0;
-/// The width of a node's legend line.
+/// The width of a node's line in the legend, in points.
 const NODE_LEGEND_WIDTH: f32 = 152.0;
-/// The gap between a key's owners and its stray nodes.
+/// The gap, in points, in a key's legend line between the nodes that own the key and the nodes where it is missing or misplaced.
 const OWNERS_TO_NON_OWNERS_GAP: f32 = 12.0;
-/// The gap between two columns of keys.
+/// The gap between two columns of keys in the legend, in points.
 const LEGEND_COLUMN_GAP: f32 = 22.0;
 
-/// A ring's preferred height without the strip's header, in points.
+/// The hash ring's preferred height in points, not counting the panel's header.
 pub fn preferred_height(ring: &HashRingView) -> f32 {
     let lines = ring.keys.len().max(6) as f32;
     (lines * LEGEND_LINE_HEIGHT + 8.0).within(140.0, 170.0)
 }
 
-/// A node in the legend.
+/// A node that owns part of the hash ring, with the figures that the legend shows for it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct RingOwner {
     actor: ActorId,
@@ -66,12 +67,13 @@ pub(crate) struct HashRingLayout<'a> {
     radius: f32,
     owner_legend_entries: Vec<RingOwner>,
     legend_area: Rect,
-    /// The legend's lines: first the owners, then the keys.
+    /// The rectangle of each line in the legend: first one per node, then one per key.
     legend_line_rects: Vec<Rect>,
     max_scroll_offset: Vec2,
 }
 
-/// The unit vector at the fraction `turn_fraction` of a turn, clockwise from the top.
+/// The unit vector from the ring's centre to the point `turn_fraction` of the way round, clockwise from the top: 0.25 points
+/// right.
 fn direction_at_ring_fraction(turn_fraction: f64) -> Vec2 {
     let angle = TAU * turn_fraction as f32 - TAU / 4.0;
     vec2(angle.cos(), angle.sin())
@@ -150,14 +152,15 @@ impl<'a> HashRingLayout<'a> {
         line.intersects(self.legend_area) && (whole || line.width() > self.legend_area.width())
     }
 
-    /// The key on this line of the legend, if the line is a key's.
+    /// Returns the key listed on legend line `line_index`, or `None` if that line lists a node or does not exist.
     fn key_on_legend_line(&self, line_index: usize) -> Option<&'a HashRingKey> {
         self.ring.keys.get(line_index.checked_sub(self.owner_legend_entries.len())?)
     }
 }
 
-/// Lays out the legend in columns from top to bottom. It scrolls horizontally if two columns fit, and otherwise vertically.
-/// Returns the lines and the maximum scroll offset.
+/// Lays out the legend with one line per node, followed by one per key. If two columns fit, the lines flow into columns that
+/// scroll horizontally; otherwise they form one column that scrolls vertically. Returns each line's rectangle and the maximum
+/// scroll offset.
 fn layout_legend(
     ring: &HashRingView,
     owners: &[RingOwner],
@@ -212,7 +215,7 @@ impl super::Placed for HashRingLayout<'_> {
         self.max_scroll_offset
     }
 
-    fn room(&self) -> Rect {
+    fn hover_area(&self) -> Rect {
         let circle = Rect::from_center_size(self.centre, Vec2::splat(2.0 * (self.radius + NODE_NAME_MARGIN)));
         circle.union(self.legend_area)
     }
@@ -245,7 +248,7 @@ impl super::Placed for HashRingLayout<'_> {
         }
     }
 
-    fn hits(&self) -> Vec<HoverableElement<'_>> {
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let owner = |(owner, line): (&RingOwner, &Rect)| {
             let RingOwner { actor, ring_fraction, key_count, is_up } = *owner;
             HoverableElement {
@@ -285,7 +288,8 @@ impl super::Placed for HashRingLayout<'_> {
 }
 
 impl HashRingLayout<'_> {
-    /// Paints the arcs in their owners' colours, the tokens at their ends, and the keys inside.
+    /// Paints the hash ring: each arc in the colour of the node that owns it, a token at the end of each arc, and the keys inside
+    /// the circle.
     fn paint_ring(&self, paint: &mut ChartPainter<'_>, selection: &Selection) {
         let palette = paint.palette;
         let points = &self.ring.points;
@@ -433,7 +437,7 @@ fn paint_owner_legend_line(paint: &mut ChartPainter<'_>, line: Rect, owner: &Rin
     paint.draw_text(pos2(line.left() + 92.0, middle), Align2::LEFT_CENTER, words, &keys, palette.soft);
 }
 
-/// Paints a node's colour mark, filled or hollow.
+/// Paints the small marker in `actor`'s colour that precedes its name in the legend. It is hollow unless `filled` is true.
 fn paint_colour_swatch(paint: &mut ChartPainter<'_>, centre: Pos2, actor: ActorId, filled: bool) {
     let tint = node_colour(paint.palette, actor);
     if filled {

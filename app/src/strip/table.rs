@@ -17,29 +17,30 @@ use crate::chart_painter::ChartPainter;
 use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
 
-/// The width of one character. The font is monospaced, at 0.6 times its size.
+/// The width of one character in points, which is 0.6 times the size of the monospaced font.
 const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
-/// The row height: `[mouse, touch]`.
+/// The height of a table row in points, as `[with a mouse, on a touch screen]`. With a mouse, rows grow slightly if there is
+/// spare space.
 const ROW_HEIGHT_MOUSE_AND_TOUCH: [f32; 2] = [20.0, 30.0];
-/// The height of the column header.
+/// The height of the row of column names, in points.
 const HEADER_HEIGHT: f32 = 22.0;
-/// The minimum column width, and the maximum unless there is spare space.
+/// The minimum and maximum column width, in points. A column may exceed the maximum if the table has width to spare.
 const COLUMN_WIDTH_RANGE: [f32; 2] = [52.0, 190.0];
-/// The gap between two columns.
+/// The gap between two columns, in points.
 const COLUMN_GAP: f32 = 4.0;
-/// The horizontal padding inside an entry.
+/// The padding on the left and right of a table entry's text, in points.
 const ENTRY_PADDING: f32 = 7.0;
 /// The preferred height covers at most this many rows. Further rows scroll.
 const MAX_ROWS_WITHOUT_SCROLLING: usize = 9;
 
-/// A table's preferred height without the strip's header, in points.
+/// The table's preferred height in points, not counting the panel's header.
 pub fn preferred_height(table: &Table) -> f32 {
     HEADER_HEIGHT
         + ROW_HEIGHT_MOUSE_AND_TOUCH[0] * table.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32
         + 8.0
 }
 
-/// The layout of one column.
+/// The horizontal position, width and alignment of one table column.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct ColumnLayout {
     left_x: f32,
@@ -48,11 +49,11 @@ struct ColumnLayout {
     is_numeric: bool,
 }
 
-/// The layout of the table.
+/// The computed positions of a table's header, rows and columns, for one area and scroll offset.
 #[derive(Debug, Clone)]
 pub(super) struct TableLayout<'a> {
     table: &'a Table,
-    /// The area of the entries.
+    /// The screen area in which the table's cells are drawn, excluding the header and the row names.
     entries_area: Rect,
     /// The y coordinate of the column header's centre.
     header_centre_y: f32,
@@ -65,7 +66,7 @@ pub(super) struct TableLayout<'a> {
     max_scroll_offset: Vec2,
 }
 
-/// The number of characters in an entry, including its version.
+/// The number of characters needed to display a table entry: its text, plus its version number and a space if it has a version.
 fn entry_char_count(entry: &TableEntry) -> usize {
     let version = entry.version.map_or(0, |version| version.to_string().len() + 1);
     entry.text.chars().count() + version
@@ -184,7 +185,7 @@ impl super::Placed for TableLayout<'_> {
         self.max_scroll_offset
     }
 
-    fn room(&self) -> Rect {
+    fn hover_area(&self) -> Rect {
         Rect::from_min_max(
             pos2(self.entries_area.left() - 200.0, self.entries_area.top()),
             self.entries_area.max,
@@ -241,7 +242,7 @@ impl super::Placed for TableLayout<'_> {
         self.paint_scroll_hints(paint);
     }
 
-    fn hits(&self) -> Vec<HoverableElement<'_>> {
+    fn hoverable_elements(&self) -> Vec<HoverableElement<'_>> {
         let mut hits = Vec::new();
         for (at, row) in self.visible_rows() {
             let element = LabViewElement::TableRow(row, &self.table.columns);
@@ -264,7 +265,7 @@ impl super::Placed for TableLayout<'_> {
 }
 
 impl TableLayout<'_> {
-    /// Paints a chevron at each edge where there is more to scroll to.
+    /// Paints a chevron at the right edge if more columns are hidden there, and one at the bottom edge if more rows are.
     fn paint_scroll_hints(&self, paint: &mut ChartPainter<'_>) {
         if self.entries_area.left() - self.first_entry_origin.x < self.max_scroll_offset.x - 0.5 {
             super::paint_scroll_hint(
@@ -445,6 +446,6 @@ mod tests {
             rows: vec![TableRow { actor: None, name: "r".into(), entries: vec![TableEntry::new("1")] }],
         };
         let grid = TableLayout::new(Rect::from_min_max(RECT.min, RECT.min), &ragged, Vec2::ZERO, true);
-        assert!(super::super::Placed::hits(&grid).len() <= 3);
+        assert!(super::super::Placed::hoverable_elements(&grid).len() <= 3);
     }
 }

@@ -14,13 +14,14 @@ use crate::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
 use crate::widgets;
 
-/// The margins before the first tab and after the last.
+/// The margins before the first tab and after the last, in points.
 const TAB_BAR_SIDE_MARGINS: [f32; 2] = [17.0, 10.0];
-/// The gap between two tabs.
+/// The gap between two tabs, in points.
 const TAB_GAP: f32 = 18.0;
-/// Tabs that would have to be elided to less than this become a menu.
+/// The narrowest width, in points, to which tab titles may be truncated. If the tabs still do not fit, a dropdown menu replaces
+/// them.
 const MIN_TAB_WIDTH: f32 = 90.0;
-/// The legend is left out where it would be narrower than this.
+/// The minimum width of the legend text beside the tabs, in points. With less space than this, the legend is omitted.
 const MIN_LEGEND_WIDTH: f32 = 90.0;
 
 /// The title that a view's tab shows.
@@ -28,10 +29,10 @@ pub(super) fn tab_title(names: DisplayNames, id: &str) -> Cow<'static, str> {
     if id == CHARTS_TAB_ID { Cow::Borrowed("Charts") } else { names.title(NameKind::StatePanel, id) }
 }
 
-/// The tabs under the canvas.
+/// The row of tabs for switching between the views below the cluster diagram.
 pub(crate) struct ViewTabs<'a> {
     pub lab_names: DisplayNames,
-    /// The IDs of all views. With fewer than two there is only a title.
+    /// The IDs of the views, one per tab. With fewer than two, the header shows the active view's title instead of tabs.
     pub view_ids: &'a [&'a str],
     /// The ID of the view that is shown.
     pub active_view_id: &'a str,

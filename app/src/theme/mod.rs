@@ -47,8 +47,8 @@ pub fn set_theme_preference(context: &Context, preference: ThemePreference) {
     context.set_theme(preference);
 }
 
-/// The next preference for a button that cycles through them: from the system theme to the one that visibly differs from it,
-/// then to the one that matches it, and back to the system theme.
+/// Returns the preference that follows `preference` when the user cycles through the themes. On a dark system the order is
+/// System, Light, Dark, and on a light one it is System, Dark, Light, so the first change is always visible.
 pub fn next_theme_preference(preference: ThemePreference, system_is_dark: bool) -> ThemePreference {
     let (differs, equals) = if system_is_dark {
         (ThemePreference::Light, ThemePreference::Dark)
@@ -135,7 +135,7 @@ pub fn top_bar_frame(ui: &Ui) -> Frame {
     Frame::new().fill(palette(ui).panel).inner_margin(Margin::symmetric(12, 0))
 }
 
-/// The frame behind the canvas and the strips under it.
+/// The background frame for the cluster diagram and the lab views below it.
 pub fn canvas_background_frame(ui: &Ui) -> Frame {
     Frame::new().fill(palette(ui).canvas)
 }
@@ -240,7 +240,7 @@ fn widget_visuals(palette: &Palette) -> Widgets {
     }
 }
 
-/// The size of a square control in `ui`.
+/// The size of a square control, such as an icon button, in points. Both sides equal [`control_height`].
 pub fn square_control_size(ui: &Ui) -> Vec2 {
     Vec2::splat(control_height(ui))
 }

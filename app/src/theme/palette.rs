@@ -13,47 +13,47 @@ pub struct Palette {
     pub dark: bool,
     /// The window's background.
     pub ground: Color32,
-    /// The background of the cluster diagram, the strips and the timeline.
+    /// The background colour of the cluster diagram, the lab views below it and the timeline.
     pub canvas: Color32,
     /// The background of the top bar, the lesson and the inspector.
     pub panel: Color32,
     /// The fill of controls and cards, which stand out from a panel.
     pub raised: Color32,
-    /// Decorative dividers between regions.
+    /// The colour of the thin decorative lines that divide regions.
     pub hairline: Color32,
-    /// Primary text.
+    /// The colour of primary text.
     pub text: Color32,
-    /// Secondary text.
+    /// The colour of secondary text.
     pub soft: Color32,
-    /// Low-emphasis text, such as axis labels and key hints.
+    /// The colour of low-emphasis text, such as axis labels and keyboard shortcut hints.
     pub faint: Color32,
-    /// Links between nodes, and other meaningful lines that have no state of their own.
+    /// The colour of network links between nodes, and of other meaningful lines that have no status to show.
     pub link: Color32,
     /// The accent colour, for anything actionable or selected.
     pub act: Color32,
-    /// Text on a background of [`Palette::act`].
+    /// The colour of text on an accent-coloured ([`Palette::act`]) background.
     pub on_act: Color32,
-    /// A leader, coordinator or primary.
+    /// The colour of a leader, coordinator or primary.
     pub leader: Color32,
-    /// Text on a background of [`Palette::leader`].
+    /// The colour of text on a background of [`Palette::leader`].
     pub on_leader: Color32,
-    /// A node that is changing its role, such as a candidate.
+    /// The colour of a node that is changing its role, such as a candidate in an election.
     pub candidate: Color32,
-    /// A follower or replica.
+    /// The colour of a follower or replica.
     pub follower: Color32,
-    /// A node that is not running.
+    /// The colour of a node that is not running.
     pub down: Color32,
-    /// A guarantee that holds. Reserved for verdicts.
+    /// The colour of a guarantee that holds. It is used only for verdicts.
     pub holds: Color32,
-    /// The background for [`Palette::holds`].
+    /// The background colour behind text in [`Palette::holds`].
     pub holds_ground: Color32,
-    /// A guarantee that is violated. Reserved for verdicts.
+    /// The colour of a guarantee that is violated. It is used only for verdicts.
     pub broken: Color32,
-    /// The background for [`Palette::broken`].
+    /// The background colour behind text in [`Palette::broken`].
     pub broken_ground: Color32,
-    /// The fills for terms and versions, used cyclically. They are always shown with the number.
+    /// The fill colours for term and version numbers, which cycle through this array. The number is always shown as well.
     pub terms: [Color32; 5],
-    /// Text on a term's fill.
+    /// The colour of text drawn on one of the [`Palette::terms`] fills.
     pub term_ink: Color32,
     /// The colours for chart series and individual nodes, used cyclically. They are always shown with a name, and imply no
     /// verdict or role.
@@ -80,9 +80,10 @@ pub enum Verdict {
     Holds,
     /// The guarantee has been violated.
     Violated,
-    /// Not decided yet.
+    /// It is not yet known whether the guarantee holds.
     Undecided,
-    /// The system does not offer this guarantee. What happened anyway is described in text.
+    /// The simulated system does not claim this guarantee, so it neither passes nor fails. The UI describes in text what
+    /// happened.
     NotGuaranteed,
 }
 
@@ -91,7 +92,7 @@ const fn colour_from_hex(rgb: u32) -> Color32 {
     Color32::from_rgb(red, green, blue)
 }
 
-/// The dark theme.
+/// The colours of the dark theme.
 pub const DARK_PALETTE: Palette = Palette {
     dark: true,
     ground: colour_from_hex(0x0F1419),
@@ -132,7 +133,7 @@ pub const DARK_PALETTE: Palette = Palette {
     ],
 };
 
-/// The light theme.
+/// The colours of the light theme.
 pub const LIGHT_PALETTE: Palette = Palette {
     dark: false,
     ground: colour_from_hex(0xF3F5F8),
@@ -180,7 +181,7 @@ impl Palette {
         if is_dark { &DARK_PALETTE } else { &LIGHT_PALETTE }
     }
 
-    /// The colour of a role's ring, crown and band.
+    /// The colour that marks a node in this role, for example in the ring around the node and in its band on the timeline.
     pub const fn role_colour(&self, role: NodeRole) -> Color32 {
         match role {
             NodeRole::Leader => self.leader,
@@ -200,7 +201,8 @@ impl Palette {
         }
     }
 
-    /// The text colour for a verdict. Undecided and unoffered guarantees are neutral.
+    /// The text colour for a verdict. [`Verdict::Undecided`] and [`Verdict::NotGuaranteed`] get the neutral colour of secondary
+    /// text.
     pub const fn verdict_colour(&self, verdict: Verdict) -> Color32 {
         match verdict {
             Verdict::Holds => self.holds,
@@ -250,7 +252,7 @@ impl Palette {
         blend_colours(colour, self.canvas, 150)
     }
 
-    /// The colour of the elapsed part of the scrubber's track.
+    /// The colour of the part of the playback slider that lies before the current position.
     pub const fn scrubber_elapsed_colour(&self) -> Color32 {
         blend_colours(self.canvas, self.act, 90)
     }
