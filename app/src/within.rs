@@ -8,7 +8,7 @@ use eframe::egui::{Vec2, vec2};
 
 /// A non-panicking replacement for `clamp`.
 pub trait Within: Sized {
-    /// Clamps the value to `least..=most`. Returns `lower` if the bounds cross or the value is NaN.
+    /// Clamps the value to `lower..=upper`. Returns `lower` if `lower > upper` or the value is NaN.
     #[must_use]
     fn within(self, lower: Self, upper: Self) -> Self;
 }

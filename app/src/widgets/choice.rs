@@ -139,11 +139,11 @@ pub fn tab_bar(ui: &mut Ui, labels: &[&str], active_index: usize) -> Option<usiz
     pressed
 }
 
-/// The padding of one segment, both sides together.
+/// The horizontal padding of one option in a segmented control, in points, left and right combined.
 const SEGMENT_PADDING: f32 = 20.0;
 
-/// Shows the options as a [`segmented_control`] control if that fits, or else as one [`radio_row`] each. Returns the index of the
-/// option that was clicked, if any.
+/// Shows the options as a [`segmented_control`] if that fits, or else as one [`radio_row`] each. Returns the index of the option
+/// that was clicked, if any.
 pub(crate) fn segmented_control_or_radio_rows(
     ui: &mut Ui,
     labels: &[&str],

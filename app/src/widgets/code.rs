@@ -17,7 +17,7 @@ use indent::AutoIndentBuffer;
 
 const TEXT_MARGIN: Margin = Margin { left: 4, right: 24, top: 6, bottom: 24 };
 
-/// An editor that fills the available space.
+/// An editor for Rhai code, with syntax highlighting and automatic indentation. It fills the available space.
 pub struct CodeEditor<'a> {
     id: Id,
     accessible_name: &'a str,
@@ -50,12 +50,12 @@ impl<'a> CodeEditor<'a> {
         Self { error_line, ..self }
     }
 
-    /// Highlights these lines.
+    /// Highlights the given lines with the accent colour. Lines count from 1.
     pub fn highlighted_lines(self, highlighted_lines: &'a [u32]) -> Self {
         Self { highlighted_lines, ..self }
     }
 
-    /// Scrolls to this line.
+    /// Scrolls the given line into view, if there is one. Lines count from 1.
     pub fn scroll_to_line(self, scroll_to_line: Option<u32>) -> Self {
         Self { scroll_to_line, ..self }
     }
@@ -114,7 +114,8 @@ impl<'a> CodeEditor<'a> {
         response
     }
 
-    /// The foreground and background colours of a marked line.
+    /// Returns the foreground and background colours for `line` if it is the error line or a highlighted line, and `None`
+    /// otherwise.
     fn marked_line_colours(&self, line: u32, palette: &Palette) -> Option<(Color32, Color32)> {
         if self.error_line == Some(line) {
             return Some((palette.broken, palette.broken_ground));
@@ -194,7 +195,7 @@ pub(crate) fn highlight_rhai(text: &str, palette: &Palette) -> LayoutJob {
     job
 }
 
-/// The font and colour of a token, in any language.
+/// Returns the font and colour used to highlight this kind of token. All languages share them.
 pub(crate) fn token_format(token: TokenKind, palette: &Palette) -> TextFormat {
     monospace_format(token_colour(token, palette))
 }

@@ -6,7 +6,8 @@ use eframe::egui::{self, Color32, Margin, Rect, Response, Slider, Stroke, TextEd
 
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
-/// Shows a full-width, single-line text field. `placeholder` is its placeholder, and `accessible_name` is its label for screen readers.
+/// Shows a full-width, single-line text field, which displays `placeholder` while it is empty. `accessible_name` is its label for
+/// screen readers.
 pub fn text_field(ui: &mut Ui, text: &mut String, placeholder: &str, accessible_name: &str) -> Response {
     let palette = theme::palette(ui);
     let vertical = ((theme::control_height(ui) - TextSize::Body.points() * 1.25) / 2.0).max(2.0) as i8;

@@ -34,7 +34,7 @@ pub fn full_width_separator(ui: &mut Ui) {
     ui.painter().hline(across, rect.center().y.round() + 0.5, theme::divider_stroke(ui));
 }
 
-/// Shows a heading with a faint note beside it: `Logs   number and colour: term`.
+/// Shows a heading with a faint note beside it, such as the heading "Logs" with a legend for the logs below it.
 pub fn heading_with_note(ui: &mut Ui, text: &str, note: &str) -> Response {
     ui.horizontal(|ui| {
         let heading = ui.label(theme::heading_text(text));

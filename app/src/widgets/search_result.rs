@@ -11,7 +11,7 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SearchResultRow<'a> {
     pub label: &'a str,
-    /// The description, which is truncated to `lines` lines.
+    /// The result's description, which is truncated to at most `lines` lines.
     pub told: &'a str,
     pub lines: usize,
     /// The result's category and the lab it belongs to.

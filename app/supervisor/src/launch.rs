@@ -12,7 +12,8 @@ pub struct LaunchConfig {
     pub args: Vec<OsString>,
     /// Variables to add to the inherited environment. They override the supervisor's own, such as `GOMAXPROCS`.
     pub env: Vec<(OsString, OsString)>,
-    /// Whether the program inherits this process's environment. A run repeats only with the same variables.
+    /// Whether the program inherits this process's environment variables. A run is reproducible only if the variables are the
+    /// same.
     pub inherits_env: bool,
     /// Determines the program's random bytes, process IDs and thread order. Give each node and each restart its own seed.
     pub seed: u64,
@@ -36,17 +37,17 @@ impl LaunchConfig {
 /// Bounds on a program's work. Exceeding one kills the program, and the step returns an [`Error`](crate::Error).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProcessLimits {
-    /// The CPU time that a thread may use between two intercepted system calls.
+    /// The maximum CPU time that a thread may use between two intercepted system calls.
     pub max_spin_time: Duration,
-    /// The number of intercepted system calls in one step.
+    /// The maximum number of intercepted system calls in one step.
     pub max_syscalls_per_step: u64,
-    /// The bytes written in one step, to standard output and standard error together.
+    /// The maximum number of bytes that the program may write in one step, to standard output and standard error combined.
     pub max_bytes_per_step: usize,
-    /// The lines written in one step, to standard output and standard error together.
+    /// The maximum number of lines that the program may write in one step, to standard output and standard error combined.
     pub max_lines_per_step: usize,
-    /// The number of live threads, in all of the program's processes together.
+    /// The maximum number of live threads, summed over all of the program's processes.
     pub max_threads: usize,
-    /// The resident memory of one process. It is sampled only during long steps, to stop a runaway loop.
+    /// The maximum resident memory of each process. It is sampled only during long steps, to stop a runaway loop.
     pub max_memory_bytes: u64,
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// The node's clocks at the start of a step.
+/// The simulated node's clock readings at the start of a [`Process::step`](crate::Process::step).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ClockReadings {
     /// Nanoseconds since any fixed moment, such as the start of the run. A value lower than an earlier one is ignored.
@@ -11,26 +11,26 @@ pub struct ClockReadings {
     pub wall_ns: u64,
 }
 
-/// What a program did in one step.
+/// The output, next wake-up time and exit status of a program after one [`Process::step`](crate::Process::step).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StepOutput {
     /// The complete lines written to standard output, without their line endings.
     pub stdout_lines: Vec<String>,
     /// The text written to standard error.
     pub stderr: String,
-    /// When the program next needs a step even without input, on the scale of [`ClockReadings::monotonic_ns`]. It is always later
-    /// than this step, and it replaces the alarm of the previous step.
+    /// The time at which the program needs its next step even if it gets no input, on the same clock as
+    /// [`ClockReadings::monotonic_ns`]. It is always later than this step, and it replaces the value from the previous step.
     pub next_alarm_ns: Option<u64>,
-    /// Set once the program has ended.
+    /// How the program ended, or `None` while it is still running.
     pub exit: Option<ProcessExit>,
 }
 
 /// How a program ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProcessExit {
-    /// It exited with this status.
+    /// The program exited with this status code.
     Code(i32),
-    /// It was killed by the signal with this number.
+    /// The program was killed by the signal with this number.
     Signal(i32),
 }
 

@@ -1,8 +1,8 @@
 //! The implementation for systems other than Linux on x86-64, where no process can be started.
 
-use crate::{Clocks, Error, Launch, Step};
+use crate::{ClockReadings, Error, LaunchConfig, StepOutput};
 
-pub(crate) fn availability() -> Result<(), Error> {
+pub(crate) fn check_platform_support() -> Result<(), Error> {
     Err(Error::UnsupportedPlatform)
 }
 
@@ -10,11 +10,11 @@ pub(crate) fn availability() -> Result<(), Error> {
 pub(crate) enum Process {}
 
 impl Process {
-    pub(crate) fn spawn(_: &Launch) -> Result<Self, Error> {
+    pub(crate) fn spawn(_: &LaunchConfig) -> Result<Self, Error> {
         Err(Error::UnsupportedPlatform)
     }
 
-    pub(crate) fn step(&mut self, _: Clocks, _: Option<&str>) -> Result<Step, Error> {
+    pub(crate) fn step(&mut self, _: ClockReadings, _: Option<&str>) -> Result<StepOutput, Error> {
         match *self {}
     }
 }

@@ -41,11 +41,14 @@ use std::ops::Range;
 
 /// The header keys that may appear more than once.
 const REPEATABLE_HEADER_KEYS: [&str; 2] = ["at", "solution"];
-/// The categories that `change:` accepts besides the names of individual settings and potholes.
+/// The categories that an assignment's `change:` header can allow students to change. The header also accepts the names of
+/// individual settings and potholes.
 const STUDENT_CHANGEABLE_CATEGORIES: &[&str] = &["seed", "settings", "mistakes", "program"];
-/// The built-in commands that are not faults. A `set` that enables a pothole still counts as one.
+/// The simulator's built-in commands that do not count as faults in an assignment. The exception is a `set` that enables a
+/// pothole, which does count.
 const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
-/// The upper limit for `survives:`, because every one of these runs is simulated for every student.
+/// The maximum number of runs that an assignment's `survives:` header may require. It is limited because each run is simulated
+/// for every student.
 const MAX_FAULT_SEARCH_RUNS: u64 = 1_000;
 
 impl Assignment {
@@ -133,7 +136,8 @@ impl Assignment {
         Ok(assignment)
     }
 
-    /// Builds the starting run from the header and the starter program.
+    /// Builds the run that the student starts from, given the header's (line number, key, value) entries and the starter program.
+    /// An error is a line number and a message.
     fn parse_starting_run(
         &self,
         header: &[(usize, String, &str)],
@@ -341,7 +345,8 @@ fn parse_solution(
     Ok(solution)
 }
 
-/// Removes the teacher's solution from the text: the `solution:` lines in the header range `header`, and the lines in `block`.
+/// Returns the assignment text without the teacher's solution: the `solution:` lines in `header` and all lines in `block`, the
+/// solution program. Both are ranges of line indexes.
 fn without_solution(text: &str, header: Range<usize>, block: Range<usize>) -> String {
     let solves =
         |line: &str| line.split_once(':').is_some_and(|(key, _)| key.trim().to_lowercase() == "solution");

@@ -18,7 +18,8 @@ const CLOSING_BRACKETS: [char; 3] = ['}', ']', ')'];
 /// The editor's text during one frame. Positions are byte offsets unless they are egui's cursors.
 pub(super) struct AutoIndentBuffer<'a> {
     text: &'a mut String,
-    /// An input method is composing text, and relies on the text before it staying where it is.
+    /// Whether an input method (IME) is composing text. If so, closing brackets are not realigned, because the IME relies on the
+    /// preceding text not moving.
     is_ime_composing: bool,
     /// The selection that egui has just deleted. It deletes the selection before every insertion, even for Tab.
     deleted_selection: String,
@@ -31,7 +32,8 @@ impl<'a> AutoIndentBuffer<'a> {
         Self { text, is_ime_composing, deleted_selection: String::new(), reindented_selection: None }
     }
 
-    /// The selection that should replace egui's `cursor`, if the last key shifted a block of lines.
+    /// Returns the selection that covers the lines just indented or unindented, if egui has collapsed `cursor` to their end. The
+    /// caller restores it so that the lines stay selected.
     pub fn selection_after_reindent(&self, cursor: &CCursorRange) -> Option<CCursorRange> {
         self.reindented_selection
             .filter(|shifted| cursor.is_empty() && cursor.primary.index == shifted.primary.index)
@@ -59,7 +61,8 @@ impl<'a> AutoIndentBuffer<'a> {
         self.line_start_offset(offset) + self.indentation_before(offset).len() == offset
     }
 
-    /// The innermost bracket that is still open at `offset`. Brackets in strings and comments do not count.
+    /// Returns the byte offset of the innermost bracket that is still open at `offset`. Brackets in strings and comments do not
+    /// count.
     fn innermost_open_bracket(&self, offset: usize) -> Option<usize> {
         let mut open = Vec::new();
         for (range, _) in tokenize(&self.text[..offset]).filter(|(_, piece)| *piece == TokenKind::Punctuation)
@@ -75,14 +78,15 @@ impl<'a> AutoIndentBuffer<'a> {
         open.pop()
     }
 
-    /// Replaces a range, and returns the offset after the new text.
+    /// Replaces a byte range of the text with `replacement`, and returns the byte offset just after the replacement.
     fn replace_range(&mut self, range: Range<usize>, replacement: &str) -> usize {
         let end = range.start + replacement.len();
         self.text.replace_range(range, replacement);
         end
     }
 
-    /// Starts a line with the same indentation, or one level deeper if this line opens a bracket.
+    /// Inserts a newline at `offset` and indents the new line like the current one, or one level deeper if the current line opens
+    /// a bracket. Returns the cursor's new byte offset.
     fn insert_indented_newline(&mut self, offset: usize) -> usize {
         let (start, indentation) =
             (self.line_start_offset(offset), self.indentation_before(offset).to_owned());
@@ -100,20 +104,22 @@ impl<'a> AutoIndentBuffer<'a> {
         end
     }
 
-    /// Inserts a closing bracket at the start of a line, aligned with the line that opened it.
+    /// Inserts the closing bracket `closer` at the start of a line, indented like the line with the matching opening bracket.
+    /// Returns the byte offset after it.
     fn insert_closing_bracket(&mut self, offset: usize, closer: &str) -> usize {
         let indentation = self.indentation_before(self.innermost_open_bracket(offset).unwrap_or(offset));
         let line = format!("{indentation}{closer}");
         self.replace_range(self.line_start_offset(offset)..offset, &line)
     }
 
-    /// Inserts spaces up to the next tab stop.
+    /// Inserts spaces at `offset` up to the next tab stop, and returns the byte offset after them.
     fn insert_tab_spaces(&mut self, offset: usize) -> usize {
         let column = self.text[self.line_start_offset(offset)..offset].chars().count();
         self.replace_range(offset..offset, &INDENT_UNIT[column % INDENT_UNIT.len()..])
     }
 
-    /// Puts back the selection that egui deleted at `offset`, and indents or unindents its lines. Returns their end.
+    /// Restores the selection that egui deleted at `offset`, and indents or unindents its lines by one level. Returns the byte
+    /// offset of the end of those lines.
     fn reindent_selection(&mut self, offset: usize, increases_indent: bool) -> usize {
         let selected = std::mem::take(&mut self.deleted_selection);
         let (start, end) = (self.line_start_offset(offset), self.replace_range(offset..offset, &selected));
@@ -138,7 +144,7 @@ fn leading_whitespace_length(text: &str) -> usize {
     text.len() - text.trim_start_matches([' ', '\t']).len()
 }
 
-/// The length of a line's first level of indentation.
+/// Returns the number of bytes to remove to unindent `line` by one level: one tab, or at most one `INDENT_UNIT` of whitespace.
 fn first_indent_length(line: &str) -> usize {
     if line.starts_with('\t') { 1 } else { leading_whitespace_length(line).min(INDENT_UNIT.len()) }
 }

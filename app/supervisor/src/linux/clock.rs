@@ -9,10 +9,12 @@ use crate::ClockReadings;
 pub(super) const MICROSECOND: u64 = 1_000;
 pub(super) const MILLISECOND: u64 = 1_000_000;
 pub(super) const SECOND: u64 = 1_000_000_000;
-/// The machine's apparent uptime at time zero, so that a program can subtract a duration from an early reading.
+/// The monotonic clock's reading at virtual time zero. It is large so that a program can subtract a duration from an early
+/// reading without underflow.
 const INITIAL_UPTIME_NS: u64 = 100_000 * SECOND;
 
-/// The number of readings in a lease to the vDSO.
+/// The number of clock readings that the tracer reserves for the vDSO at a time. The program can make that many without a system
+/// call.
 const CLOCK_READS_PER_VDSO_LEASE: u64 = 32;
 
 /// The kinds of clock that a program can read.
@@ -39,7 +41,7 @@ impl ClockKind {
 
 pub(super) struct VirtualClock {
     now: u64,
-    /// The wall clock minus `now`.
+    /// The wall clock reading minus the virtual monotonic time `now`, in nanoseconds.
     wall_offset_ns: i128,
     cpu_time: u64,
     tick_rng: Random,
@@ -63,14 +65,15 @@ impl VirtualClock {
         self.now = self.now.max(time);
     }
 
-    /// Reads a clock, which takes a fraction of a microsecond. Two readings therefore always differ, and nodes that
-    /// start at the same moment and seed a generator from the time get different sequences.
+    /// Returns a clock's reading in nanoseconds, after advancing virtual time by a random fraction of a microsecond. Two readings
+    /// therefore always differ, and nodes that start together and seed a generator from the time get different sequences.
     pub fn read(&mut self, kind: ClockKind) -> u64 {
         self.advance_returning_tick_length(1);
         self.peek_reading(kind)
     }
 
-    /// Sets aside the next readings for the vDSO. The clock moves past them at once, whether or not the program uses them.
+    /// Reserves a batch of clock readings that the vDSO can return without a system call. The clock advances past all of them at
+    /// once, whether or not the program uses them.
     pub fn reserve_readings_for_vdso(&mut self) -> PregrantedClockReadings {
         let (monotonic, wall) = (self.peek_reading(ClockKind::Monotonic), self.peek_reading(ClockKind::Wall));
         [
@@ -81,7 +84,7 @@ impl VirtualClock {
         ]
     }
 
-    /// Advances the clock by `count` ticks of one random length, and returns that length.
+    /// Picks a random tick length of 50 to 299 ns, advances the clock by `count` such ticks, and returns the tick length.
     fn advance_returning_tick_length(&mut self, count: u64) -> u64 {
         let tick = 50 + self.tick_rng.below(250);
         self.now = self.now.saturating_add(count * tick);
@@ -93,12 +96,13 @@ impl VirtualClock {
         saturate_to_u64(i128::from(self.now) + self.offset(kind))
     }
 
-    /// The deadline that is `duration` from now.
+    /// Returns the virtual time that is `duration` nanoseconds from now.
     pub fn deadline_after(&self, duration: u64) -> u64 {
         self.now.saturating_add(duration)
     }
 
-    /// The deadline at which a clock will show `reading`, unless the wall clock jumps first.
+    /// Returns the virtual time at which the clock `kind` will show `reading`, assuming that the wall clock does not jump first.
+    /// Both are in nanoseconds.
     pub fn deadline_for_clock_reading(&self, kind: ClockKind, reading: u64) -> u64 {
         if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset(kind)) }
     }

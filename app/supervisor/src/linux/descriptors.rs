@@ -9,7 +9,7 @@ use nix::unistd::Pid;
 use super::streams::{OutputStream, StdioStreams};
 use super::tracee::Tracee;
 
-/// `/dev/random` and `/dev/urandom`.
+/// The device numbers of `/dev/random` and `/dev/urandom`.
 const RANDOM_DEVICES: [libc::dev_t; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +61,7 @@ impl DescriptorTable {
         descriptor
     }
 
-    /// Forgets one descriptor, and returns what was known about it.
+    /// Removes a descriptor from the cache, and returns its kind if it was cached.
     pub fn forget(&mut self, process: Pid, fd: i32) -> Option<DescriptorKind> {
         self.0.remove(&(process, fd))
     }
@@ -71,7 +71,8 @@ impl DescriptorTable {
     }
 }
 
-/// Whether the descriptor has no path. Some kernels report an eventfd or a signalfd as a regular file.
+/// Returns true if the descriptor has no file system path. This identifies an eventfd or a signalfd, which some kernels report as
+/// a regular file.
 fn is_pathless_fd(thread: Tracee, fd: i32) -> bool {
     !std::fs::read_link(format!("/proc/{}/fd/{fd}", thread.0)).is_ok_and(|target| target.is_absolute())
 }

@@ -10,10 +10,11 @@ use super::tracee::{Result, Tracee};
 use super::{runtimes, vdso};
 use crate::Error;
 
-/// The code segment of a 64-bit process.
+/// The value of the code segment register (`cs`) in a 64-bit process.
 const USER_CS_64_BIT: u64 = 0x33;
 
-/// Replaces the vDSO and the kernel's random bytes, and adds runtime flags. Returns the address of the vDSO's clock lease.
+/// Prepares a newly loaded executable: replaces its vDSO and the kernel's `AT_RANDOM` bytes with deterministic ones, and adds
+/// command-line flags for its language runtime. Returns the address at which the new vDSO looks for its reserved clock readings.
 pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u64> {
     let mut registers = tracee.registers()?;
     if registers.cs != USER_CS_64_BIT {
@@ -50,7 +51,8 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
     Ok(lease_address)
 }
 
-/// Reads the words at the top of the initial stack. Also returns the index at which the auxiliary vector starts.
+/// Reads a new program's initial stack at `address`: the argument count, the argument and environment pointers, and the auxiliary
+/// vector. Returns these 8-byte words and the index at which the auxiliary vector starts.
 fn read_stack_and_auxv_index(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
     let mut table = Vec::new();
     let read_next = |table: &mut Vec<u64>| -> Result<u64> {

@@ -3,8 +3,9 @@
 use nix::libc::{self, c_long, sock_filter};
 
 const AUDIT_ARCH_X86_64: u32 = 0xc000_003e;
-/// Offsets in `seccomp_data`.
+/// The byte offset of the system call number in `seccomp_data`.
 const SYSCALL_NR_OFFSET: u32 = 0;
+/// The byte offset of the CPU architecture in `seccomp_data`.
 const ARCH_OFFSET: u32 = 4;
 
 /// Frequent calls that neither wait for another thread nor reveal the time, randomness or an ID. They run at full speed. The
@@ -29,7 +30,8 @@ const ENOSYS_SYSCALLS: &[c_long] = &[
     libc::SYS_timer_create, libc::SYS_futex_waitv, libc::SYS_copy_file_range, libc::SYS_perf_event_open,
 ];
 
-/// Builds the BPF program. A call that is in neither list stops for the tracer.
+/// Builds the seccomp filter's BPF program. It allows `UNTRACED_SYSCALLS`, fails `ENOSYS_SYSCALLS`, and stops the thread for the
+/// tracer at every other system call.
 pub(super) fn build_bpf_program() -> Vec<sock_filter> {
     let instruction = |code: u32, k, jt, jf| sock_filter { code: code as u16, jt, jf, k };
     let load = |offset| instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, offset, 0, 0);

@@ -10,7 +10,7 @@ use super::random::{Random, RngPurpose};
 const MIN_VIRTUAL_PID: i32 = 5_000_000;
 
 pub(super) struct VirtualPidMap {
-    /// The ID of every process outside the program, such as the first process's parent.
+    /// The single virtual ID that stands for every process outside the supervised program, such as the root process's parent.
     pid_of_external_processes: i32,
     last_assigned: i32,
     virtual_by_real: BTreeMap<Pid, i32>,
@@ -18,7 +18,7 @@ pub(super) struct VirtualPidMap {
 }
 
 impl VirtualPidMap {
-    /// The first ID depends on the seed, because programs build unique IDs from their process ID.
+    /// Creates an empty map whose first virtual ID depends on `seed`, because programs build unique IDs from their process ID.
     pub fn new(seed: u64) -> Self {
         let pid_of_external_processes =
             MIN_VIRTUAL_PID + Random::new(seed, RngPurpose::ProcessIds).below(4_000_000) as i32;
@@ -43,7 +43,8 @@ impl VirtualPidMap {
         self.virtual_by_real.get(&real).copied().unwrap_or(self.pid_of_external_processes)
     }
 
-    /// Translates a system call's argument, in which 0 and -1 are wildcards and other negative numbers are process groups.
+    /// Translates a virtual ID in a system call's argument to the real ID, or returns `None` if it is unknown. The wildcards 0
+    /// and -1 are unchanged, and other negative IDs, which name process groups, keep their sign.
     pub fn to_real(&self, id: i32) -> Option<i32> {
         match id {
             0 | -1 => Some(id),

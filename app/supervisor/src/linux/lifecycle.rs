@@ -93,7 +93,8 @@ impl Tracer {
         self.threads.iter().filter(|thread| thread.process == process).count()
     }
 
-    /// Accounts for a process that has exited or exec'd: it has closed descriptors, and its `is_vfork` parent can continue.
+    /// Updates the tracer after a process has exited or called `execve`: forgets its descriptors, retries I/O that closing them
+    /// may have unblocked, and wakes a parent that is waiting in `vfork`.
     fn on_exit_or_exec(&mut self, process: Pid) {
         self.descriptors.forget_process(process);
         self.retry_blocked_io();
@@ -119,7 +120,7 @@ impl Tracer {
         Ok(SchedulerAction::Reschedule)
     }
 
-    /// Handles `clone`, `fork` and `is_vfork`, and replaces the child's ID wherever the kernel has stored it.
+    /// Handles `clone`, `fork` and `vfork`. Wherever the kernel has stored the child's real ID, the virtual ID replaces it.
     pub fn clone_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if self.threads.len() >= self.limits.max_threads {
             return Err(Error::TooManyThreads { limit: self.limits.max_threads }.into());
@@ -164,7 +165,8 @@ impl Tracer {
         Ok(SyscallOutcome::ThreadSuspended)
     }
 
-    /// If the thread is in the middle of creating a child, completes that call with the child's virtual ID.
+    /// If the thread is stopped inside a `clone`, `fork` or `vfork`, completes that call and makes it return the child's virtual
+    /// ID.
     pub fn finish_clone(&mut self, tracee: Tracee) -> Result<()> {
         let Some(id) = self.thread_mut(tracee)?.pending_clone_result.take() else { return Ok(()) };
         tracee.resume_until_syscall_exit()?;
@@ -174,7 +176,8 @@ impl Tracer {
         tracee.set_registers(registers)
     }
 
-    /// Handles `root_exit`. The kernel would not report the end of a first thread while others live, so that one is held back.
+    /// Handles `exit`, which ends one thread. A process's main thread is held back until it is the last one, because the kernel
+    /// would not report its end while other threads are alive.
     pub fn exit_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let must_wait = call.tracee.0 == call.process && self.count_threads(call.process) > 1;
         let thread = self.thread_mut(call.tracee)?;

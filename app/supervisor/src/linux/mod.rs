@@ -34,7 +34,8 @@ use crate::{ClockReadings, Error, LaunchConfig, ProcessLimits, StepOutput};
 use tracer::Tracer;
 use watchdog::{TracerStateSharedWithWatchdog, Watchdog};
 
-/// Loads this executable under the supervisor, which tries every facility that it needs, and kills it before it runs.
+/// Checks for the required kernel facilities by loading this executable under the supervisor, which uses each of them. The
+/// process is killed before it runs.
 pub(crate) fn check_platform_support() -> Result<(), Error> {
     Process::spawn(&LaunchConfig::new("/proc/self/exe", 0)).map(drop)
 }
@@ -46,7 +47,7 @@ pub(crate) struct Process {
     // Fields are dropped in order: closing this channel tells the tracer thread to kill the program and finish.
     requests: Sender<StepRequest>,
     replies: Receiver<Result<StepOutput, Error>>,
-    progress: Arc<TracerStateSharedWithWatchdog>,
+    shared_state: Arc<TracerStateSharedWithWatchdog>,
     limits: ProcessLimits,
     /// The result of every further step, once the program has exited or failed.
     result_after_exit_or_failure: Option<Result<StepOutput, Error>>,
@@ -57,15 +58,15 @@ impl Process {
     pub(crate) fn spawn(launch: &LaunchConfig) -> Result<Self, Error> {
         let (requests, request_receiver) = mpsc::channel();
         let (reply_sender, replies) = mpsc::channel();
-        let progress = Arc::new(TracerStateSharedWithWatchdog::default());
+        let shared_state = Arc::new(TracerStateSharedWithWatchdog::default());
         let cpu = sched_getcpu().ok();
         let thread = std::thread::Builder::new().name("tracer".to_owned()).spawn({
-            let (launch, progress) = (launch.clone(), Arc::clone(&progress));
+            let (launch, shared_state) = (launch.clone(), Arc::clone(&shared_state));
             move || {
                 if let Some(cpu) = cpu {
                     pin_to_cpu(cpu);
                 }
-                if let Err(error) = serve_step_requests(&launch, progress, &request_receiver, &reply_sender) {
+                if let Err(error) = serve_step_requests(&launch, shared_state, &request_receiver, &reply_sender) {
                     let _ = reply_sender.send(Err(error));
                 }
             }
@@ -77,7 +78,7 @@ impl Process {
         let process = Self {
             requests,
             replies,
-            progress,
+            shared_state,
             limits: launch.limits,
             result_after_exit_or_failure: None,
             _tracer_thread: JoinOnDrop(Some(thread)),
@@ -101,7 +102,7 @@ impl Process {
     }
 
     fn wait_for_step_output(&self) -> Result<StepOutput, Error> {
-        let mut watchdog = Watchdog::new(&self.progress, self.limits);
+        let mut watchdog = Watchdog::new(&self.shared_state, self.limits);
         loop {
             match self.replies.recv_timeout(watchdog::INSPECTION_INTERVAL) {
                 Ok(reply) => return reply,
@@ -114,14 +115,15 @@ impl Process {
     }
 }
 
-/// Starts the program, acknowledges that with an empty step, and runs one step per request. Returning kills the program.
+/// Runs the tracer thread: starts the program, replies with an empty `StepOutput` to report success, and then runs one step per
+/// request. The program is killed when this function returns.
 fn serve_step_requests(
     launch: &LaunchConfig,
-    progress: Arc<TracerStateSharedWithWatchdog>,
+    shared_state: Arc<TracerStateSharedWithWatchdog>,
     requests: &Receiver<StepRequest>,
     replies: &Sender<Result<StepOutput, Error>>,
 ) -> Result<(), Error> {
-    let mut tracer = Tracer::start(launch, progress)?;
+    let mut tracer = Tracer::start(launch, shared_state)?;
     let _ = replies.send(Ok(StepOutput::default()));
     for (clocks, input) in requests {
         let step = tracer.step(clocks, input.as_deref())?;
@@ -135,8 +137,8 @@ fn serve_step_requests(
     Ok(())
 }
 
-/// Pins the calling thread, and with it the program that it starts. The two never run at the same time, and switching between
-/// them is several times faster on one CPU. A failure costs only speed.
+/// Pins the calling thread to `cpu`, and with it the program that it starts. The two never run at the same time, and switching
+/// between them is several times faster on one CPU. Errors are ignored, because they only cost speed.
 fn pin_to_cpu(cpu: usize) {
     let mut cpus = CpuSet::new();
     let _ = cpus.set(cpu).and_then(|()| sched_setaffinity(Pid::from_raw(0), &cpus));

@@ -15,7 +15,8 @@ const DEFAULT_ENV_VARS: &[(&str, &str)] = &[
     ("OPENSSL_ia32cap", "~0x4000000000000000:~0x40000"),
 ];
 
-/// Variables that differ from one terminal or command to the next. They would move the program's stack and heap.
+/// Environment variables that the program does not inherit, because they differ between terminals or commands and would shift the
+/// addresses of its stack and heap.
 const TERMINAL_DEPENDENT_ENV_VARS: &[&str] =
     &["_", "OLDPWD", "SHLVL", "WINDOWID", "COLUMNS", "LINES", "STY", "GPG_TTY"];
 const LOGIN_SESSION_ENV_PREFIXES: &[&str] =
@@ -41,7 +42,8 @@ pub(super) fn is_nodejs(executable: &str) -> bool {
     matches!(executable, "node" | "nodejs")
 }
 
-/// The flags to insert before the arguments of an executable with this file name. Later flags override them.
+/// Returns the language runtime flags to insert before the arguments of an executable with this file name, such as
+/// `--single-threaded` for `node`. The user's own flags come later and override them.
 pub(super) fn runtime_flags_for_executable(executable: &str) -> &'static [&'static str] {
     match executable {
         _ if is_nodejs(executable) => &["--single-threaded"],

@@ -6,21 +6,26 @@ use super::tracee::{Result, Tracee, TraceeError, TraceeEvent};
 use super::tracer::Tracer;
 use crate::Error;
 
-/// A wait this short passes within the step, instead of costing the caller an alarm.
+/// The longest wait that is completed within the current step by advancing the clock. A longer wait ends the step, and the caller
+/// has to schedule another one.
 const MAX_WAIT_WITHOUT_ALARM_NS: u64 = 100 * MICROSECOND;
-/// How far short waits may advance the clock in one step.
+/// The most virtual time that one step may skip to complete short waits. A wait that ends later is left for a later step.
 const MAX_STEP_CLOCK_ADVANCE_NS: u64 = 2 * MILLISECOND;
-/// A deadline beyond this time (146 years) stands for "never".
+/// Deadlines at or after this virtual time (about 146 years) are treated as never expiring.
 const INFINITE_DEADLINE_NS: u64 = 1 << 62;
 
-/// A thread is throttled each time that it has polled this often without waiting or doing I/O.
+/// The number of polls between the forced sleeps of a thread that polls without waiting or doing I/O. It applies until the thread
+/// reaches `BUSY_WAIT_POLL_THRESHOLD`.
 const IDLE_POLLS_BEFORE_THROTTLING: u64 = 200;
-/// After this many polls the thread is taken to be busy-waiting. Its polls are then wasted, so it is throttled more often.
+/// The number of polls after which a thread is considered to be busy-waiting. Further polls are wasted work, so it is then put to
+/// sleep every `BUSY_POLLS_PER_THROTTLE` polls.
 const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
 const BUSY_POLLS_PER_THROTTLE: u64 = 10;
 const MAX_THROTTLE_NS: u64 = 20 * MILLISECOND;
-/// Busy-waiting is an error once the thread has polled this often and input has gone unanswered for this long.
+/// The number of polls after which busy-waiting is an error, provided that input has also gone unanswered for
+/// `MAX_INPUT_UNANSWERED_NS`.
 const MAX_BUSY_WAIT_POLLS: u64 = 4_000;
+/// How long a busy-waiting program may go without writing a line after it receives input, in virtual time.
 const MAX_INPUT_UNANSWERED_NS: u64 = 5 * SECOND;
 
 /// What the scheduler does after it has handled a stop of the running thread.
@@ -35,7 +40,8 @@ pub(super) enum SchedulerAction {
 }
 
 impl Tracer {
-    /// Runs threads until all are blocked or the program has exited. Returns the earliest deadline.
+    /// Runs the program's threads until all are blocked or the program has exited. Returns the virtual time of the earliest
+    /// pending timeout or timer, or `None` if there is none or the program has exited.
     pub fn run_until_blocked(&mut self) -> Result<Option<u64>> {
         let horizon = self.clock.deadline_after(MAX_STEP_CLOCK_ADVANCE_NS);
         let mut yielded = None;
@@ -115,12 +121,14 @@ impl Tracer {
         }
     }
 
-    /// Sometimes switches threads at a point where a real kernel is likely to, such as after waking another thread.
+    /// Returns `Reschedule` one time in four, and `Continue` otherwise. It is called where a real kernel is likely to switch
+    /// threads, such as after one thread wakes another.
     pub fn maybe_preempt(&mut self) -> SchedulerAction {
         if self.scheduler_rng.below(4) == 0 { SchedulerAction::Reschedule } else { SchedulerAction::Continue }
     }
 
-    /// Notes that a thread has polled. One that keeps polling is put to sleep for longer and longer, so that time passes.
+    /// Counts one poll by the thread, and returns whether it keeps running. A thread that keeps polling is put to sleep for
+    /// longer and longer, so that virtual time advances.
     pub fn record_poll_and_back_off(&mut self, tracee: Tracee) -> Result<SchedulerAction> {
         let now = self.clock.now();
         let is_unresponsive =

@@ -28,13 +28,15 @@ const SIGNALS_IGNORED_BY_DEFAULT_MASK: u64 = signal_bit(libc::SIGCHLD)
     | signal_bit(libc::SIGTTIN)
     | signal_bit(libc::SIGTTOU);
 
-/// The signals that would neither run a handler in this thread nor kill it.
+/// Returns the mask of signals that would neither run a handler nor kill the thread. `ignored` and `caught` are the masks of the
+/// signals that it ignores and that it has handlers for.
 fn mask_of_harmless_signals(ignored: u64, caught: u64) -> u64 {
     ignored | (SIGNALS_IGNORED_BY_DEFAULT_MASK & !caught)
 }
 
 impl Tracer {
-    /// Handles `kill`, `tkill` and `tgkill`, whose first `id_count` arguments are IDs. Only the program itself can be a target.
+    /// Handles `kill`, `tkill` and `tgkill`, whose first `id_count` arguments are process or thread IDs. Only the supervised
+    /// program's own processes and threads can be signalled.
     pub fn handle_kill_syscall(&mut self, call: &Syscall, id_count: usize) -> Result<SyscallOutcome> {
         let args = self.args_with_real_pids(call, id_count)?;
         let target = args[id_count - 1] as i32;
@@ -123,7 +125,8 @@ impl Tracer {
         self.wake_for_signals()
     }
 
-    /// Returns the signal to deliver to a thread that is about to receive `signal`, or 0 to discard it.
+    /// Prepares a thread that is about to receive `signal`, hiding real process IDs in the signal's details. Returns the signal
+    /// to deliver, or 0 to discard one that would have no effect.
     pub fn prepare_signal_for_delivery(&mut self, tracee: Tracee, signal: i32) -> Result<i32> {
         // Runtimes such as the JVM take faults routinely, and a fault has no sender to hide.
         if signal == libc::SIGSEGV {
@@ -139,7 +142,8 @@ impl Tracer {
         Ok(signal)
     }
 
-    /// Replaces the sender's ID and a child's CPU times.
+    /// Makes a signal's details reproducible: replaces the sender's real process ID with its virtual ID, and zeroes the CPU times
+    /// reported for a child.
     pub fn virtualize_signal_info(&self, info: &mut SignalInfo) {
         let field = |at: usize| i32::from_le_bytes([info[at], info[at + 1], info[at + 2], info[at + 3]]);
         let (signal, code, sender) = (field(0), field(8), field(16));

@@ -24,7 +24,8 @@ use crate::{Error, LaunchConfig};
 
 const CHILD_STACK_BYTES: usize = 64 * 1024;
 
-/// Everything that the child needs, prepared in advance because it must not allocate.
+/// Everything that the child process needs to set itself up and call `execve`. It is prepared in advance because the child must
+/// not allocate.
 struct PreparedExecArguments<'a> {
     path: &'a CString,
     args: Vec<*const c_char>,
@@ -32,14 +33,15 @@ struct PreparedExecArguments<'a> {
     seccomp_filter: libc::sock_fprog,
     stdio: [RawFd; 3],
     supervisor: Pid,
-    /// The step at which the child gave up. It is read only after the child has ended.
+    /// The stage at which the child failed to start the program, and the error. The parent reads it only after the child has
+    /// ended.
     failure: OnceLock<(SpawnStage, Errno)>,
 }
 
 #[derive(Clone, Copy)]
 enum SpawnStage {
     Setup,
-    /// Enabling the named kernel facility.
+    /// Enabling a kernel facility, such as seccomp. The string is its name in error messages.
     EnableKernelFacility(&'static str),
     Exec,
 }
@@ -158,7 +160,8 @@ extern "C" fn run_child(plan: *mut c_void) -> c_int {
     127
 }
 
-/// Runs in the child. It shares thread-local storage with the tracer thread, so it may not call the C library.
+/// Sets up the new child process and executes the program in it. Returns only on failure, with the stage that failed and its
+/// error. The child shares thread-local storage with the tracer thread, so this function must not call the C library.
 fn prepare_and_exec(plan: &PreparedExecArguments) -> Result<(), (SpawnStage, Errno)> {
     let call = |stage, number, args: [usize; 4]| {
         // SAFETY: each pointer in the calls below refers to a live value of the type that the call expects, and only `read`

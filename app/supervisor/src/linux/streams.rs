@@ -21,7 +21,7 @@ const MAX_EXCERPT_CHARS: usize = 80;
 pub(super) struct Pipe {
     pub reader: File,
     pub writer: File,
-    /// Identifies the pipe among a process's descriptors.
+    /// The pipe's inode number, used to recognise the descriptors that refer to it.
     pub inode: u64,
 }
 
@@ -52,7 +52,8 @@ pub(super) struct StdioStreams {
     stdout_bytes: Vec<u8>,
     stderr_bytes: Vec<u8>,
     line_count_this_step: usize,
-    /// When a step first ended with the current unfinished line.
+    /// The virtual time, in nanoseconds, at which a step first ended with the current line of standard output still missing its
+    /// newline.
     partial_line_since: Option<u64>,
     limits: ProcessLimits,
 }
@@ -129,7 +130,8 @@ impl StdioStreams {
         Ok(())
     }
 
-    /// Takes the step's complete lines and its standard error. Once the program has exited, an unfinished line counts too.
+    /// Removes and returns this step's output: the complete lines of standard output, and the text of standard error. If the
+    /// program `has_exited`, an unfinished last line is included.
     pub fn take_output(&mut self, has_exited: bool) -> (Vec<String>, String) {
         let complete = match self.stdout_bytes.iter().rposition(|&byte| byte == b'\n') {
             _ if has_exited => self.stdout_bytes.len(),
@@ -146,8 +148,8 @@ impl StdioStreams {
         (lines, String::from_utf8_lossy(&std::mem::take(&mut self.stderr_bytes)).into_owned())
     }
 
-    /// Returns the program's next alarm, brought forward if an unfinished line has to be checked again. Fails if the line is
-    /// overdue, or if the program has no alarm at which it could finish the line.
+    /// Returns when the program needs its next step: at `alarm`, or earlier if an unfinished line of standard output would time
+    /// out first. Fails if that line has already timed out, or if there is no `alarm` at which the program could finish it.
     pub fn alarm_or_unfinished_line_deadline(
         &mut self,
         now: u64,

@@ -6,24 +6,27 @@ use super::tracee::{Registers, Tracee};
 
 pub(super) struct Thread {
     pub tracee: Tracee,
-    /// The real ID of its process.
+    /// The real ID of the process that the thread belongs to.
     pub process: Pid,
-    /// Where its process's vDSO expects the clock lease.
+    /// The address in the thread's process at which the tracer writes the clock readings reserved for the vDSO.
     pub vdso_clock_lease_address: u64,
     pub state: ThreadState,
-    /// When the current wait times out.
+    /// The virtual time, in nanoseconds, at which the thread's current wait times out.
     pub wake_deadline: Option<u64>,
-    /// The registers to install before it next runs. For a waiting thread, they hold the result of a timeout.
+    /// The register values to set before the thread next runs. While the thread waits, they hold the result that its system call
+    /// returns unless the wake-up supplies another, such as `ETIMEDOUT` for a futex.
     pub registers_to_set_on_resume: Option<Registers>,
-    /// The deadline of an I/O call that the kernel is about to restart.
+    /// The virtual time at which the thread's blocked I/O call times out. It is saved so that restarting the call does not
+    /// restart its timeout.
     pub io_restart_deadline: Option<u64>,
     /// The virtual ID that an unfinished `clone`, `fork` or `vfork` has to return.
     pub pending_clone_result: Option<i32>,
-    /// The futex that is cleared and woken when the thread exits, or 0.
+    /// The address of the futex that is cleared and woken when the thread exits, or 0 if there is none.
     pub exit_futex_address: u64,
-    /// Whether it has called `exit`, which ends only this thread.
+    /// Whether the thread has called `exit`, which ends only this thread and not its process.
     pub is_exiting: bool,
-    /// How often it has polled or read a clock since it last waited or did I/O.
+    /// The number of times that the thread has polled or read a clock since it last waited or did I/O. It is used to detect
+    /// busy-waiting.
     pub polls_since_wait_or_io: u64,
 }
 
@@ -63,20 +66,22 @@ impl Thread {
 pub(super) enum ThreadState {
     Runnable,
     WaitingOnFutex(FutexWait),
-    /// Sleeping. If a signal interrupts the sleep, the time left is written to this address, unless it is null.
+    /// The thread is in a sleep call. If a signal interrupts it, the time left is written to `remainder_address`, unless that is
+    /// null.
     Sleeping {
         remainder_address: u64,
     },
-    /// Its system call would block. Waking it makes the kernel restart the call, unless `syscall_result_on_timeout` replaces that.
+    /// The thread's system call would block. Waking the thread makes the kernel restart the call, but a timeout makes the call
+    /// return `syscall_result_on_timeout` instead, if that is set.
     BlockedOnIo {
         wake_condition: WakeCondition,
         syscall_result_on_timeout: Option<i64>,
     },
-    /// Held back for a moment because it is busy-waiting.
+    /// The thread has been put to sleep briefly because it is busy-waiting.
     ThrottledForBusyWaiting,
     /// Waiting for this child of `vfork` to exec or exit.
     WaitingForVforkChild(Pid),
-    /// A process's first thread that has called `exit`, and waits for the other threads to do so.
+    /// The thread is its process's main thread and has called `exit`. It is held until the process's other threads have exited.
     ZombieGroupLeader,
 }
 
@@ -84,19 +89,20 @@ pub(super) enum ThreadState {
 pub(super) struct FutexWait {
     pub address: u64,
     pub bitset: u32,
-    /// Whether another process can wake it.
+    /// Whether the futex is shared between processes, so that a thread of another process can wake this waiter.
     pub is_shared: bool,
-    /// Its position in the order in which threads began to wait.
+    /// The sequence number of this wait. Waiters with lower numbers began to wait earlier and are woken first.
     pub arrival_order: u64,
 }
 
-/// What can unblock a system call. It saves retrying calls that cannot succeed yet.
+/// The events that may unblock a system call. The tracer uses this to avoid retrying calls that cannot succeed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WakeCondition {
-    /// Input from the caller.
+    /// Only new data on standard input can unblock the call.
     Stdin,
-    /// Input, or anything that the program writes or closes.
+    /// New data on standard input can unblock the call, and so can any write or close by the program.
     Readable,
-    /// The same, or any read that makes room in a pipe.
+    /// New data on standard input can unblock the call, and so can any write or close by the program, or a read that frees space
+    /// in a pipe.
     ReadableOrWritable,
 }

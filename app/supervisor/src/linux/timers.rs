@@ -13,7 +13,7 @@ pub(super) struct Timer {
     pub owner: Pid,
     pub on_expiry: ExpiryAction,
     pub deadline: Option<u64>,
-    /// The period, or 0 if the timer fires once.
+    /// The time between expirations in nanoseconds, or 0 if the timer fires only once.
     pub interval: u64,
 }
 
@@ -33,7 +33,7 @@ impl Timer {
         matches!(&self.on_expiry, ExpiryAction::NotifyTimerfd { pipe, .. } if pipe.inode == inode)
     }
 
-    /// The time until the next expiration, or 0 if the timer is disarmed.
+    /// Returns the nanoseconds from `now` until the timer next expires (at least 1), or 0 if it is disarmed.
     pub fn remaining(&self, now: u64) -> u64 {
         self.deadline.map_or(0, |deadline| deadline.saturating_sub(now).max(1))
     }
@@ -45,7 +45,7 @@ impl Timer {
         }
     }
 
-    /// Notifies the program if the timer has expired. Returns true if it had.
+    /// If the timer has expired by `now`, notifies the program and rearms or disarms the timer. Returns true if it fired.
     pub fn fire_if_due(&mut self, now: u64) -> bool {
         let Some(deadline) = self.deadline.filter(|&deadline| deadline <= now) else { return false };
         let expirations = (now - deadline).checked_div(self.interval).unwrap_or(0).saturating_add(1);

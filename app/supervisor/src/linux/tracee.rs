@@ -52,17 +52,17 @@ impl From<TraceeError> for Error {
 /// Why a traced thread is no longer running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TraceeEvent {
-    /// It is about to make a system call that the filter intercepts.
+    /// The thread is about to make a system call that the seccomp filter intercepts.
     SyscallEntry,
     SyscallExit,
-    /// It has created a thread or a process.
+    /// The thread has created another thread or a process.
     SpawnedThreadOrProcess {
         is_vfork: bool,
     },
     Exec,
-    /// It is new, or the tracer interrupted it.
+    /// The thread has just been created, or the tracer has interrupted it.
     Interrupted,
-    /// It is about to receive this signal.
+    /// The thread is about to receive this signal.
     Signal(i32),
     Ended(ProcessExit),
 }
@@ -94,7 +94,7 @@ pub(super) fn next_event() -> nix::Result<(Pid, TraceeEvent)> {
     Ok((tid, event))
 }
 
-/// A traced thread, named by its real ID. Every method requires that the thread is stopped.
+/// A traced thread, identified by its real (kernel) thread ID. Every method requires the thread to be stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Tracee(pub Pid);
 
@@ -168,7 +168,7 @@ impl Tracee {
         self.write(address, &bytes)
     }
 
-    /// Writes whole words to read-only memory, as a debugger does. The process gets a private copy of the page.
+    /// Writes `code` to read-only memory in whole 8-byte words, as a debugger does. The process gets a private copy of the page.
     pub fn write_code(self, address: u64, code: &[u8]) -> Result<()> {
         for (address, &word) in (address..).step_by(8).zip(code.as_chunks().0) {
             map_ptrace_error(ptrace::write(
@@ -216,7 +216,8 @@ impl Tracee {
         Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(unit)))
     }
 
-    /// Writes a `timespec` or a `timeval`, unless the address is null.
+    /// Writes `nanoseconds` to `address` as a `timespec` (if `unit` is 1) or a `timeval` (if it is 1,000). Does nothing if the
+    /// address is null.
     pub fn write_timespec_or_timeval(self, address: u64, unit: u64, nanoseconds: u64) -> Result<()> {
         if address == 0 {
             return Ok(());

@@ -17,7 +17,8 @@ use super::watchdog::TracerStateSharedWithWatchdog;
 use super::{exec, spawn};
 use crate::{ClockReadings, Error, LaunchConfig, ProcessExit, ProcessLimits, StepOutput};
 
-/// Lives on the thread that attached to the program. Between steps, all of the program's threads are stopped.
+/// Controls one supervised program through ptrace and holds all of its state. It must stay on the thread that attached to the
+/// program. Between steps, all of the program's threads are stopped.
 pub(super) struct Tracer {
     /// The live threads of all processes, in order of creation.
     pub threads: Vec<Thread>,
@@ -31,7 +32,8 @@ pub(super) struct Tracer {
     pub root_pid: Pid,
     pub root_exit: Option<ProcessExit>,
     pub clock: VirtualClock,
-    /// The process that holds the latest clock lease, and the time at which that lease ends.
+    /// The process whose vDSO got the latest batch of reserved clock readings, and the virtual time of the last reading in that
+    /// batch.
     pub clock_lease_holder_and_expiry: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
     pub pid_map: VirtualPidMap,
@@ -42,7 +44,7 @@ pub(super) struct Tracer {
     pub futex_wait_counter: u64,
     pub limits: ProcessLimits,
     pub ptrace_stops_in_step: u64,
-    /// When the program got the first input since its last line of output.
+    /// The virtual time of the first input that the program has received since it last wrote a line to standard output, if any.
     pub first_unanswered_input_at: Option<u64>,
     pub watchdog_progress: Arc<TracerStateSharedWithWatchdog>,
 }

@@ -6,10 +6,12 @@
 
 use nix::libc::{self, c_long};
 
-/// The number of readings left, the nanoseconds between readings, and the last monotonic and wall clock readings.
+/// A clock lease: a batch of clock readings that the vDSO may return without a system call. The four words are the number of
+/// readings left, the nanoseconds between readings, the last monotonic reading and the last wall clock reading.
 pub(super) type PregrantedClockReadings = [u64; 4];
 
-/// The part of `clock_gettime(edi, rsi)` that takes a reading from the lease at `r8`. It jumps to its end if it cannot.
+/// The x86-64 fast path of the vDSO's `clock_gettime(edi, rsi)`, which returns one of the reserved clock readings that `r8`
+/// points to. If none is left or the clock is unsupported, it jumps past its end, where the real system call follows.
 #[rustfmt::skip]
 const LEASED_CLOCK_READ_MACHINE_CODE: &[u8] = &[
     0x83, 0xff, 0x07,               // cmp edi, 0x7
@@ -36,15 +38,17 @@ const LEASED_CLOCK_READ_MACHINE_CODE: &[u8] = &[
     0xc3,                           // ret
 ];
 
-/// The exported functions. Some runtimes expect all of them whenever there is a vDSO.
+/// The functions that the vDSO exports, each with the system call that it falls back to. Some runtimes expect all of them
+/// whenever there is a vDSO.
 const VDSO_SYMBOLS_AND_SYSCALLS: [(&str, c_long); 4] = [
     ("__vdso_clock_gettime", libc::SYS_clock_gettime),
     ("__vdso_gettimeofday", libc::SYS_gettimeofday),
     ("__vdso_time", libc::SYS_time),
     ("__vdso_getcpu", libc::SYS_getcpu),
 ];
-/// The library's name and the functions' version, each with its ELF hash.
+/// The vDSO's library name (soname) and the ELF hash of that name.
 const SONAME_AND_HASH: (&str, u64) = ("linux-vdso.so.1", 0x0dee_bfa1);
+/// The symbol version of the exported functions, and the ELF hash of its name.
 const SYMBOL_VERSION_NAME_AND_HASH: (&str, u64) = ("LINUX_2.6", 0x03ae_75f6);
 
 // The layout of the image, which starts with the ELF header and two program headers.
@@ -69,10 +73,11 @@ const DT_SONAME: u64 = 14;
 const DT_VERSYM: u64 = 0x6fff_fff0;
 const DT_VERDEF: u64 = 0x6fff_fffc;
 const DT_VERDEFNUM: u64 = 0x6fff_fffd;
-/// A symbol's binding and type.
+/// The `st_info` value of an ELF symbol that is a global function (`STB_GLOBAL` and `STT_FUNC`).
 const GLOBAL_FUNC_SYMBOL_INFO: u64 = 0x12;
 
-/// Builds a minimal ELF shared library that reads its lease at `lease_address`.
+/// Builds the replacement vDSO, a minimal ELF shared library whose `clock_gettime` uses the reserved clock readings at
+/// `lease_address`.
 pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
     let mut strings = format!("\0{}\0{}\0", SONAME_AND_HASH.0, SYMBOL_VERSION_NAME_AND_HASH.0).into_bytes();
     let mut symbols = vec![0; SYMBOL_BYTES as usize];
@@ -130,7 +135,8 @@ pub(super) fn build_elf_image(lease_address: u64) -> Vec<u8> {
     image
 }
 
-/// Defines version 1, which stands for the library itself, and version 2. Their names start the string table.
+/// Encodes the vDSO's ELF version definitions: index 1 for the library itself and index 2 for `LINUX_2.6`. It assumes that their
+/// names come first in the string table.
 fn encode_verdef_section() -> Vec<u8> {
     // The format, flags, index, number of names, hash, offsets of the name and the next definition; then the only name.
     let definition = |flags, index, hash, next, name| {
@@ -171,7 +177,7 @@ fn elf_header() -> Vec<u8> {
     header
 }
 
-/// Describes a segment whose address is its offset in the image.
+/// Encodes an ELF program header for a segment whose virtual address equals its offset in the image.
 fn program_header(kind: u32, permissions: u32, offset: u64, size: u64) -> Vec<u8> {
     pack_little_endian(&[
         (kind.into(), 4),

@@ -12,9 +12,10 @@ use nix::unistd::Pid;
 use super::tracee::PAGE_SIZE;
 use crate::{Error, ProcessLimits};
 
-/// The time between inspections.
+/// The real time between the watchdog's checks of the running thread.
 pub(super) const INSPECTION_INTERVAL: Duration = Duration::from_millis(100);
-/// How many inspections in a row may find the thread asleep in the kernel.
+/// The maximum number of consecutive watchdog checks that may find the running thread asleep in the kernel. After that, the
+/// program is killed as stuck.
 const MAX_CONSECUTIVE_ASLEEP_CHECKS: u32 = 300;
 /// The unit of the CPU times in `/proc`.
 const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
@@ -22,11 +23,11 @@ const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
 /// What the tracer thread shares with the watchdog.
 #[derive(Debug, Default)]
 pub(super) struct TracerStateSharedWithWatchdog {
-    /// How often the tracer has waited for a thread.
+    /// The number of times that the tracer has started to wait for a thread. The watchdog uses it to tell one wait from the next.
     thread_wait_count: AtomicU64,
-    /// The thread that the tracer is waiting for, or 0.
+    /// The real ID of the thread that the tracer is waiting for, or 0 if it is not waiting.
     awaited_tid: AtomicI32,
-    /// Why the watchdog killed that thread.
+    /// The limit violation for which the watchdog killed the program's running thread, if it has done so.
     kill_reason: OnceLock<Error>,
 }
 
@@ -46,27 +47,28 @@ impl TracerStateSharedWithWatchdog {
 }
 
 pub(super) struct Watchdog<'a> {
-    progress: &'a TracerStateSharedWithWatchdog,
+    shared_state: &'a TracerStateSharedWithWatchdog,
     limits: ProcessLimits,
-    /// The number of the wait under observation, and the thread's CPU time when it was first seen.
+    /// The tracer's current wait for a thread: its `thread_wait_count`, and the thread's CPU time when the watchdog first saw
+    /// this wait.
     watched_wait_and_initial_cpu: Option<(u64, Duration)>,
     consecutive_sleep_checks: u32,
 }
 
 impl<'a> Watchdog<'a> {
-    pub fn new(progress: &'a TracerStateSharedWithWatchdog, limits: ProcessLimits) -> Self {
-        Self { progress, limits, watched_wait_and_initial_cpu: None, consecutive_sleep_checks: 0 }
+    pub fn new(shared_state: &'a TracerStateSharedWithWatchdog, limits: ProcessLimits) -> Self {
+        Self { shared_state, limits, watched_wait_and_initial_cpu: None, consecutive_sleep_checks: 0 }
     }
 
     /// Kills the running thread's process if it uses too much memory, or if the thread is spinning or stuck.
     pub fn kill_process_if_runaway(&mut self) {
-        let wait = self.progress.thread_wait_count.load(Ordering::SeqCst);
-        let tid = self.progress.awaited_tid.load(Ordering::SeqCst);
+        let wait = self.shared_state.thread_wait_count.load(Ordering::SeqCst);
+        let tid = self.shared_state.awaited_tid.load(Ordering::SeqCst);
         let Some(usage) = ThreadUsage::read(tid) else { return };
-        if wait == self.progress.thread_wait_count.load(Ordering::SeqCst)
+        if wait == self.shared_state.thread_wait_count.load(Ordering::SeqCst)
             && let Some(error) = self.check_limits(wait, usage)
         {
-            let _ = self.progress.kill_reason.set(error);
+            let _ = self.shared_state.kill_reason.set(error);
             let _ = kill(Pid::from_raw(tid), Signal::SIGKILL);
         }
     }
@@ -120,10 +122,10 @@ mod tests {
 
     #[test]
     fn only_cpu_time_within_one_wait_counts_as_spinning() {
-        let progress = TracerStateSharedWithWatchdog::default();
+        let shared_state = TracerStateSharedWithWatchdog::default();
         let limit = Duration::from_secs(2);
         let mut watchdog =
-            Watchdog::new(&progress, ProcessLimits { max_spin_time: limit, ..ProcessLimits::default() });
+            Watchdog::new(&shared_state, ProcessLimits { max_spin_time: limit, ..ProcessLimits::default() });
         let running = |seconds| ThreadUsage {
             is_running: true,
             cpu_time: Duration::from_secs(seconds),
@@ -137,8 +139,8 @@ mod tests {
 
     #[test]
     fn a_thread_that_stays_asleep_is_stalled() {
-        let progress = TracerStateSharedWithWatchdog::default();
-        let mut watchdog = Watchdog::new(&progress, ProcessLimits::default());
+        let shared_state = TracerStateSharedWithWatchdog::default();
+        let mut watchdog = Watchdog::new(&shared_state, ProcessLimits::default());
         let asleep = ThreadUsage { is_running: false, cpu_time: Duration::ZERO, memory_bytes: 0 };
         for _ in 0..=MAX_CONSECUTIVE_ASLEEP_CHECKS {
             assert_eq!(watchdog.check_limits(1, asleep), None);

@@ -13,11 +13,12 @@ use crate::linux::thread::{ThreadState, WakeCondition};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
-/// The kernel's internal results for an interrupted call. This one restarts it, unless a handler without `SA_RESTART` runs.
+/// The kernel-internal result of an interrupted system call that is restarted unless a signal handler without `SA_RESTART` runs.
 const ERESTARTSYS_RESULT: i64 = -512;
-/// Restarts the call, unless any signal handler runs.
+/// The kernel-internal result of an interrupted system call that is restarted unless a signal handler runs.
 const ERESTARTNOHAND_RESULT: i64 = -514;
-/// Restarts the call with its real timeout, which is not wanted here.
+/// The kernel-internal result of an interrupted system call that would resume with its real-time timeout. The tracer replaces it,
+/// because timeouts must use virtual time.
 const ERESTART_RESTARTBLOCK_RETURN_VALUE: i64 = -516;
 const EINTR_RESULT: i64 = error_result(Errno::EINTR);
 
@@ -31,12 +32,14 @@ pub(super) enum TimeoutArgument {
 
 pub(super) enum NonblockingSyscallResult {
     Finished(i64),
-    /// The call would block. It holds the result that makes the kernel restart it.
+    /// The call would block. The value is the kernel-internal result that makes the kernel restart the call when the thread
+    /// resumes.
     WouldBlock(i64),
 }
 
 impl NonblockingSyscallResult {
-    /// The outcome for a call that has no timeout.
+    /// Converts the result of a call that has no timeout into an outcome: the call returns if it finished, and otherwise the
+    /// thread blocks until `wake_condition` may hold.
     pub fn finish_or_block(self, wake_condition: WakeCondition) -> SyscallOutcome {
         match self {
             Self::Finished(default_return_value) if default_return_value == error_result(Errno::EAGAIN) => {
@@ -84,7 +87,7 @@ impl Tracer {
         Ok(attempt.finish_or_block(WakeCondition::ReadableOrWritable))
     }
 
-    /// Handles a call that waits with a timeout: the `epoll`, `handle_timed_wait` and `select` families, and `sigtimedwait`.
+    /// Handles a call that waits with a timeout: the `epoll`, `poll` and `select` families, and `sigtimedwait`.
     pub(super) fn handle_timed_wait(
         &mut self,
         call: &Syscall,

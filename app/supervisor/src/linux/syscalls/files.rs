@@ -12,7 +12,8 @@ use crate::linux::tracer::Tracer;
 
 /// The most bytes that are copied to or from the program at once.
 const MAX_COPY_CHUNK_BYTES: u64 = 1 << 20;
-/// Enough of a path to recognise a hidden file.
+/// The number of bytes of a path to read when a file is opened. It is enough to recognise the paths that are hidden from the
+/// program, such as `/proc/cpuinfo`.
 const HIDDEN_PATH_PREFIX_BYTES: usize = 48;
 
 /// The address and length of a buffer in the program's memory.
@@ -23,15 +24,15 @@ impl Tracer {
         self.descriptors.classify(call.process, call.tracee, call.args[0] as i32, &self.streams)
     }
 
-    pub(super) fn open(&mut self, call: &Syscall, path: u64) -> Result<SyscallOutcome> {
-        if host::is_hidden_path(&call.tracee.read_string(path, HIDDEN_PATH_PREFIX_BYTES)?) {
+    pub(super) fn open(&mut self, call: &Syscall, path_address: u64) -> Result<SyscallOutcome> {
+        if host::is_hidden_path(&call.tracee.read_string(path_address, HIDDEN_PATH_PREFIX_BYTES)?) {
             return Err(Errno::ENOENT.into());
         }
         self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
         Ok(SyscallOutcome::PassToKernel)
     }
 
-    /// Handles a call that closes `fd` or makes it refer to something else.
+    /// Handles `close`, `dup2` and `dup3`, which close `fd` or make it refer to another file.
     pub(super) fn close(&mut self, call: &Syscall, fd: i32) -> Result<SyscallOutcome> {
         match self.descriptors.forget(call.process, fd) {
             Some(DescriptorKind::File) => return Ok(SyscallOutcome::PassToKernel),

@@ -81,7 +81,7 @@ impl Tracer {
         })
     }
 
-    /// Wakes the threads that are joining a thread which has exited.
+    /// Wakes the threads of `process` that are waiting to join a thread that has exited. `address` is that thread's exit futex.
     pub(in crate::linux) fn wake_joiners(&mut self, process: Pid, address: u64) {
         self.wake_futex(Futex { process, address, is_shared: false }, FUTEX_BITSET_MATCH_ANY, u32::MAX);
     }
@@ -104,7 +104,8 @@ impl Tracer {
         waiters.len()
     }
 
-    /// The tickets and indexes of the `max` threads that have waited longest.
+    /// Returns up to `max` threads that are waiting on `futex` and match `bitset`, longest-waiting first. Each is a pair of its
+    /// `arrival_order` and its index in `threads`.
     fn oldest_futex_waiters(&self, futex: Futex, bitset: u32, max: u32) -> Vec<(u64, usize)> {
         let mut waiters = Vec::new();
         for (index, thread) in self.threads.iter().enumerate() {

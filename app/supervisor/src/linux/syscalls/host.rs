@@ -12,17 +12,19 @@ use crate::linux::clock::{ClockKind, MICROSECOND, MILLISECOND, SECOND};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
-/// Runtimes size their thread pools by this number. With one worker, a task that blocks it would stop all the others.
+/// The number of CPUs that the program sees. Runtimes size their thread pools by it, and it is more than one so that a task that
+/// blocks its worker does not stop all other tasks.
 const REPORTED_CPU_COUNT: u32 = 4;
 const REPORTED_MEMORY_BYTES: u64 = 4 << 30;
 /// The size of the kernel's `sysinfo` structure. Some C libraries declare a larger one.
 const SYSINFO_BYTES: usize = 112;
 /// What the `getpriority` system call returns for a nice value of 0.
 pub(super) const GETPRIORITY_RESULT_FOR_NICE_ZERO: i64 = 20;
-/// The unit of the `times` system call.
+/// The length of a clock tick, the unit in which the `times` system call reports times.
 const TIMES_SYSCALL_TICK_NS: u64 = 10 * MILLISECOND;
 
-/// The beginnings of the paths that report the machine's size or load. Runtimes fall back to system calls without them.
+/// Path prefixes that the program cannot open, because the files reveal host details such as its size or load. Without them,
+/// runtimes fall back to system calls.
 const HIDDEN_PATHS: &[&[u8]] = &[
     b"/proc/cpuinfo",
     b"/proc/loadavg",
@@ -55,7 +57,8 @@ pub(super) fn getcpu(call: &Syscall) -> Result<SyscallOutcome> {
     Ok(SyscallOutcome::Return(0))
 }
 
-/// Libraries create sockets just to see which kinds exist, so only using one is an error. Netlink would list the interfaces.
+/// Handles `socket`. Unix and IP sockets may be created, because libraries do so just to see which kinds exist; only using one is
+/// an error. Other families fail with `EAFNOSUPPORT`, since netlink would reveal the host's network interfaces.
 pub(super) fn socket(call: &Syscall) -> Result<SyscallOutcome> {
     match call.args[0] as i32 {
         libc::AF_UNIX | libc::AF_INET | libc::AF_INET6 => Ok(SyscallOutcome::PassToKernel),
@@ -63,7 +66,8 @@ pub(super) fn socket(call: &Syscall) -> Result<SyscallOutcome> {
     }
 }
 
-/// The C library looks for local services, such as a cache of user names, and manages without them.
+/// Handles `connect`. Unix sockets fail with `ENOENT`, because the C library probes for optional local services, such as a cache
+/// of user names. Connecting any other socket is a fatal error.
 pub(super) fn connect(call: &Syscall) -> Result<SyscallOutcome> {
     match i32::from(u16::from_le_bytes(call.tracee.read_array(call.args[1])?)) {
         libc::AF_UNIX => Err(Errno::ENOENT.into()),

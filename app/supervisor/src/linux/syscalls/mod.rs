@@ -28,7 +28,7 @@ pub(super) struct Syscall {
     pub process: Pid,
     pub number: c_long,
     pub args: SyscallArgs,
-    /// The deadline of the first attempt, if the call is being retried.
+    /// If this call is a retry of one that blocked, the virtual time at which the first attempt would have timed out.
     first_attempt_deadline: Option<u64>,
     registers: Registers,
 }
@@ -52,33 +52,35 @@ impl Syscall {
         })
     }
 
-    /// The registers with which the call returns `result`. If the kernel has not executed the call yet, it skips it.
+    /// Returns the register values that make this system call return `result`. If the kernel has not executed the call yet, these
+    /// values also make it skip the call.
     fn registers_for_return(&self, result: i64) -> Registers {
         Registers { orig_rax: u64::MAX, rax: result as u64, ..self.registers }
     }
 }
 
-/// What a handler has decided.
+/// How a system call completes and what its thread does next, as decided by the call's handler.
 pub(super) enum SyscallOutcome {
-    /// The thread continues as it is, so the kernel executes the call if it has not yet.
+    /// The thread resumes with its registers unchanged, so the kernel executes the call unless it already has.
     PassToKernel,
-    /// Like `PassToKernel`, for a call that a busy-waiting thread repeats.
+    /// The kernel executes the call, which counts as a poll for the detection of busy-waiting.
     PassToKernelAsBusyWait,
     /// The call returns this result.
     Return(i64),
-    /// The call returns this result, and is one that a busy-waiting thread repeats.
+    /// The call returns this result without further work by the kernel, and counts as a poll for the detection of busy-waiting.
     ReturnAndCountAsPolling(i64),
     /// The call returns this result, and another thread may run first.
     ReturnAndMaybePreempt(i64),
     /// The call returns 0, and another thread runs first.
     Yield,
-    /// The thread waits, and returns `default_return_value` unless whatever wakes it supplies another.
+    /// The thread waits in `state` until it is woken or `deadline` passes. The call then returns `default_return_value`, unless
+    /// whatever woke the thread supplies another result.
     Wait { state: ThreadState, deadline: Option<u64>, default_return_value: i64 },
-    /// The handler has updated the thread's state, and the scheduler picks a thread.
+    /// The handler has already updated the thread's state, so the scheduler only has to pick the next thread to run.
     ThreadSuspended,
 }
 
-/// The result by which a system call reports an error.
+/// Returns the value with which a system call reports `errno`: the negated error number.
 pub(super) const fn error_result(errno: Errno) -> i64 {
     -(errno as i64)
 }
@@ -257,13 +259,15 @@ impl Tracer {
         }
     }
 
-    /// Lets the kernel execute a call that cannot block, but may unblock others. They run only after it has finished.
+    /// Lets the kernel execute a call that cannot block, such as `close`, and retries the blocked I/O that it may unblock. The
+    /// woken threads run only after the call has finished.
     fn pass_through_and_unblock_io(&mut self) -> Result<SyscallOutcome> {
         self.retry_blocked_io();
         Ok(SyscallOutcome::PassToKernel)
     }
 
-    /// Has the kernel execute a call that cannot block, with other arguments, and returns its result.
+    /// Has the kernel execute `call` with `args` in place of its original arguments, and returns the result. The call must be one
+    /// that cannot block.
     pub(super) fn execute_syscall_with_replaced_args(
         &mut self,
         call: &Syscall,

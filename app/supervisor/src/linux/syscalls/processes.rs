@@ -11,10 +11,10 @@ use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 impl Tracer {
-    /// The call's arguments, with the first `count` translated from virtual to real IDs.
-    pub(in crate::linux) fn args_with_real_pids(&self, call: &Syscall, count: usize) -> Result<SyscallArgs> {
+    /// The call's arguments, with the first `id_count` translated from virtual to real IDs.
+    pub(in crate::linux) fn args_with_real_pids(&self, call: &Syscall, id_count: usize) -> Result<SyscallArgs> {
         let mut args = call.args;
-        for id in &mut args[..count] {
+        for id in &mut args[..id_count] {
             *id = self.pid_map.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
         }
         Ok(args)
@@ -23,9 +23,9 @@ impl Tracer {
     pub(super) fn execute_translating_virtual_pids(
         &mut self,
         call: &Syscall,
-        count: usize,
+        id_count: usize,
     ) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_pids(call, count)?;
+        let args = self.args_with_real_pids(call, id_count)?;
         if args == call.args {
             Ok(SyscallOutcome::PassToKernel)
         } else {
@@ -33,13 +33,14 @@ impl Tracer {
         }
     }
 
-    /// Handles a call that takes `count` IDs and returns one.
+    /// Handles a call that returns a process or thread ID, such as `getpgid`. Translates its first `id_count` arguments from
+    /// virtual to real IDs, and its result from real to virtual.
     pub(super) fn handle_pid_returning_syscall(
         &mut self,
         call: &Syscall,
-        count: usize,
+        id_count: usize,
     ) -> Result<SyscallOutcome> {
-        let result = self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, count)?)?;
+        let result = self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, id_count)?)?;
         Ok(SyscallOutcome::Return(self.virtualize_pid_result(result)))
     }
 
@@ -77,7 +78,8 @@ impl Tracer {
         Ok(attempt.finish_or_block(WakeCondition::Readable))
     }
 
-    /// Replaces the real values in a `siginfo_t` that the kernel has written, unless its address is null.
+    /// Replaces the real process ID and CPU times in the `siginfo_t` that the kernel wrote at `address` with reproducible values.
+    /// Does nothing if the address is null.
     pub(super) fn virtualize_signal_info_at(&self, call: &Syscall, address: u64) -> Result<()> {
         if address == 0 {
             return Ok(());

@@ -14,9 +14,11 @@ use crate::linux::timers::{ExpiryAction, Timer};
 use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
-/// The offset of the time until expiration in an `itimerspec` or an `itimerval`. The interval comes before it.
+/// The byte offset of `it_value`, the time until expiration, in an `itimerspec` or an `itimerval`. The interval field comes
+/// first.
 const ITIMER_REMAINING_TIME_OFFSET: u64 = 16;
-/// The shortest time that a wait takes, so that a loop of empty sleeps lets time pass. It is Linux's default timer slack.
+/// The minimum duration of a sleep or a timed futex wait, so that a loop of zero-length sleeps still advances virtual time. It
+/// equals Linux's default timer slack.
 const MIN_WAIT_NS: u64 = 50 * MICROSECOND;
 
 impl Tracer {
@@ -39,7 +41,8 @@ impl Tracer {
         Ok(SyscallOutcome::ReturnAndCountAsPolling(seconds as i64))
     }
 
-    /// Reads the `timespec` of a wait. It is a reading of `clock` if one is given, and a duration otherwise.
+    /// Reads the `timespec` at `address` and returns it as a deadline in virtual time, at least `MIN_WAIT_NS` from now. The value
+    /// is an absolute time on `clock` if one is given, and a duration otherwise.
     pub(super) fn read_timespec_as_deadline(
         &self,
         call: &Syscall,
@@ -61,10 +64,10 @@ impl Tracer {
         &mut self,
         call: &Syscall,
         clock: Option<ClockKind>,
-        time: u64,
+        timespec_address: u64,
         remainder_address: u64,
     ) -> Result<SyscallOutcome> {
-        let deadline = Some(self.read_timespec_as_deadline(call, clock, time)?);
+        let deadline = Some(self.read_timespec_as_deadline(call, clock, timespec_address)?);
         Ok(SyscallOutcome::Wait {
             state: ThreadState::Sleeping { remainder_address },
             deadline,
@@ -81,7 +84,8 @@ impl Tracer {
         }
     }
 
-    /// Makes the program open a pipe of the tracer's instead of a real timer.
+    /// Handles `timerfd_create`. Instead of a real timerfd, the program gets the read end of a pipe that the tracer writes to
+    /// when the virtual timer expires.
     pub(super) fn timerfd_create(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let pipe = Pipe::new(true, true).map_err(|_| Errno::EMFILE)?;
         let path = format!("/proc/{}/fd/{}\0", std::process::id(), pipe.reader.as_raw_fd());
@@ -138,7 +142,9 @@ impl Tracer {
         Ok(SyscallOutcome::Return(remaining.div_ceil(SECOND) as i64))
     }
 
-    /// Stores a timer's setting at the address `old`, and replaces it with the one at `new`. Either address may be null.
+    /// Sets the timer at `index` from the structure at address `new`, and writes its previous setting to address `old`. Either
+    /// address may be null. `unit` is 1 for an `itimerspec` and 1,000 for an `itimerval`. The new expiration is an absolute time
+    /// on `clock` if one is given, and a duration otherwise.
     fn get_and_set_timer(
         &mut self,
         call: &Syscall,
