@@ -9,6 +9,7 @@
 //! | `hashes` | every lab has recorded trace hashes |
 //! | `layers` | dependencies follow the tables in ARCHITECTURE.md |
 //! | `features` | every selection of packages builds dependencies with the same features |
+//! | `platforms` | functions for macOS and Windows are named like their Linux counterparts |
 //! | `outside_lab` | a lab written against an earlier release still compiles and runs |
 //! | `labs` | every lab has complete metadata, a lesson, a benchmark and conformance tests |
 //! | `byzantine` | one Byzantine node breaks Raft, but not PBFT |
@@ -33,6 +34,8 @@ mod labs;
 mod layers;
 #[cfg(test)]
 mod outside_lab;
+#[cfg(test)]
+mod platforms;
 #[cfg(test)]
 mod shrinking;
 

@@ -79,6 +79,6 @@ fn replace_symlink(link: &Path, target: &Path) -> io::Result<()> {
 /// Writes the path `target` to a text file named like `link`, with the extension `.txt`. This stands in for a symbolic link,
 /// which needs privileges on Windows.
 #[cfg(not(unix))]
-fn replace_link(link: &Path, target: &Path) -> io::Result<()> {
+fn replace_symlink(link: &Path, target: &Path) -> io::Result<()> {
     fs::write(link.with_extension("txt"), target.to_string_lossy().as_bytes())
 }
