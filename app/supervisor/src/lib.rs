@@ -9,7 +9,7 @@ mod launch;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
 mod step;
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+#[cfg(any(test, not(all(target_os = "linux", target_arch = "x86_64"))))]
 mod unsupported;
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
