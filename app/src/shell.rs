@@ -776,16 +776,25 @@ impl App {
         }
         let backup = persister.back_up_state_after_panic(&self.state.to_saved_state());
         let saved = std::mem::take(&mut self.state.saved).without_run(false);
-        (self.state, self.panel_states) =
-            (State::at_welcome_screen(saved), TransientPanelUiStates::default());
-        self.state.offer_backup_recovery(PANIC_RECOVERY_MESSAGE, backup);
+        let message = panic_recovery_message(self.state.lab());
+        self.state.reset_to_welcome_screen(saved);
+        self.panel_states = TransientPanelUiStates::default();
+        self.state.offer_backup_recovery(&message, backup);
         ui.ctx().request_repaint();
     }
 }
 
-/// The message shown after recovering from a panic.
+/// The message shown after recovering from a panic in a run of `lab`. If the lab comes from another crate, it is the likelier
+/// culprit.
 #[cfg(not(target_arch = "wasm32"))]
-const PANIC_RECOVERY_MESSAGE: &str = "This run triggered a bug in Potholes and had to be closed. A backup was saved, and your progress is safe";
+fn panic_recovery_message(lab: &dyn sim::Lab) -> String {
+    let cause = if run::is_external_lab(lab) {
+        format!("a bug, probably in the lab “{}”,", lab.about().id)
+    } else {
+        "a bug in Potholes".to_owned()
+    };
+    format!("This run triggered {cause} and had to be closed. A backup was saved, and your progress is safe")
+}
 
 impl eframe::App for App {
     fn ui(&mut self, ui: &mut Ui, _: &mut eframe::Frame) {
@@ -928,7 +937,7 @@ mod tests {
         assert!(app.state.is_welcome_screen());
         assert_eq!(
             app.state.toasts.visible_toasts().last().map(|toast| toast.text.as_str()),
-            Some(PANIC_RECOVERY_MESSAGE)
+            Some(panic_recovery_message(run.lab()).as_str())
         );
         paint(&mut app, App::run_frame);
         app.state.apply_action(UiAction::Aside(crate::action::RecoveryBackupAction::OpenBackedUpRun));

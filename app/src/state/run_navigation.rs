@@ -86,8 +86,7 @@ impl State {
     /// Returns to the welcome screen, and pushes the open run onto the back stack.
     pub(super) fn return_to_welcome_screen(&mut self) {
         let layout = self.saved.layout.clone();
-        let begun = State::at_welcome_screen(self.saved.clone());
-        let mut before = std::mem::replace(self, begun);
+        let mut before = self.reset_to_welcome_screen(self.saved.clone());
         let mut run_history = std::mem::take(&mut before.navigation_history);
         let State { playback, lesson, assignment, narration, stage: window_layout_mode, .. } = before;
         run_history.push(SuspendedRun {
@@ -230,6 +229,20 @@ mod tests {
         assert!(!state.go_to_run_index(9) && state.run_navigation_index() == 5);
         state.apply_action(UiAction::OpenLab("saga"));
         assert!(!state.navigate_run_history(false), "a new way has nothing ahead");
+    }
+
+    #[test]
+    fn returning_to_the_welcome_screen_keeps_the_page_url_and_the_backup() {
+        let mut state = State::at_welcome_screen(SavedState::default());
+        (state.clipboard, state.collects) = (false, true);
+        state.page_address = "http://class.example/#".to_owned();
+        state.aside = Some("{}".to_owned());
+        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(UiAction::Window(Key::ShowWelcomeScreen));
+        assert!(state.is_welcome_screen());
+        assert_eq!((state.clipboard, state.collects), (false, true));
+        assert_eq!(state.page_address, "http://class.example/#");
+        assert_eq!(state.aside.as_deref(), Some("{}"));
     }
 
     #[test]

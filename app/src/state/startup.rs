@@ -74,6 +74,19 @@ impl State {
         state
     }
 
+    /// Replaces this state with the welcome screen's, and returns the old state. What was found out at startup is carried over: the
+    /// platform's capabilities, the page's URL and any backup.
+    pub(crate) fn reset_to_welcome_screen(&mut self, saved: SavedState) -> State {
+        let welcome = State {
+            clipboard: self.clipboard,
+            collects: self.collects,
+            page_address: self.page_address.clone(),
+            aside: self.aside.take(),
+            ..State::at_welcome_screen(saved)
+        };
+        std::mem::replace(self, welcome)
+    }
+
     /// The data to save for the next visit.
     pub fn to_saved_state(&self) -> SavedState {
         let shown = self.playback.shown_moment();
