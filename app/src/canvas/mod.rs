@@ -380,9 +380,6 @@ impl Canvas {
     }
 
     fn update_layout(&mut self, inputs: &CanvasInputs<'_>, rect: Rect, painter: &Painter) {
-        if !inputs.columns.is_empty() {
-            self.link_first_use_times.scan_new_messages(inputs.story);
-        }
         let area = rect.size() - vec2(0.0, inputs.below);
         let places = sites::site_groups(inputs.view);
         let (actors, columns, size, reserved) = &self.layout_cache_key;
@@ -419,6 +416,9 @@ impl Canvas {
                     painter,
                 );
             }
+        }
+        if !inputs.columns.is_empty() {
+            self.link_first_use_times.scan_new_messages(inputs.story);
         }
         let cuts = || inputs.view.broken.iter().filter(|broken| network_geometry::is_partition(broken));
         let known = same && self.partition_boundaries_cache_key.len() == cuts().count() && {
