@@ -91,6 +91,7 @@ fn a_hand_in_over_the_memory_limit_is_not_decided() {
     let (code, lines) = grade(ASSIGNMENT, &[("a".to_owned(), program)], &["--memory-limit", "1MB"]);
     assert_eq!(code, Some(3));
     assert!(lines[0]["why"][0].as_str().unwrap().contains("--memory-limit"), "{}", lines[0]);
+    assert_eq!(lines[0]["task"], "", "the reason must not be reported as the assignment's title");
 }
 
 /// A program prints to the standard error of the process that runs it, so the server's must stay free of it.

@@ -257,7 +257,7 @@ fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) ->
         }
     };
     Ok((
-        why.clone(),
+        String::new(),
         Grade { done: None, why: vec![why], ..Grade::default() },
         SubmissionFingerprint::default(),
     ))
@@ -370,6 +370,9 @@ fn format_grade_details(
     } else {
         parts.push(faults);
         parts.extend((!task.is_empty()).then(|| format!("Task: {task}")));
+        if mark.done.is_none() {
+            parts.extend(mark.why.iter().cloned());
+        }
     }
     parts.extend(mark.remarks.iter().cloned());
     if let Some(SimilarSubmission { name, similarity }) = similar {
