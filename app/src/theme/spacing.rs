@@ -19,7 +19,7 @@ pub const ROW_HEIGHT: f32 = 26.0;
 pub const CONTROL_HEIGHT: f32 = 30.0;
 /// The height of a control for touch input. No touch target is smaller than 40 points.
 pub const TOUCH_CONTROL_HEIGHT: f32 = 44.0;
-/// The height of the first screen's main button.
+/// The height of an extra-tall button, such as the main button on the welcome screen.
 pub const LARGE_CONTROL_HEIGHT: f32 = 44.0;
 
 /// The corner radius of a control.
@@ -29,11 +29,11 @@ pub const CARD_CORNER_RADIUS: u8 = 10;
 
 /// The width of a divider or other thin line.
 pub const HAIRLINE_WIDTH: f32 = 1.0;
-/// The width of a meaningful line.
+/// The standard stroke width for lines that convey information, such as an operation's outline, as opposed to dividers.
 pub const LINE_WIDTH: f32 = 1.5;
 /// The width of a leader's ring, and of the selection and focus rings.
 pub const HIGHLIGHT_RING_STROKE_WIDTH: f32 = 2.5;
-/// The ring width for discs with a radius of 30 points or more.
+/// The stroke width of the ring that shows a node's role, for nodes drawn with a radius of 30 points or more.
 pub const LARGE_RING_STROKE_WIDTH: f32 = 3.5;
 
 /// The size of an icon within a line of text.
@@ -47,7 +47,7 @@ pub const LARGE_ICON_SIZE: f32 = 20.0;
 pub const TEXT_COLUMN_WIDTH: f32 = 288.0;
 /// The inspector's width.
 pub const INSPECTOR_WIDTH: f32 = 288.0;
-/// The minimum default width of the program editor.
+/// The lower limit on the program editor's default width. The user can still drag the editor narrower.
 pub const MIN_EDITOR_WIDTH: f32 = 460.0;
 
 crate::deprecated::aliases!(theme::spacing);

@@ -78,11 +78,11 @@ const SEMIBOLD_FONT_NAME: &str = "Inter Semibold";
 const MONO_FONT_NAME: &str = "JetBrains Mono";
 const MONO_MEDIUM_FONT_NAME: &str = "JetBrains Mono Medium";
 
-/// The name of [`TextStyle::Name`] for [`TextSize::Headline`].
+/// The name under which the [`TextSize::Headline`] font is registered with egui, for use in [`TextStyle::Name`].
 pub const HEADLINE_STYLE_NAME: &str = "sentence";
-/// The name of [`TextStyle::Name`] for [`TextSize::Subtitle`].
+/// The name under which the [`TextSize::Subtitle`] font is registered with egui, for use in [`TextStyle::Name`].
 pub const SUBTITLE_STYLE_NAME: &str = "name";
-/// The name of [`TextStyle::Name`] for [`TextSize::Secondary`].
+/// The name under which the [`TextSize::Secondary`] font is registered with egui, for use in [`TextStyle::Name`].
 pub const SECONDARY_STYLE_NAME: &str = "secondary";
 
 /// The proportional font (Inter), for ordinary text.
@@ -125,7 +125,7 @@ pub fn title_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Title, FontWeight::Semibold))
 }
 
-/// Styles a section heading within a panel, such as a question or a strip's name.
+/// Styles a section heading within a panel, such as a question or the name of a diagram.
 pub fn heading_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Body, FontWeight::Semibold))
 }
@@ -168,7 +168,7 @@ pub fn mono_text(text: impl Into<String>) -> RichText {
     RichText::new(text).font(mono_font(TextSize::Secondary))
 }
 
-/// Styles an introductory word in the accent colour, such as "Predict".
+/// Styles text in semibold and the accent colour, for a lead-in word such as "Predict".
 pub fn accent_text(ui: &Ui, text: impl Into<String>) -> RichText {
     RichText::new(text).font(text_font(TextSize::Body, FontWeight::Semibold)).color(palette(ui).act)
 }

@@ -2,8 +2,8 @@
 //!
 //! Dense arrows merge into an unreadable bar, so there are three levels of detail. All visible messages are drawn if they
 //! fit. Otherwise heartbeats and client messages (which the operation boxes already show) are omitted. If that is still too
-//! many, only the [message rate](super::crowd) is shown. Messages that the selection or the lens highlights are drawn at
-//! every level.
+//! many, only the [message rate](super::message_rate) is shown. Messages that the selection or the causal filter highlights
+//! are drawn at every level.
 
 use std::ops::Range;
 
@@ -16,21 +16,28 @@ use crate::canvas::primitives::{self, LineBatch};
 use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::theme::blend_colours;
 
-/// The most arrows per point of width that remain legible: `[all messages, significant messages only]`.
+/// The highest legible density of arrows, per point of timeline width: `[when all messages are drawn, at the reduced levels of
+/// detail]`.
 const MAX_ARROWS_PER_POINT: [f32; 2] = [0.22, 0.3];
-/// With more arrows per point of width than this, any kind with more than `FREQUENT_KIND_MIN_DENSITY` per point is dimmed.
+/// The density of arrows, per point of timeline width, above which frequent kinds of message are dimmed. Background traffic, such
+/// as heartbeats, is not counted.
 const MIN_ARROW_DENSITY_FOR_DIMMING: f32 = 0.12;
+/// The density of arrows of one kind of message, per point of timeline width, above which that kind counts as frequent.
 const FREQUENT_KIND_MIN_DENSITY: f32 = 0.02;
-/// A narrower timeline counts as this wide, so that a phone does not dim a single round of a protocol.
+/// The minimum timeline width, in points, used to compute arrow density for dimming. Without it, even a single round of a
+/// protocol would be dense enough to be dimmed on a phone.
 const MIN_WIDTH_FOR_ARROW_DENSITY: f32 = 600.0;
-/// How far a routine message fades into the background, out of 255.
+/// How strongly the arrows of a frequent kind of message fade when arrows are dense, from 0 (unchanged) to 255 (the background
+/// colour).
 const ROUTINE_MESSAGE_FADE_AMOUNT: u16 = 175;
 /// Hysteresis: the current level of detail is kept until its limit is exceeded by this factor, so that it does not flicker
 /// during playback.
 const DETAIL_LEVEL_HYSTERESIS_FACTOR: f32 = 1.25;
-/// With more visible messages than this, they are not even scanned for significant ones.
+/// The most messages that are checked one by one against a reduced level of detail. If more than this are in view, no arrows are
+/// drawn.
 const MAX_SCANNED_MESSAGES: usize = 20_000;
-/// How far elements that the lens dims are blended into the background, out of 255.
+/// How strongly the causal filter fades the arrows and other elements that it dims, from 0 (unchanged) to 255 (the background
+/// colour).
 pub const DIMMED_ARROW_FADE_AMOUNT: u16 = 205;
 
 /// The level of detail: which messages are drawn.
@@ -39,18 +46,19 @@ pub enum ArrowDetailLevel {
     /// Every visible message.
     #[default]
     AllMessages,
-    /// Significant messages, and those that the selection or the lens highlights.
+    /// All messages except heartbeats and client traffic, plus any that the selection or the causal filter highlights.
     SignificantOrHighlightedMessages,
-    /// Only the messages that the selection or the lens highlights.
+    /// Only the messages that the causal filter highlights or, without a filter, those to or from a selected actor.
     HighlightedOnly,
 }
 
 /// The set of messages to draw in one frame.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ArrowFilter {
-    /// The range of candidate indices in the story's arrows.
+    /// The indices in [`TimelineData::arrows`] of the messages that may be drawn: those in the visible time range, or none if
+    /// there are too many.
     pub among: Range<usize>,
-    /// The filter that is applied to the candidates.
+    /// The level of detail, which decides which of the messages in `among` are drawn.
     pub detail: ArrowDetailLevel,
     /// The selected actors, whose messages are drawn at every level of detail.
     pub of: Vec<ActorId>,
@@ -253,7 +261,8 @@ impl TimelineViewport<'_> {
     }
 }
 
-/// For each kind of message, whether it should be dimmed because arrows are dense and this kind is frequent.
+/// Returns a table, indexed by message kind, that is true for each kind to dim. A kind is dimmed if it is frequent and `arrows`
+/// as a whole are dense on a timeline `width` points wide.
 fn dimming_mask_by_message_kind(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 64] {
     let mut counts = [0.0_f32; 64];
     for (_, arrow) in arrows.iter().filter(|(_, arrow)| !is_background_traffic(arrow)) {
@@ -271,8 +280,8 @@ fn is_background_traffic(arrow: &MessageArrow) -> bool {
     arrow.routine || arrow.from.is_client() || arrow.to.is_client()
 }
 
-/// Returns a message's causal chain, newest first and at most `max_length` long. Each message was sent by the event that delivered
-/// the one after it in the list.
+/// Returns `message` followed by the messages that caused it, newest first and at most `max_length` in all. The delivery of each
+/// message in the list triggered the sending of the one listed before it.
 pub fn causal_chain(story: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> {
     let mut chain = vec![message];
     let mut wanted = story.arrow(message).map(|arrow| arrow.sent_by);

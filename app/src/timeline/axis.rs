@@ -10,7 +10,7 @@ use sim::timeline_data::MessageArrows;
 
 use crate::within::Within;
 
-/// How the axis is scaled.
+/// Whether the timeline's horizontal axis is scaled by elapsed time or by the number of messages sent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum AxisSpacing {
     /// Equal distances represent equal durations.
@@ -20,35 +20,36 @@ pub enum AxisSpacing {
     ByEvent,
 }
 
-/// The visible range of the axis, in positions (seconds or messages).
+/// The visible part of the time axis, measured in seconds or in messages sent, depending on the [`AxisSpacing`].
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct VisibleRange {
-    /// The position at the left edge.
+    /// The axis position at the left edge, in seconds or messages sent, depending on the [`AxisSpacing`].
     pub from: f64,
-    /// The length of the visible range.
+    /// The length of the visible range, in the same unit as `from`.
     pub span: f64,
 }
 
-/// During playback, the playhead is kept at this fraction of the width.
+/// Where the playhead stays while the timeline scrolls during playback, as a fraction of the axis's width from the left edge.
 const PLAYHEAD_X_FRACTION_DURING_PLAYBACK: f64 = 0.8;
-/// The smallest span of a window: `[seconds, messages]`.
+/// The zoom limit: the smallest span that the axis can show, as `[seconds when spaced by time, messages when spaced by event]`.
 const MIN_VISIBLE_SECONDS_AND_MESSAGES: [f64; 2] = [1e-4, 0.5];
 
-/// Converts between times, positions and screen x coordinates.
+/// The timeline's horizontal axis. It converts between simulated times, axis positions (seconds or messages sent) and screen x
+/// coordinates.
 #[derive(Clone, Copy)]
 pub struct TimeAxis<'a> {
     /// The axis's x range on the screen, in points.
     pub across: Rangef,
-    /// The visible range of positions.
+    /// The part of the axis that is in view.
     pub window: VisibleRange,
-    /// The unit of a position.
+    /// Whether axis positions are measured in seconds or in messages sent.
     pub spacing: AxisSpacing,
-    /// The story's arrows, sorted by send time.
+    /// The run's messages, sorted by send time. They determine the axis positions under [`AxisSpacing::ByEvent`].
     pub arrows: &'a MessageArrows,
 }
 
 impl TimeAxis<'_> {
-    /// Converts a time to a position.
+    /// Converts a time to an axis position: seconds or messages sent, depending on `spacing`.
     pub fn time_to_axis_position(&self, time: Time) -> f64 {
         match self.spacing {
             AxisSpacing::ByTime => time.seconds(),
@@ -59,7 +60,8 @@ impl TimeAxis<'_> {
         }
     }
 
-    /// The event-spaced position of `time`, given that exactly `sent_count` messages had been sent by then.
+    /// The axis position of `time` under [`AxisSpacing::ByEvent`]. It is `sent_count`, the number of messages sent by then, plus
+    /// a fraction for the time elapsed between the last send and the next.
     fn position_on_message_count_axis(&self, sent_count: usize, time: Time) -> f64 {
         let from = sent_count
             .checked_sub(1)
@@ -73,7 +75,7 @@ impl TimeAxis<'_> {
         sent_count as f64 + fraction.min(0.999)
     }
 
-    /// Converts a position to a time.
+    /// Converts an axis position (in seconds or messages sent) to a time.
     pub fn axis_position_to_time(&self, position: f64) -> Time {
         let position = position.max(0.0);
         match self.spacing {
@@ -99,7 +101,8 @@ impl TimeAxis<'_> {
         self.axis_position_to_x(self.time_to_axis_position(time))
     }
 
-    /// Converts a position to an x coordinate. Distant positions are clamped so that the result is finite.
+    /// Converts an axis position (in seconds or messages sent) to a screen x coordinate. Positions far out of view are clamped so
+    /// that the result is finite.
     pub fn axis_position_to_x(&self, position: f64) -> f32 {
         let fraction = (position - self.window.from) / self.window.span.max(1e-12);
         self.across.min + (fraction.within(-1e4, 1e4) as f32) * self.across.span()
@@ -111,7 +114,7 @@ impl TimeAxis<'_> {
         self.axis_position_to_time(self.window.from + fraction * self.window.span)
     }
 
-    /// The first and last visible time.
+    /// The times at the left and right edges of the axis.
     pub fn visible_time_range(&self) -> (Time, Time) {
         (
             self.axis_position_to_time(self.window.from),
@@ -149,7 +152,8 @@ impl TimeAxis<'_> {
 }
 
 impl VisibleRange {
-    /// The automatic window: all of a short run, or the seconds around the current moment of a long one.
+    /// Returns the default visible range for a run that has been simulated up to `end`. It starts at zero and grows with the run
+    /// up to 8 seconds (or 80 messages), and from then on scrolls to keep `playhead` in view.
     pub fn auto_fit(axis: TimeAxis<'_>, playhead: Time, end: Time) -> Self {
         let (end, playhead) = (axis.time_to_axis_position(end), axis.time_to_axis_position(playhead));
         let max_span = if axis.spacing == AxisSpacing::ByTime { 8.0 } else { 80.0 };
@@ -167,8 +171,8 @@ impl VisibleRange {
         Self { from, span }
     }
 
-    /// Shows the key events between two times, in seconds, with a margin. It includes the playhead at `playhead`, unless that
-    /// is so much later that it would squeeze them.
+    /// Returns a range that shows the interval from `from` to `to` with a margin. The range also includes `playhead`, unless that
+    /// is so much later that the interval would look squeezed. All three are in seconds.
     pub(super) fn fit_to_interval_and_playhead(from: f64, to: f64, playhead: f64) -> Self {
         let to = if playhead - to <= 1.25 * (to - from) { to.max(playhead) } else { to };
         let from = from.min(playhead);
@@ -177,8 +181,8 @@ impl VisibleRange {
         Self { from, span: to + 1.5 * margin - from }
     }
 
-    /// Widens a fitted window to include the playhead, in large steps so that it seldom moves. `None` if it would become
-    /// too wide to read.
+    /// Returns this range, widened if necessary to include `playhead` (in seconds). It grows in large steps so that it seldom
+    /// changes. Returns `None` if it would become too wide to read.
     pub(super) fn widened_to_include(self, playhead: f64) -> Option<Self> {
         let end = self.from + self.span;
         if (self.from..=end).contains(&playhead) {
@@ -189,8 +193,8 @@ impl VisibleRange {
         (span <= 13.0).then_some(Self { from, span })
     }
 
-    /// Zooms in by `factor`, keeping the position at the fraction `anchor_fraction` of the width fixed. `run_end` is the run's end
-    /// position.
+    /// Zooms in by `factor` (or out, if it is below 1) around a point that stays fixed on the screen. `anchor_fraction` locates
+    /// that point, from 0 at the left edge to 1 at the right. `run_end` is the axis position at which the run ends.
     pub fn zoom(&mut self, factor: f64, anchor_fraction: f64, spacing: AxisSpacing, run_end: f64) {
         if !factor.is_finite() || factor <= 0.0 {
             return;
@@ -202,19 +206,20 @@ impl VisibleRange {
         self.clamp_to_run(run_end);
     }
 
-    /// Shifts the window by `delta` positions, keeping it within a run that ends at position `run_end`.
+    /// Shifts the range right by `delta`, keeping it within a run that ends at `run_end`. Both are in axis units (seconds or
+    /// messages sent).
     pub fn pan(&mut self, delta: f64, run_end: f64) {
         self.from += delta;
         self.clamp_to_run(run_end);
     }
 
-    /// Whether a position is in the last fifth of the window, or beyond it.
+    /// Whether the axis position `position` is in the last fifth of this range, or beyond it.
     pub fn is_near_right_edge(&self, position: f64) -> bool {
         position > self.from + PLAYHEAD_X_FRACTION_DURING_PLAYBACK * self.span
     }
 
-    /// Returns the window shifted to keep the playhead visible as it moves from `previous_playhead` to `playhead`. A playhead that advances
-    /// near the right edge stays in place while the content scrolls.
+    /// Returns this range, shifted to keep the playhead visible as it moves from `previous_playhead` to `playhead`. A playhead
+    /// that advances near the right edge stays in place while the content scrolls. All arguments are axis positions.
     #[must_use]
     pub fn scrolled_to_follow_playhead(
         mut self,

@@ -14,10 +14,12 @@ use crate::canvas::menu::message_title;
 use crate::canvas::nodes::role_with_article;
 use crate::theme;
 
-/// The maximum number of operations, and of flags, that get an accessible name of their own.
+/// The limit on how many client operations get an accessible name of their own. The same limit applies separately to command
+/// flags.
 const MAX_ACCESSIBLE_ITEMS: usize = 60;
 
-/// Within this many points of a band's start, the pointer targets the state change instead of the band.
+/// The distance, in points, from a state change on a node's lane within which the pointer targets the change itself instead of
+/// the state band around it.
 const STATE_TRANSITION_HIT_DISTANCE: f32 = 6.0;
 
 /// The element under the pointer.
@@ -36,7 +38,7 @@ pub(super) struct TimelineHitAreas {
     pub(super) arrow_filter: ArrowFilter,
     pub(super) operation_rects: Vec<(Rect, OperationId)>,
     pub(super) command_flag_rects: Vec<(Rect, usize)>,
-    /// The diamonds, each with the index of its fact.
+    /// The rectangle of each milestone marker, with the index of its fact in the trace.
     pub(super) milestone_rects: Vec<(Rect, usize)>,
 }
 
@@ -53,7 +55,7 @@ impl TimelineHitAreas {
     }
 }
 
-/// The band or state change under the pointer, if any.
+/// Returns the state band (a period that a node spent in one role or state) or the state change under `pointer`, if any.
 pub(super) fn state_band_at(
     painter: &TimelinePainter<'_>,
     story: &TimelineData,
@@ -86,7 +88,8 @@ pub(super) fn state_band_at(
     turn.or((time <= story.end).then_some(HoverTarget::StateBand(*actor, time)))
 }
 
-/// Registers operations and flags as named widgets, for screen readers and for lookup by name.
+/// Registers client operations and command flags as named widgets, so that screen readers can reach them and they can be looked
+/// up by name. Clicks on those widgets are added to `actions`.
 pub(super) fn add_accessible_names(
     ui: &mut Ui,
     inputs: &TimelineInputs<'_>,
@@ -136,20 +139,22 @@ fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, mark: &ExecutedCommand
     ui.label(theme::secondary_text(ui, command_tooltip_details(names, mark)));
 }
 
-/// Describes a mark's command as a sentence.
+/// Describes an executed command in plain English, for its tooltip's heading. Falls back to the command's text if it cannot be
+/// parsed.
 fn describe_executed_command(names: DisplayNames, mark: &ExecutedCommand) -> String {
     sim::command::parse_command(&mark.text)
         .map_or_else(|_| mark.text.to_string(), |command| capitalized(&names.describe_command(&command)))
 }
 
-/// A mark's command as it is typed, and how it was issued.
+/// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued
+/// it.
 fn command_tooltip_details(names: DisplayNames, mark: &ExecutedCommand) -> String {
     let by = if mark.by_chaos { "Injected by chaos mode" } else { "Issued manually" };
     let nothing = if mark.nothing_to_do { ", but had no effect" } else { "" };
     format!("{}\n{by} at {}{nothing}", names.reformat_with_aliases(&mark.text), mark.at)
 }
 
-/// A lane's state, as words that follow "n1 is".
+/// Describes an actor's state with a phrase that can follow "n1 is" in a tooltip, such as "down" or "paused".
 fn describe_lane_state(inputs: &TimelineInputs<'_>, names: DisplayNames, state: TimelineState) -> String {
     match state {
         TimelineState::Role(role) => {

@@ -1,5 +1,5 @@
-//! Lane headings and automatic focus: labels each lane with its actor's part, folds the lanes of large tiers, and keeps the
-//! key events and important lanes in view.
+//! Lane headings and automatic focus: labels each lane with its actor's kind, folds the lanes of numerous nodes of one
+//! kind, and keeps the key events and important lanes in view.
 
 use crate::action::TimelineAutoFitTarget;
 use eframe::egui::{Align2, pos2};
@@ -14,19 +14,22 @@ use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
 use crate::icons;
 use crate::theme::{FontWeight, TextSize};
 
-/// The width of a lane's heading without its part's name: the margins, the icon and the ID.
+/// The width, in points, of a lane heading's margins, icon and actor ID. It excludes the name of the actor's kind, such as
+/// "broker".
 const LANE_HEADING_BASE_WIDTH: f32 = 68.0;
-/// A generous estimate of the width of a letter in a part's name.
+/// A generous estimate of the width, in points, of one character in the name of an actor's kind, such as "broker".
 const CHAR_WIDTH: f32 = 6.0;
-/// The parts' names are left out if the headings would take more than this share of the width.
+/// The largest fraction of the timeline's width that lane headings may take when they name each actor's kind, such as "broker".
+/// If they would be wider, they show only the icon and the ID.
 const MAX_HEADING_WIDTH_FRACTION: f32 = 0.25;
 const ICON_SIZE: f32 = 13.0;
-/// The minimum number of nodes with the same part for their lanes to be folded under one heading.
+/// The minimum number of nodes of one kind, such as brokers, for their lanes to be folded into thin lines under a shared heading.
 const MIN_TIER_NODES_TO_COLLAPSE: usize = 6;
 
 impl Timeline {
-    /// Sets the run that the timeline draws next: its lab's titles, its actors' parts, its milestones and the events to keep
-    /// in view. With `is_simplified` set, as in a lesson for newcomers, parts are not shown and milestones are not updated.
+    /// Prepares the timeline to draw `playback`'s run by loading its display names, actor kinds and milestones. `focus` is the
+    /// time range and the actors to keep in view. With `is_simplified` set, as in a lesson for newcomers, actor kinds are not
+    /// shown and milestones are not updated.
     pub(crate) fn set_displayed_run(
         &mut self,
         playback: &Playback,
@@ -44,7 +47,8 @@ impl Timeline {
         }
     }
 
-    /// The range that the user has chosen by panning or zooming, or that a link has asked for.
+    /// The time range that the user has chosen by panning, zooming or opening a URL. Returns `None` while the range is chosen
+    /// automatically.
     pub(crate) fn user_chosen_range(&self) -> Option<(Time, Time)> {
         self.requested_range.or(self.visible_time_range.filter(|_| self.has_user_zoomed_or_panned))
     }
@@ -54,15 +58,17 @@ impl Timeline {
         self.requested_range = Some(range);
     }
 
-    /// The width of the lanes' headings in a timeline of this width.
+    /// The width of the column of lane headings in a timeline that is `width` points wide. Returns `None` if the headings show
+    /// only the actors' names, in which case the default width applies.
     pub(super) fn lane_heading_width(&self, width: f32) -> Option<f32> {
         let longest = self.actor_kind_per_lane.iter().map(|part| part.name.len()).max()?;
         let named = LANE_HEADING_BASE_WIDTH + CHAR_WIDTH * longest as f32;
         Some(if named <= width * MAX_HEADING_WIDTH_FRACTION { named } else { LANE_HEADING_BASE_WIDTH - 8.0 })
     }
 
-    /// The nodes whose lanes may be folded into thin lines under one heading: those of the first large tier, in a lab with
-    /// several tiers, that are neither selected nor in focus.
+    /// Returns the nodes whose lanes may be folded into thin lines under a shared heading. They are the nodes of the first kind
+    /// (such as broker) with at least `MIN_TIER_NODES_TO_COLLAPSE` members, except any that are selected or in `auto_fit_target`.
+    /// The list is empty if all nodes are of one kind.
     pub(super) fn collapsible_nodes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
         let nodes = || {
             inputs.story.lanes.iter().zip(&self.actor_kind_per_lane).filter(|(lane, _)| lane.actor.is_node())
@@ -78,7 +84,8 @@ impl Timeline {
             .collect()
     }
 
-    /// Scrolls the selected and focused lanes into view, once each time that they or the available height change.
+    /// Scrolls the lanes of the selected actors, and of those in `auto_fit_target`, into view. Does nothing unless those actors
+    /// or `available_height` have changed since the last call.
     pub(super) fn scroll_lanes_into_view(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
         let actors = [inputs.selection.actors(), &self.auto_fit_target.actors].concat();
         if self.last_revealed_actors_and_height.0 != actors
@@ -94,7 +101,8 @@ impl Timeline {
 }
 
 impl TimelinePainter<'_> {
-    /// Paints each lane's icon, part and ID, ending at `right_x`. Neighbouring lanes that are folded share one heading.
+    /// Paints each lane's heading, ending at `right_x`: the actor's icon, its kind (from `parts`, in lane order) and its ID.
+    /// Adjacent folded lanes share one heading, which shows their count.
     pub(super) fn paint_lane_headings(
         &mut self,
         story: &TimelineData,

@@ -5,16 +5,16 @@ use sim::{ActorId, TimelineData};
 
 use crate::within::Within;
 
-/// The lanes from top to bottom. All offsets are in points from the top of the first lane.
+/// The vertical layout of the timeline's lanes, one per actor. All offsets are in points from the top of the first lane.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct LaneLayout {
     /// Each lane's actor and the y offset of its line.
     pub lanes: Vec<(ActorId, f32)>,
     /// The total height of all lanes.
     pub height: f32,
-    /// The distance between the lines of adjacent nodes.
+    /// The height of an unfolded node lane, which is also the distance between the centre lines of two adjacent ones.
     pub step: f32,
-    /// Whether the clients' lanes lack room for labels above their boxes.
+    /// Whether the client lanes are too short to fit labels above their operation boxes.
     pub(super) client_lanes_lack_label_space: bool,
     /// The nodes whose lanes are too thin for a heading of their own.
     pub(super) folded_nodes: Vec<ActorId>,
@@ -28,12 +28,14 @@ pub struct LaneLayout {
 const NODE_LANE_HEIGHT_RANGE: [f32; 2] = [17.0, 28.0];
 /// The preferred height of a node's lane.
 const PREFERRED_NODE_LANE_HEIGHT: f32 = 26.0;
-/// A client's lane is taller by this factor, and at least `MIN_CLIENT_LANE_HEIGHT`, to fit a label above its boxes.
+/// The height of a client's lane relative to a node's. Client lanes are taller to fit labels above their operation boxes.
 const CLIENT_LANE_HEIGHT_RATIO: f32 = 1.32;
+/// The minimum height of a client's lane, in points, unless the lanes are squeezed to avoid scrolling.
 const MIN_CLIENT_LANE_HEIGHT: f32 = 29.0;
-/// The heights of a node's and of a client's lane when they are squeezed to avoid scrolling.
+/// The smallest heights, in points, to which unfolded lanes are squeezed to avoid scrolling: `[node lane, client lane]`.
 const COMPACT_NODE_AND_CLIENT_HEIGHTS: [f32; 2] = [14.0, 17.0];
-/// A folded lane is at least this high.
+/// The minimum height, in points, of a lane that is folded into a thin line. If they would have to be thinner, lanes scroll
+/// instead of folding.
 const MIN_FOLDED_LANE_HEIGHT: f32 = 2.5;
 
 /// The preferred total height of the lanes, in points.
@@ -144,8 +146,8 @@ impl LaneLayout {
         rows
     }
 
-    /// Snaps the viewport to whole lanes. Given a scroll offset and the available height, returns the top of the first
-    /// visible lane and the total height of the lanes that fit completely.
+    /// Adjusts the vertical view so that no lane is cut off. Given a scroll offset and the available height, returns the offset
+    /// of the first visible lane and the height of the view after trimming any partial lane.
     pub fn snap_viewport_to_lanes(&self, scroll: f32, available_height: f32) -> (f32, f32) {
         // Lanes that fill the space exactly may exceed it by a rounding error.
         if self.height <= available_height + 0.5 {

@@ -9,7 +9,7 @@ use sim::{Time, TimelineData};
 use super::viewport::TimelineViewport;
 use crate::within::Within;
 
-/// The width of a bucket, in points.
+/// The width, in points, of each interval of the time axis over which the message rate is averaged.
 const RATE_BUCKET_WIDTH: f32 = 7.0;
 
 /// The message rate across the visible range, from left to right.
@@ -22,7 +22,8 @@ pub struct MessageRateChart {
 }
 
 impl MessageRateChart {
-    /// Computes the rate of sent messages over the x range `x_range`, up to the end of the drawn story.
+    /// Computes the rate at which messages were sent, across the screen range `x_range`. The chart stops at the end of the
+    /// simulated history, or at the current moment if future events are hidden.
     pub fn from_timeline_data(
         viewport: &TimelineViewport<'_>,
         story: &TimelineData,

@@ -17,11 +17,11 @@ use crate::canvas::primitives;
 use crate::causal_filter::CausalVisibility;
 use crate::theme::{FontWeight, TextSize};
 
-/// A kind of fact gets markers only while at most this many facts of that kind are in view.
+/// The most milestones of one kind that are marked at once. If more of that kind are in view, none of them is marked.
 const MAX_MARKERS_PER_FACT_KIND: usize = 6;
-/// A kind of fact that occurs this often in a run is routine, and is never marked.
+/// The number of occurrences in a run at which a kind of fact counts as routine and no longer gets milestone markers.
 const MIN_OCCURRENCES_FOR_ROUTINE_FACT: usize = 2_000;
-/// Half the width of a diamond.
+/// The distance, in points, from the centre of a milestone's diamond-shaped marker to its corners.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
 
 #[derive(Clone, Copy)]
@@ -33,18 +33,21 @@ struct Milestone {
     fact_index: usize,
 }
 
-/// The milestones of a run, by the ID of their fact.
+/// A run's milestones, grouped by kind of fact. A milestone is an important fact, such as a rebalance, that is marked on its
+/// node's lane.
 #[derive(Default)]
 pub(super) struct MilestoneIndex {
     milestones_by_fact_id: Vec<(&'static str, Vec<Milestone>)>,
     /// The number of the trace's facts that have been scanned for milestones.
     scanned_fact_count: usize,
-    /// Identifies the trace that was scanned: its revision, and the time of the last fact scanned.
+    /// The trace's version and the time of its last fact, as of the last scan. If they no longer match the trace, the index is
+    /// rebuilt.
     scanned_revision_and_fact_time: (u64, Option<Time>),
 }
 
 impl MilestoneIndex {
-    /// Reads the facts that were added since the last call.
+    /// Adds milestones for the facts recorded in the trace since the last call. Starts over if the trace has been replaced or
+    /// edited.
     pub(super) fn scan_new_facts(&mut self, playback: &Playback) {
         let facts = &playback.trace().facts;
         let source =
@@ -73,7 +76,8 @@ impl MilestoneIndex {
         (self.scanned_fact_count, self.scanned_revision_and_fact_time) = (facts.len(), source(facts.len()));
     }
 
-    /// Returns the milestones to mark between two times, grouped by fact ID, with the rarest kind first.
+    /// Returns the milestones from `first` to `last` that should get a marker, grouped by kind of fact, with the rarest kind
+    /// first. Kinds that occur too often, in this range or in the whole run, are left out.
     fn milestones_to_mark_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
@@ -88,7 +92,8 @@ impl MilestoneIndex {
         rare
     }
 
-    /// Paints the visible milestones. Returns each diamond's rectangle with the index of its fact.
+    /// Paints a diamond for each visible milestone, with a title where there is space. Returns each diamond's rectangle with the
+    /// index of its fact in the trace.
     pub(super) fn paint(&self, painter: &mut TimelinePainter<'_>) -> Vec<(Rect, usize)> {
         let (first, last) = painter.sight.axis.visible_time_range();
         let last = if painter.sight.future { last } else { last.min(painter.sight.shown) };
@@ -160,7 +165,8 @@ impl MilestoneIndex {
     }
 }
 
-/// Makes each diamond a button that describes its fact and jumps to it.
+/// Makes each milestone marker a button that describes its fact and jumps to the fact's event. `diamonds` holds each marker's
+/// rectangle and the index of its fact in the trace.
 pub(super) fn add_milestone_buttons(
     ui: &Ui,
     playback: &Playback,

@@ -3,11 +3,11 @@
 //! | module | contents |
 //! |-|-|
 //! | [`axis`] | the horizontal axis: zoom, pan, and spacing by time or by event |
-//! | [`rows`] | the vertical layout of the lanes, one per actor |
-//! | [`sight`] | the viewport, and the endpoints of each message's arrow |
+//! | [`lane_layout`] | the vertical layout of the lanes, one per actor |
+//! | [`viewport`] | the viewport, and the endpoints of each message's arrow |
 //! | [`arrows`] | which messages are drawn as arrows, and in what style |
 //! | [`message_rate`] | the load row: the message rate, shown when single messages are too dense |
-//! | `lane_focus` | the actors' parts, and the events and lanes to keep in view |
+//! | `lane_focus` | the lane headings, and the events and lanes to keep in view |
 //! | `milestones` | markers for important facts |
 //! | [`operations`] | the boxes for client operations |
 //! | [`paint`] | role bands, command flags, the playhead and the scrubber |
@@ -68,7 +68,7 @@ use viewport::TimelineViewport;
 pub struct TimelineInputs<'a> {
     /// The run's history, including any part after the current moment that has been simulated.
     pub story: &'a TimelineData,
-    /// The current moment.
+    /// The current position in the run, which the playhead marks.
     pub moment: RunPosition,
     /// The target of a seek that is still in progress. The playhead is drawn there in the meantime.
     pub going_to: Option<Time>,
@@ -81,17 +81,20 @@ pub struct TimelineInputs<'a> {
     pub proof: &'a [OperationId],
     /// The time at which a guarantee was violated, if any.
     pub broken_at: Option<Time>,
-    /// The lab's word for a role's version number, such as `term`.
+    /// The lab's word for the number that accompanies a node's role, such as "term" in "leader (term 3)". If it is empty,
+    /// tooltips omit the number.
     pub version_word: &'a str,
-    /// Whether events after the current moment are drawn (pale). False during a prediction or under a knowledge lens.
+    /// Whether events after the current moment are drawn (in pale colours). False while the user is asked to predict what happens
+    /// next, or while only one actor's knowledge is shown.
     pub future: bool,
     /// Omits the playhead and scrubber, for use as a standalone image.
     pub bare: bool,
     /// Simplified mode for newcomers: shows leaders, faults and client results, but no messages.
     pub plain: bool,
-    /// The filter that highlights an event's causes or one node's knowledge, if any.
+    /// The causal filter, if any, which highlights the events causally related to one event, or shows only what one actor knows.
     pub lens: Option<CausalFilter<'a>>,
-    /// Labelled times, such as a branch point or the point of no return.
+    /// Times to mark with a labelled vertical line, such as the point where the run diverges from a compared branch, or the point
+    /// after which a violation became almost certain.
     pub notches: &'a [(Time, String)],
 }
 
@@ -126,9 +129,10 @@ impl<'a> TimelineInputs<'a> {
 #[derive(Default)]
 pub struct Timeline {
     axis_spacing: AxisSpacing,
-    /// Whether the user has zoomed or panned. Otherwise the window is chosen automatically.
+    /// Whether the user has zoomed or panned. If not, the visible range is chosen automatically.
     has_user_zoomed_or_panned: bool,
-    /// The last window shown, and the story's end time in that frame.
+    /// The visible range in the previous frame, and the time up to which the run had been simulated then. If that time decreases,
+    /// the run has been replaced.
     last_range_and_end_time: Option<(VisibleRange, Time)>,
     lane_scroll_offset: f32,
     drag_mode: DragMode,
@@ -141,22 +145,25 @@ pub struct Timeline {
     causal_chain: Vec<MessageId>,
     causal_chain_cache_key: (Option<MessageId>, usize),
     previous_playhead: Time,
-    /// Where the user dropped the playhead. The window does not move while the playhead stays there.
+    /// The time to which the user last clicked or dragged the playhead, if that was in view. The timeline does not scroll while
+    /// the playhead stays there.
     time_where_playhead_dropped: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
     lab_names: DisplayNames,
-    /// The part of each lane's actor. Empty if the lanes show only their names.
+    /// The kind of each lane's actor, such as broker or consumer, in lane order. Empty if the headings show only the actors'
+    /// names.
     actor_kind_per_lane: Vec<ActorKind>,
     milestones: MilestoneIndex,
     auto_fit_target: TimelineAutoFitTarget,
-    /// The time range of the key events to which the window was last fitted.
+    /// The time range of `auto_fit_target` when the view was last fitted to it. The view is fitted again when the target changes.
     last_auto_fit_range: Option<(Time, Time)>,
-    /// Whether the visible range still comes from `last_auto_fit_range`.
+    /// Whether the visible range was fitted to `last_auto_fit_range` and has not gone back to following the playhead since.
     is_range_auto_fitted: bool,
-    /// A range that a link asks for, until it is applied.
+    /// A time range requested by an opened URL that has not been shown yet.
     requested_range: Option<(Time, Time)>,
-    /// The actors that were last scrolled into view, and the height that was available to the lanes then.
+    /// The actors whose lanes were last scrolled into view, and the height available to the lanes at the time. The lanes scroll
+    /// automatically again only when either changes.
     last_revealed_actors_and_height: (Vec<ActorId>, f32),
 }
 
@@ -170,17 +177,17 @@ enum DragMode {
     Scrolling,
 }
 
-/// How far a touch must move, in points, before its direction is decided.
+/// How far a touch must move, in points, before the drag is classified as horizontal (seeking) or vertical (scrolling).
 const DRAG_DIRECTION_THRESHOLD: f32 = 6.0;
-/// The height of the header above the first lane: the title, time labels and flags.
+/// The height, in points, of the header above the first lane, which holds the title, the time labels and the command flags.
 const HEADER_HEIGHT: f32 = 48.0;
-/// The y offset of the centre of the row of flags.
+/// The distance, in points, from the top of the timeline to the centre of the row of command labels.
 const COMMAND_FLAG_ROW_Y: f32 = 33.0;
 /// The height of the scrubber, including its padding.
 const FOOTER_HEIGHT: f32 = 26.0;
 /// How close to an arrow the pointer must be to hit it, in points: `[mouse, touch]`.
 const MOUSE_AND_TOUCH_HIT_RADII: [f32; 2] = [5.0, 14.0];
-/// The maximum length of the selected message's causal chain.
+/// The maximum number of messages highlighted as the causal chain of the selected message, including that message.
 const MAX_CAUSAL_CHAIN_LENGTH: usize = 24;
 /// An arrow key seeks by this fraction of the visible range.
 const ARROW_KEY_SEEK_FRACTION: f64 = 0.01;
@@ -198,11 +205,11 @@ pub fn min_height(story: &TimelineData) -> f32 {
 /// The areas of the timeline, in screen coordinates.
 #[derive(Debug, Clone, Copy, PartialEq)]
 struct TimelineAreas {
-    /// The area of the lanes.
+    /// The area that holds the actors' lanes, excluding their headings.
     lanes_area: Rect,
     /// The x coordinate of the right edge of the lanes' names.
     lane_names_right_x: f32,
-    /// The scrubber's rail.
+    /// The track of the scrubber, the slider below the lanes that spans the whole run.
     scrubber_track: Rect,
 }
 
@@ -228,7 +235,7 @@ impl Timeline {
         self.lab_names = names;
     }
 
-    /// Returns to the automatic window: all of a short run, or the latest seconds of a long one.
+    /// Discards the current zoom and pan, and returns to the default range, which scrolls to keep the playhead in view.
     pub fn follow_playhead(&mut self) {
         (self.has_user_zoomed_or_panned, self.last_range_and_end_time, self.is_range_auto_fitted) =
             (false, None, false);
@@ -266,7 +273,8 @@ impl Timeline {
         &self.painted_elements
     }
 
-    /// Chooses whether the axis is scaled by time or by event. A change resets the window.
+    /// Sets whether the horizontal axis is scaled by elapsed time or by the number of messages sent. A change resets the zoom and
+    /// pan.
     pub fn set_axis_spacing(&mut self, spacing: AxisSpacing) {
         if self.axis_spacing != spacing {
             self.axis_spacing = spacing;
@@ -274,7 +282,7 @@ impl Timeline {
         }
     }
 
-    /// Whether the axis is scaled by time or by event.
+    /// Returns whether the horizontal axis is scaled by elapsed time or by the number of messages sent.
     pub fn axis_spacing(&self) -> AxisSpacing {
         self.axis_spacing
     }
@@ -288,7 +296,8 @@ impl Timeline {
         self.show_with_playback(ui, inputs, None)
     }
 
-    /// Like [`Timeline::show`]. Given the playback that was passed to [`Timeline::set_displayed_run`], milestones are clickable.
+    /// Like [`Timeline::show`], but also makes the milestone markers clickable if `playback` is given. It must be the playback
+    /// that was passed to [`Timeline::set_displayed_run`].
     pub(crate) fn show_with_playback(
         &mut self,
         ui: &mut Ui,
@@ -394,7 +403,7 @@ impl Timeline {
         }
     }
 
-    /// Applies zoom, pan and vertical scroll input. Returns the visible window.
+    /// Applies the user's zoom, pan and vertical scroll input, and returns the resulting visible range of the time axis.
     fn update_viewport(
         &mut self,
         ui: &Ui,
@@ -429,7 +438,8 @@ impl Timeline {
         window
     }
 
-    /// Applies zoom and pan input, and returns the visible window. The plain wheel zooms only if `wheel_zooms` is set.
+    /// Applies the user's zoom and pan input, and returns the resulting visible range. The mouse wheel zooms without Ctrl only if
+    /// `wheel_zooms` is set.
     fn apply_zoom_and_pan(
         &mut self,
         ui: &Ui,
@@ -473,7 +483,9 @@ impl Timeline {
         window
     }
 
-    /// Chooses this frame's window, before the user's zooming and panning are applied.
+    /// Chooses this frame's visible range, before the user's zooming and panning are applied. `unit_axis` is used only to convert
+    /// times to axis positions. While a pointer button is down (`is_pressed`), the range does not jump to a requested range or to
+    /// `auto_fit_target`.
     fn next_visible_range(
         &mut self,
         inputs: &TimelineInputs<'_>,
@@ -787,7 +799,8 @@ enum TimelineMenuAction {
     FitToKeyEvents,
 }
 
-/// The annotations that are painted on top of the run's history: a causal chain, the actors' parts and the milestones.
+/// The annotations that are painted on top of the run's history: the selected message's causal chain, each actor's kind (such as
+/// broker) and the milestone markers.
 #[derive(Clone, Copy)]
 struct TimelineOverlays<'a> {
     /// The selected message and its causes.
@@ -796,12 +809,13 @@ struct TimelineOverlays<'a> {
     milestones: &'a MilestoneIndex,
 }
 
-/// The end of the time axis: the latest of the run's planned length, the story's end and the current moment.
+/// The end of the time axis: the latest of the run's planned end, the end of what has been simulated and the current moment.
 fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
     inputs.whole.max(inputs.story.end).max(inputs.moment.at)
 }
 
-/// The time up to which the story is drawn.
+/// The time up to which the run's history is drawn: the end of what has been simulated, but no later than the current moment if
+/// future events are hidden.
 fn drawn_until_time(inputs: &TimelineInputs<'_>) -> Time {
     if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
 }
@@ -894,7 +908,8 @@ fn paint_timeline(
     TimelineHitAreas { arrow_filter: drawn, operation_rects, command_flag_rects, milestone_rects: diamonds }
 }
 
-/// Paints the lanes' headings, and an arrow above or below them if there are more lanes to scroll to.
+/// Paints the headings to the left of the lanes, and an arrow above or below them if there are more lanes to scroll to. `parts`
+/// holds the kind of each lane's actor, or is empty to show only their names.
 fn paint_headings(
     painter: &mut TimelinePainter<'_>,
     inputs: &TimelineInputs<'_>,
@@ -939,7 +954,8 @@ fn paint_message_rate_row(painter: &mut TimelinePainter<'_>, inputs: &TimelineIn
     crowd.most
 }
 
-/// Paints the heading of the message rate row, and the peak rate wherever the flags leave space.
+/// Labels the message rate chart in `row` with a heading near `right_x` and, if the command flags leave space, with `peak_rate`
+/// in messages per second.
 fn paint_message_rate_labels(painter: &mut TimelinePainter<'_>, row: Rect, right_x: f32, peak_rate: f64) {
     let (style, colour) =
         (LabelStyle::proportional(TextSize::Small, FontWeight::Regular), painter.sight.palette.soft);

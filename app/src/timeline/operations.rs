@@ -14,19 +14,23 @@ use crate::causal_filter::CausalVisibility;
 use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
 
-/// Successful operations narrower than this are drawn as part of a band.
+/// The minimum width, in points, at which a successful operation gets its own box. Narrower ones are drawn as thin bars, which
+/// merge with their neighbours.
 const MIN_OPERATION_BOX_WIDTH: f32 = 7.0;
-/// Bars in a band that are closer than this are merged.
+/// The gap, in points, below which the bars of a client's consecutive short operations are merged into one.
 const OPERATION_BAR_MERGE_GAP: f32 = 2.5;
-/// If there is less width per operation than this, only the notable operations are labelled.
+/// The average width per visible operation, in points, needed to label every operation box. With less, only boxes that are wide,
+/// selected, in the counterexample or of unknown outcome are labelled.
 const MIN_LABEL_SPACING: f32 = 9.0;
-/// With at most this many operations in view, a label beside a box is unlikely to cover another box.
+/// The most operations that may be in view for labels to be placed beside their boxes when there is no space above. With so few,
+/// a label is unlikely to cover another box.
 const MAX_OPERATIONS_FOR_OUTSIDE_LABELS: usize = 8;
-/// The maximum number of operation labels.
+/// The maximum number of client operations that get a label in one frame.
 const MAX_OPERATION_LABELS: usize = 160;
 
 impl TimelinePainter<'_> {
-    /// The rectangle of an operation's box, or `None` if it is not visible. An open operation extends to `end`.
+    /// The rectangle of an operation's box, or `None` if it is not visible. An operation that has not completed extends to the
+    /// time `end`.
     pub fn operation_rect(&self, operation: &OperationRecord, end: Time) -> Option<Rect> {
         let now = self.sight.shown;
         if !self.sight.future && operation.invoked > now
@@ -47,7 +51,8 @@ impl TimelinePainter<'_> {
         self.sight.lens.map_or(CausalVisibility::Normal, |lens| lens.operation_visibility(operation))
     }
 
-    /// Paints the operations on the clients' lanes. Returns the rectangles of the visible ones, for hit testing.
+    /// Paints the operations on the clients' lanes, highlighting those in the counterexample `proof` and the `selected` one.
+    /// Returns the rectangles of the visible operations, for hit testing.
     pub fn paint_operations(
         &mut self,
         story: &TimelineData,
@@ -122,7 +127,8 @@ impl TimelinePainter<'_> {
         seen.into_iter().map(|(rect, operation)| (rect, operation.id)).collect()
     }
 
-    /// Paints the bands of successful operations that are too narrow for boxes.
+    /// Paints the grey bars that stand in for successful operations too narrow for their own boxes. Each entry of `bands` is a
+    /// client and the rectangle of one merged bar.
     fn paint_merged_operation_bars(&mut self, bands: &[(ActorId, Rect)]) {
         let palette = self.palette();
         let now = self.sight.axis.time_to_x(self.sight.shown);
@@ -188,14 +194,16 @@ impl TimelinePainter<'_> {
         }
     }
 
-    /// Whether an operation's result must be hidden, because it is in the hidden future or unknown through the lens.
+    /// Whether an operation's result must be hidden, either because it completes after the current moment while future events are
+    /// hidden, or because the actor whose knowledge is shown has not learned of it.
     fn is_result_hidden(&self, operation: &OperationRecord) -> bool {
         let begun = self.operation_visibility(operation) == CausalVisibility::StartedButOutcomeUnseen;
         begun || !self.sight.future && operation.completed.is_some_and(|at| at > self.sight.shown)
     }
 
-    /// Paints an operation's label inside its box if it fits, or else above or beside it. Omits a label that would overlap
-    /// another.
+    /// Paints an operation's label inside its box `rect` if it fits, or else above it, omitting a label that would overlap
+    /// another. If the lanes leave no space above, the label goes beside the box, but only if the operation is in the
+    /// counterexample (`in_proof`) or few operations are in view (`is_sparse`).
     fn paint_operation_label(
         &mut self,
         rect: Rect,

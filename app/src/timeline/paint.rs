@@ -18,15 +18,17 @@ use crate::icons::{self, Icon};
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours, spacing};
 use crate::within::Within;
 
-/// The thickness of the band for a leader, a candidate or a paused node.
+/// The thickness, in points, of the bar drawn along a node's lane while the node is a leader, a candidate or paused.
 const STATE_BAND_THICKNESS: f32 = 7.5;
-/// The playhead's handle: `[half-width, extent up, extent down]`.
+/// The size of the handle at the top of the playhead, in points: `[half its width, extent above the top of the line, extent below
+/// it]`.
 const PLAYHEAD_HALF_WIDTH_UP_DOWN: [f32; 3] = [6.5, 4.0, 10.0];
-/// The minimum distance between two crowns on a lane.
+/// The minimum horizontal distance, in points, between two of the crown icons that mark where a node became leader.
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
 const LABEL_GAP: f32 = 5.0;
-/// The minimum distance between the poles of flags whose labels do not fit.
+/// The minimum distance, in points, between the vertical lines of command flags that have no space for a label. A line that would
+/// be closer is not drawn.
 const MIN_COMMAND_FLAG_SPACING: f32 = 5.0;
 
 /// The painting context for one frame of the timeline. It paints everything except message arrows.
@@ -38,12 +40,12 @@ pub struct TimelinePainter<'a> {
     pub sight: TimelineViewport<'a>,
     /// The screen area of the lanes.
     pub room: Rect,
-    /// The buffered shapes.
+    /// The shapes that are waiting to be painted by [`TimelinePainter::flush_shapes_and_icons`].
     pub shapes: Vec<Shape>,
     /// The outlines of the labels and markers placed so far. New ones must not overlap them.
     pub things: Vec<PaintedElement>,
     queued_icons: Vec<(Icon, Pos2, f32, Color32)>,
-    /// The lab's display names, which supply the command words shown on flags.
+    /// The lab's display names, used to label command flags and milestones.
     pub(super) lab_names: DisplayNames,
 }
 
@@ -146,7 +148,7 @@ impl<'a> TimelinePainter<'a> {
         rect
     }
 
-    /// Paints the time labels along the top, each with a dotted grid line.
+    /// Paints the time axis's tick labels at height `y`, each with a dotted grid line down to `bottom`.
     pub fn paint_time_ticks(&mut self, y: f32, bottom: f32) {
         let palette = self.palette();
         for (x, text) in self.sight.axis.tick_marks(if self.room.width() > 500.0 { 110.0 } else { 74.0 }) {
@@ -256,8 +258,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// The state bands of a lane that the observing node knows about under a knowledge lens. The last known state is assumed
-    /// to continue. Without a lens, returns all bands.
+    /// Returns the state periods of `lane` that should be drawn. When the causal filter shows only what one actor knows, these
+    /// end with the last state known to that actor, which is assumed to continue. Otherwise all periods are returned.
     fn state_periods_known_to_observer<'l>(&self, lane: &'l TimelineLane) -> &'l [ActorStatePeriod] {
         match self.sight.lens {
             Some(lens) if lens.dimmed_lane_interval(lane.actor).is_some() => {
@@ -271,7 +273,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Dims a colour according to the lens's highlight level.
+    /// Returns `colour` faded towards the background as far as the causal filter's `highlight` requires.
+    /// [`CausalVisibility::Normal`] leaves it unchanged.
     pub(super) fn dimmed_colour(&self, colour: Color32, highlight: CausalVisibility) -> Color32 {
         match highlight {
             CausalVisibility::Normal => colour,
@@ -284,7 +287,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Covers the parts of the lanes that the lens dims, and draws a ring around the lens's focal event.
+    /// Dims the parts of the lanes that the causal filter treats as concurrent or unknown, and draws a ring around the event that
+    /// the filter is focused on, if any. Does nothing without a filter.
     pub fn paint_causal_filter_dimming(&mut self, story: &TimelineData) {
         let Some(lens) = self.sight.lens else { return };
         let veil = self.palette().canvas.gamma_multiply(f32::from(DIMMED_ARROW_FADE_AMOUNT) / 255.0);
@@ -366,7 +370,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints a node's downtime as a gap in its lane, with a cross at the crash.
+    /// Paints a cross at the start of a node's downtime, which is otherwise a gap in its lane. `from_x..to_x` is the past or the
+    /// future part of the downtime, and only the part that starts at `band_left_x` gets the cross.
     fn paint_crash_mark(&mut self, y: f32, from_x: f32, to_x: f32, band_left_x: f32, colour: Color32) {
         if from_x == band_left_x && to_x - from_x > 3.0 {
             primitives::push_cross(
@@ -401,7 +406,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints a flag for each command, with the labels in a row at `y`. Returns the visible flags, for hit testing.
+    /// Paints a flag (a label on a dashed pole) for each visible command in `marks`, except client requests. The labels are
+    /// centred at `y` and the poles end at `bottom`. Returns each flag's rectangle and command, for hit testing.
     pub fn paint_command_flags<'m>(
         &mut self,
         marks: &'m [ExecutedCommand],
@@ -533,7 +539,8 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints the labels at the bottom of the lines from [`TimelinePainter::paint_time_marker_lines`].
+    /// Paints each time's label near the bottom of its vertical line, which [`TimelinePainter::paint_time_marker_lines`] draws. A
+    /// label moves up to avoid other labels, and is omitted if there is no free space.
     pub fn paint_time_marker_captions(&mut self, labelled_times: &[(Time, String)], bottom: f32) {
         let palette = self.palette();
         for (at, word) in labelled_times {
@@ -570,7 +577,7 @@ pub struct RunScrubber<'a> {
     pub whole: Time,
     /// The time up to which the run has been simulated and may be shown.
     pub known: Time,
-    /// The story whose commands are marked on the track.
+    /// The run's history, whose commands are shown as tick marks on the track.
     pub story: &'a TimelineData,
     /// The current moment.
     pub shown: Time,

@@ -11,7 +11,7 @@ use crate::causal_filter::{CausalFilter, CausalVisibility};
 use crate::theme::Palette;
 use crate::within::Within;
 
-/// A lost message's arrow stops this fraction of a lane's height short of its receiver.
+/// How far short of the receiver's line a lost message's arrow stops, as a fraction of the height of a node's lane.
 const LOST_ARROW_SHORTFALL_LANE_FRACTION: f32 = 0.45;
 /// The flight time that is assumed when the real one is unknown, in nanoseconds.
 const ASSUMED_MESSAGE_LATENCY_NANOS: u64 = 60_000_000;
@@ -30,12 +30,13 @@ pub struct TimelineViewport<'a> {
     pub flights: &'a [InFlightMessageView],
     /// Whether events after the current moment are drawn at all.
     pub future: bool,
-    /// The filter that highlights an event's causes or one node's knowledge, if any.
+    /// The causal filter, if any, which highlights the events causally related to one event, or shows only what one actor knows.
     pub lens: Option<CausalFilter<'a>>,
 }
 
 impl TimelineViewport<'_> {
-    /// The screen endpoints of the arrow at `index` in the story, or `None` if it is not drawn.
+    /// Returns the start and end of a message's arrow on the screen, or `None` if it is not drawn. `index` is the arrow's index
+    /// in the run's history.
     pub fn arrow_endpoints(&self, index: usize, arrow: &MessageArrow) -> Option<[Pos2; 2]> {
         if !self.future && arrow.sent > self.shown {
             return None;
@@ -65,7 +66,8 @@ impl TimelineViewport<'_> {
         Some([pos2(self.axis.time_to_x(arrow.sent), from), pos2(self.axis.time_to_x(until), y)])
     }
 
-    /// The time and y coordinate that a message in flight has reached.
+    /// Returns how far the arrow of an in-flight message extends at the current moment, as (time, screen y). `from` and `to` are
+    /// the y coordinates of the sender's and receiver's lanes, and `index` is the message's index in the run.
     fn in_flight_arrow_tip(&self, index: usize, arrow: &MessageArrow, [from, to]: [f32; 2]) -> (Time, f32) {
         let arrives = self.expected_arrival(index, arrow);
         let whole = arrives.since(arrow.sent).0.max(1) as f32;
@@ -73,7 +75,7 @@ impl TimelineViewport<'_> {
         (arrow.sent.max(self.shown.min(arrives)), from + (to - from) * part)
     }
 
-    /// The lens's highlight level for an arrow.
+    /// Returns how the causal filter shows this arrow, such as dimmed or hidden. Without a filter, every arrow is drawn normally.
     pub(super) fn arrow_visibility(&self, arrow: &MessageArrow) -> CausalVisibility {
         self.lens.map_or(CausalVisibility::Normal, |lens| lens.message_visibility(arrow))
     }

@@ -11,13 +11,14 @@ use crate::within::Within;
 
 /// The width reserved for the vertical axis's tick labels.
 const Y_AXIS_LABEL_WIDTH: f32 = 40.0;
-/// The length of a curve's sample in the legend.
+/// The length, in points, of the short line that shows a series' colour and style in the legend.
 const LEGEND_SAMPLE_LENGTH: f32 = 14.0;
 
 pub(super) const CHART_SIZE_HINT: DiagramSizeHint =
     DiagramSizeHint { min_size: vec2(270.0, 150.0), preferred_width: 460.0 };
 
-/// Returns a scale that covers `values`, unless the axis has a fixed range.
+/// Returns the scale that maps values on `axis` to `screen_range`. It spans the axis's fixed range if there is one, and otherwise
+/// covers all of `values`.
 fn axis_scale(
     axis: &Axis,
     values: &mut dyn Iterator<Item = f64>,

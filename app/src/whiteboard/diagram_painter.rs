@@ -22,12 +22,12 @@ pub(super) fn heading_font() -> Font {
     Font::proportional(TextSize::Label, FontWeight::Semibold)
 }
 
-/// The font of second lines and axes.
+/// The font for minor text, such as axis labels and the second line of an item's label.
 pub(super) fn small_font() -> Font {
     Font::proportional(TextSize::Small, FontWeight::Regular)
 }
 
-/// An item's first line, and its second one if it has any.
+/// Splits an item's label at its first line break, returning the first line and the rest, if any.
 pub(super) fn first_two_label_lines(item: &DiagramItem) -> (&str, Option<&str>) {
     item.text.split_once('\n').map_or((&item.text, None), |(first, second)| (first, Some(second)))
 }
@@ -60,7 +60,7 @@ pub(super) struct DiagramPainter<'p, 'a> {
     pub painter: ChartPainter<'p>,
     /// The rectangles of the text drawn so far.
     pub text_rects: Vec<Rect>,
-    /// Other areas that labels must avoid.
+    /// The areas that labels must not overlap in addition to `text_rects`, such as bars, dots and graph cards.
     pub label_obstacles: Vec<Rect>,
     /// The items that can be hovered or clicked. Later ones are on top.
     pub interactive_item_rects: Vec<(Rect, &'a DiagramItem)>,
@@ -96,7 +96,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         }
     }
 
-    /// The width of an item's longer line.
+    /// The width of an item's label, in points: the wider of its first line, set in `font`, and its second line, set in the small
+    /// font.
     pub fn item_width(&mut self, font: Font, item: &DiagramItem) -> f32 {
         let (first, second) = first_two_label_lines(item);
         self.painter
@@ -130,7 +131,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         }
     }
 
-    /// Draws an item's one or two lines in a rectangle. The second is left out if there is no room for it.
+    /// Draws an item's label, which has one or two lines, inside `rect`. The second line is omitted if `rect` is too short for
+    /// it.
     fn draw_item_lines(
         &mut self,
         rect: Rect,
@@ -240,7 +242,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         true
     }
 
-    /// Draws a line segment: dashed for [`Style::Pending`] and [`Style::Down`], and thicker for [`Style::Violation`].
+    /// Draws a line segment: dashed for [`ItemStyle::Pending`] and [`ItemStyle::Down`], and thicker for [`ItemStyle::Violation`].
     pub fn draw_line(&mut self, ends: [Pos2; 2], style: ItemStyle) {
         let stroke =
             Stroke::new(if style == ItemStyle::Violation { 2.0 } else { 1.3 }, self.line_colour(style));
@@ -251,7 +253,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         }
     }
 
-    /// Draws an arrow. One in [`Style::Down`] ends in a cross, like a lost message.
+    /// Draws an arrow from `from` to `to`. In [`ItemStyle::Down`], it ends in a cross instead of an arrowhead, like a lost
+    /// message.
     pub fn draw_arrow(&mut self, [from, to]: [Pos2; 2], style: ItemStyle) {
         self.draw_line([from, to], style);
         let colour = self.line_colour(style);
@@ -274,7 +277,8 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         ));
     }
 
-    /// Draws a vertical marker through `area`, with its label in one of the lines above it.
+    /// Draws a vertical line through `area` at `x`. The item's label goes in the first free spot above `area` that lies within
+    /// `bounds`.
     pub fn draw_vertical_marker(&mut self, x: f32, area: Rect, item: &'a DiagramItem, bounds: Rect) {
         self.draw_line([pos2(x, area.top() - 2.0), pos2(x, area.bottom())], item.style);
         self.interactive_item_rects.push((Rect::from_x_y_ranges(x - 3.0..=x + 3.0, area.y_range()), item));

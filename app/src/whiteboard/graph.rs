@@ -9,14 +9,15 @@ use super::DiagramSizeHint;
 use super::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
 use crate::within::Within;
 
-/// The minimum and maximum width of a box.
+/// The minimum and maximum width of a card (a box in a graph), in points.
 const CARD_WIDTH_RANGE: [f32; 2] = [44.0, 230.0];
-/// The margin inside a box.
+/// The horizontal and vertical padding between a card's border and its text, in points.
 const CARD_PADDING: Vec2 = vec2(7.0, 4.0);
-/// A growing graph shows at least this many columns.
+/// The minimum number of columns shown by a graph with the [`GraphLayout::GridKeepRightmost`] layout, if it has that many.
 const MIN_VISIBLE_COLUMNS: u16 = 3;
 
-/// The size of the largest box, and the gap that arrows and their labels need between boxes.
+/// Returns the size of a card that fits the content of any card in the graph, and the gap that arrows and their labels need
+/// between cards.
 fn card_size_and_gap(pen: &mut DiagramPainter<'_, '_>, graph: &Graph) -> (Vec2, Vec2) {
     let (mut width, mut height) = (0.0_f32, 0.0_f32);
     for card in &graph.cards {
@@ -49,14 +50,14 @@ fn card_height(card: &GraphCard) -> f32 {
     heading * LABEL_LINE_HEIGHT + card.lines.len() as f32 * (LABEL_LINE_HEIGHT + 2.0) + 2.0 * CARD_PADDING.y
 }
 
-/// The numbers of columns and rows that the boxes use.
+/// Returns the size of the smallest grid that holds all of the graph's cards, as (columns, rows).
 fn columns_and_rows_used(graph: &Graph) -> (u16, u16) {
     graph.cards.iter().fold((1, 1), |(columns, rows), card| {
         (columns.max(card.column.saturating_add(1)), rows.max(card.row.saturating_add(1)))
     })
 }
 
-/// The number of boxes of this size that fit side by side in `width`. It is at least 1.
+/// The number of cards of `card_size` that fit side by side in `width`, with `gap` between them. It is at least 1.
 fn cards_fitting_in_width(width: f32, card_size: Vec2, gap: Vec2) -> u16 {
     (((width + gap.x + 0.5) / (card_size.x + gap.x)) as u16).max(1)
 }
@@ -81,7 +82,7 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, graph: &Graph, width: 
     DiagramSizeHint { min_size, preferred_width: size(wanted, 1).x.max(min_size.x) }
 }
 
-/// The numbers of columns and rows of a grid that has enough cells around its edge for a ring of boxes.
+/// Returns the (columns, rows) of a grid with enough cells around its edge to arrange `card_count` cards in a ring.
 fn ring_grid_dimensions(card_count: u16) -> (u16, u16) {
     match card_count {
         0..=2 => (2, 1),
@@ -92,7 +93,8 @@ fn ring_grid_dimensions(card_count: u16) -> (u16, u16) {
     }
 }
 
-/// The middle of each box of a ring, clockwise from the top.
+/// Arranges `card_count` cards in a ring and returns their centres in clockwise order. The centres lie on the ellipse inscribed
+/// in `area` or, if that would crowd the cards, along the edges of `area`.
 fn ring_card_centres(card_count: usize, area: Rect, card_size: Vec2) -> Vec<Pos2> {
     let on_ellipse = |index: usize| {
         let angle = TAU * index as f32 / card_count as f32;
@@ -115,7 +117,8 @@ fn ring_card_centres(card_count: usize, area: Rect, card_size: Vec2) -> Vec<Pos2
     edge.take(card_count).map(|(x, y)| area.lerp_inside(vec2(share(x, right), share(y, bottom)))).collect()
 }
 
-/// The rectangle of each box. It is `None` for the leftmost columns of a growing graph if they are out of view.
+/// Lays out the graph's cards within `rect` and returns their rectangles, in the order of `graph.cards`. An entry is `None` if
+/// [`GraphLayout::GridKeepRightmost`] leaves out that card's column for lack of width.
 fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Option<Rect>> {
     let sized =
         |middle: Pos2, card: &GraphCard| Rect::from_center_size(middle, vec2(card_size.x, card_height(card)));
@@ -153,7 +156,8 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
     graph.cards.iter().enumerate().map(slot).collect()
 }
 
-/// The point at which a ray from the centre of a box in this direction leaves the box.
+/// The point just outside `rect` at which a ray from its centre along `direction` leaves it. Arrows between cards start and end
+/// there.
 fn ray_exit_point(rect: Rect, direction: Vec2) -> Pos2 {
     let half = rect.size() / 2.0 + Vec2::splat(2.0);
     rect.center() + direction * (half / direction.abs().max(Vec2::splat(1e-4))).min_elem()

@@ -11,7 +11,7 @@ use crate::within::Within;
 
 /// The minimum and maximum preferred width of a column.
 const COLUMN_WIDTH_RANGE: [f32; 2] = [26.0, 132.0];
-/// A log shows at least this many columns, if the view is wide enough.
+/// The minimum number of columns shown by a grid with a focused column, such as a log, provided that the view is wide enough.
 const MIN_VISIBLE_COLUMNS: usize = 4;
 
 /// The measurements of a grid that do not depend on its height.
@@ -20,9 +20,9 @@ struct GridDimensions {
     column_width: f32,
     /// The minimum height of a row of cells.
     min_row_height: f32,
-    /// The height of the markers' labels and the column headings.
+    /// The height of the area above the first row, which holds the column headings and the labels of the vertical marker lines.
     column_header_height: f32,
-    /// The total height of the pointers (labelled triangles that mark a column) below all rows.
+    /// The height taken by column pointers (labelled triangles below a row that each mark a column), summed over all rows.
     total_markers_height: f32,
 }
 
@@ -68,7 +68,8 @@ pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, grid: &Grid, width: f3
     DiagramSizeHint { min_size: vec2(width_of(least), height), preferred_width: width_of(wanted) }
 }
 
-/// The columns to show if only `max_columns` of them fit: those around the focus, which is placed right of the middle.
+/// The range of column indices to show when only `max_columns` fit, chosen so that the focused column is right of the middle. A
+/// grid without a focused column shows all of its columns.
 fn visible_columns(grid: &Grid, max_columns: usize) -> Range<usize> {
     let all = grid.column_headings.len();
     let Some(focus) = grid.focused_column.filter(|_| max_columns < all) else { return 0..all };
@@ -121,13 +122,13 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
         );
     }
     let mut y = area.top();
-    for min_row_height in &grid.rows {
+    for row in &grid.rows {
         pen.draw_row_heading(
             Rect::from_min_size(pos2(rect.left(), y), vec2(row_heading_width, row_height)),
-            &min_row_height.heading,
+            &row.heading,
         );
         for index in visible_range.clone() {
-            if let Some(Some(cell)) = min_row_height.cells.get(index) {
+            if let Some(Some(cell)) = row.cells.get(index) {
                 pen.draw_labelled_box(
                     Rect::from_min_size(pos2(column_left_x(index), y), vec2(column_width, row_height))
                         .shrink(1.5),
@@ -136,8 +137,8 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
             }
         }
         y += row_height;
-        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointers_height(min_row_height));
-        draw_row_markers(pen, min_row_height, below, &column_left_x, &visible_range);
+        let below = Rect::from_x_y_ranges(rect.x_range(), y..=y + column_pointers_height(row));
+        draw_row_markers(pen, row, below, &column_left_x, &visible_range);
         y = below.bottom();
     }
     let lines = Rect::from_x_y_ranges(area.x_range(), area.top() - LABEL_LINE_HEIGHT..=y);
@@ -150,8 +151,8 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
     }
 }
 
-/// Draws the labelled triangles that mark columns below a row. If a column is out of view, its triangle points towards it from
-/// the edge.
+/// Draws a row's column pointers (labelled triangles that each mark a column) in the area `below` it. If a column is out of view,
+/// its triangle points towards it from the edge.
 fn draw_row_markers<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     row: &'a GridRow,

@@ -11,12 +11,13 @@ use crate::within::Within;
 
 /// The height of one row of bars within a lane.
 const BAR_HEIGHT: f32 = 19.0;
-/// Overlapping bars are stacked this deep at most.
+/// The maximum number of rows in which a lane's overlapping bars are stacked. Any further bars share the last row.
 const MAX_BAR_STACK_LEVELS: usize = 3;
 /// The height of the time axis.
 const AXIS_HEIGHT: f32 = 16.0;
 
-/// The bars of a lane that are in view, each with its level. Earlier bars in the list take the upper levels.
+/// Returns the bars of `lane` that are in view, each with its stacking level (0 is the top). Overlapping bars go on different
+/// levels while any are free, and earlier bars in the list take the upper ones.
 fn visible_bars_with_levels<'a>(lane: &'a Lane, lanes: &Swimlanes) -> Vec<(&'a IntervalBar, usize)> {
     let mut placed: Vec<(&IntervalBar, usize)> = Vec::new();
     for bar in lane.bars.iter().filter(|bar| bar.to >= lanes.start_time && bar.from <= lanes.end_time) {
@@ -32,7 +33,8 @@ fn bar_stack_depth(bars: &[(&IntervalBar, usize)]) -> f32 {
     bars.iter().map(|(_, level)| level + 1).max().unwrap_or(0) as f32
 }
 
-/// The minimum height of a lane: its bars, and a line for its points.
+/// The minimum height of a lane, in points: enough for its heading, and for its stacked `bars` plus a row of dots if it marks
+/// points in time.
 fn lane_height(lane: &Lane, bars: &[(&IntervalBar, usize)]) -> f32 {
     let heading = if lane.heading.text.contains('\n') { 30.0 } else { BAR_HEIGHT + 3.0 };
     (bar_stack_depth(bars) * BAR_HEIGHT + if lane.points.is_empty() { 3.0 } else { LABEL_LINE_HEIGHT + 4.0 })
@@ -152,7 +154,7 @@ fn draw_interval_bar<'a>(
     Some(places)
 }
 
-/// Draws an instant as a dot, and returns the candidate positions for its label.
+/// Draws a point in time as a dot at `centre`, and returns the candidate positions for its label.
 fn draw_instant_marker<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     centre: Pos2,

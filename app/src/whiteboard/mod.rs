@@ -1,7 +1,7 @@
 //! Shows a lab's [`Whiteboard`](sim::whiteboard::Whiteboard) in the Overview tab, without knowing the lab.
 //!
-//! `compose` arranges the panels, and each kind of diagram has a module that measures and draws it. The result is kept until the
-//! moment or the window changes. Whatever is too tall or too wide for the tab scrolls.
+//! `panel_layout` arranges the panels, and each kind of diagram has a module that measures and draws it. The result is kept until
+//! the moment or the window changes. Whatever is too tall or too wide for the tab scrolls.
 
 mod chart;
 mod diagram_painter;
@@ -28,7 +28,8 @@ use pointer::WhiteboardInteraction;
 pub const PREFERRED_WHITEBOARD_HEIGHT: f32 = 330.0;
 /// The margin around the panels.
 const PANELS_MARGIN: Vec2 = vec2(16.0, 4.0);
-/// While the moment changes in every frame, the picture is redrawn only after this many seconds.
+/// The minimum time between two layouts of the whiteboard while the run position changes in every frame, as it does during
+/// playback.
 const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
 
 /// The space that a diagram needs.
@@ -36,34 +37,37 @@ const REDRAW_INTERVAL_SECONDS: f64 = 0.14;
 struct DiagramSizeHint {
     /// The minimum size. With less space, the diagram scrolls.
     min_size: Vec2,
-    /// The preferred width. Diagrams that prefer more than their minimum get a larger share of a row's spare width.
+    /// The width at which the diagram looks best. The more it exceeds the minimum width, the larger the diagram's share of the
+    /// spare width in its row.
     preferred_width: f32,
 }
 
-/// The cache key of a composed picture: everything that it depends on, apart from the current moment.
+/// Everything that the whiteboard's cached layout depends on, apart from the current position in the run.
 #[derive(PartialEq)]
 struct LayoutCacheKey {
     view_size: Vec2,
     pixels_per_point: f32,
     is_dark_theme: bool,
-    /// The trace's revision ([`Playback::trace_version`]).
+    /// The value of [`Playback::trace_version`], which changes when the run is replaced, edited or branched.
     history_revision: u64,
-    /// How many guarantees are known to be violated. A checker may decide that after the moment is shown.
+    /// The number of guarantees known to be violated. It can change while playback is paused, because a checker may reach its
+    /// verdict late.
     violation_count: usize,
 }
 
-/// The state of the Overview tab.
+/// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
 #[derive(Default)]
 pub struct OverviewTab {
     label_cache: LabelCache,
     interaction: WhiteboardInteraction,
     text_rects: Vec<Rect>,
     panels: Vec<LaidOutPanel>,
-    /// The size of the whole picture.
+    /// The size of the whole laid-out whiteboard, in points. It may be taller than the tab.
     whiteboard_size: Vec2,
-    /// The conditions and moment for which the panels were composed, and the UI time in seconds when that happened.
+    /// What the cached panels were laid out for: the cache key, the run position with its trace hash, and the UI time of the
+    /// layout in seconds. `None` before the first layout.
     last_layout_key_and_times: Option<(LayoutCacheKey, (RunPosition, u64), f64)>,
-    /// The moment shown in the last frame, with the run's digest at that moment.
+    /// The run position shown in the previous frame and the trace hash at that position, used to detect that playback is moving.
     last_shown_position_and_digest: Option<(RunPosition, u64)>,
     /// The font atlas's fill ratio in the last frame. If it drops, the atlas was rebuilt and cached text shapes are invalid.
     font_atlas_fill_ratio: f32,
@@ -116,7 +120,8 @@ impl OverviewTab {
         actions
     }
 
-    /// Composes the picture again if it is out of date.
+    /// Lays out the whiteboard again if its cached layout is out of date. During playback, this happens at most once per
+    /// `REDRAW_INTERVAL_SECONDS`.
     fn relayout_if_stale(&mut self, ui: &Ui, playback: &Playback, view_size: Vec2) {
         let cache_key = LayoutCacheKey {
             view_size,
@@ -189,7 +194,8 @@ impl OverviewTab {
     }
 }
 
-/// Paints a layer with its corner on the nearest whole pixel, and returns where its texts are.
+/// Paints the layer's shapes with their origin at `top_left`, rounded to a whole pixel. Returns the screen rectangles of the
+/// layer's text.
 fn paint_layer<'a>(
     ui: &Ui,
     layer: &'a mut CachedShapeLayer,

@@ -22,15 +22,17 @@ use crate::theme::{self, FontWeight, TextSize};
 const PANEL_GAP: Vec2 = vec2(24.0, 10.0);
 /// The gap after a title or a note.
 const PANEL_CAPTION_GAP: f32 = 3.0;
-/// A panel is never stretched to more than this height.
+/// The maximum height, in points, to which a panel grows to fill spare space. A panel can still be taller if its row's content
+/// needs it.
 const MAX_STRETCHED_PANEL_HEIGHT: f32 = 420.0;
 
-/// Cached shapes, with the rectangles of their text.
+/// Shapes that are built once during layout and reused in later frames, with the bounding rectangles of the text among them.
 #[derive(Default)]
 pub(super) struct CachedShapeLayer {
     pub shapes: Vec<Shape>,
     pub text_rects: Vec<Rect>,
-    /// How far the shapes have been moved since they were composed.
+    /// The offset from their laid-out position at which `shapes` were last painted. It is already applied to `shapes`, but not to
+    /// `text_rects`.
     pub translation_since_layout: Vec2,
 }
 
@@ -39,24 +41,27 @@ pub(super) struct LaidOutPanel {
     pub title: String,
     /// The panel's description for screen readers.
     pub accessible_description: String,
-    /// The title and the notes, relative to the picture.
+    /// The cached shapes of the panel's title and notes, laid out relative to the whiteboard's top-left corner.
     pub caption_layer: CachedShapeLayer,
-    /// The diagram's viewport, relative to the picture. A wider diagram scrolls.
+    /// The area in which the diagram is shown, relative to the whiteboard's top-left corner. A wider diagram scrolls
+    /// horizontally.
     pub diagram_viewport: Rect,
-    /// The diagram's size.
+    /// The full size of the diagram, in points. It may be wider than `diagram_viewport`.
     pub diagram_size: Vec2,
-    /// The diagram, relative to its own corner.
+    /// The diagram's cached shapes, laid out relative to the diagram's top-left corner.
     pub diagram_layer: CachedShapeLayer,
-    /// The diagram's interactive items, relative to its own corner.
+    /// The diagram's items that can be hovered or clicked, each with its rectangle relative to the diagram's top-left corner.
     pub interactive_item_rects: Vec<(Rect, DiagramItem)>,
-    /// A hash ring, which is painted in every frame like the strip of that kind.
+    /// The panel's diagram, if it is a hash ring. A ring is not cached in `diagram_layer`, but painted in every frame by
+    /// [`strip::ring`].
     pub hash_ring: Option<HashRingView>,
 }
 
-/// A wrapped title or note.
+/// A panel's title or one of its notes: the text, already wrapped to the panel's width, and its style.
 type Caption = (Arc<Galley>, ItemStyle);
 
-/// The captions above and below a panel's diagram.
+/// Wraps a panel's title and notes to `width`. Returns `[above, below]`: the title and any violation notes go above the diagram,
+/// and the other notes below it.
 fn captions_above_and_below(ui: &Ui, panel: &Panel, width: f32) -> [Vec<Caption>; 2] {
     let wrap = |text: &str, size, weight| {
         // A number stays on the same line as its unit.
@@ -84,7 +89,7 @@ fn captions_height(captions: &[Caption]) -> f32 {
     captions.iter().map(|(galley, _)| (galley.size().y + PANEL_CAPTION_GAP).ceil()).sum()
 }
 
-/// Composes the panels for a view of this size, and returns them with the size of the whole picture.
+/// Lays out the whiteboard's panels for a view of `size`, and returns them with the total size that they occupy.
 pub(super) fn lay_out_panels(
     ui: &Ui,
     labels: &mut LabelCache,
@@ -237,7 +242,7 @@ fn accessible_description(panel: &Panel) -> String {
     items.take(MAX_SCREEN_READER_ITEMS).map(pointer::single_line_label).collect::<Vec<_>>().join("; ")
 }
 
-/// Breaks the panels into rows that fit a width.
+/// Groups consecutive panels into rows that fit in `width`, and returns the range of panel indices in each row.
 fn break_panels_into_rows(size_hints: &[DiagramSizeHint], width: f32) -> Vec<Range<usize>> {
     let (mut rows, mut used): (Vec<Range<usize>>, f32) = (Vec::new(), 0.0);
     for (index, panel) in size_hints.iter().enumerate() {
@@ -253,7 +258,8 @@ fn break_panels_into_rows(size_hints: &[DiagramSizeHint], width: f32) -> Vec<Ran
     rows
 }
 
-/// The widths of the panels in a row. Each gets its minimum width, and the rest goes mostly to those that prefer more.
+/// Divides `width` among the panels in a row and returns their widths. Each gets its minimum width, and the rest goes mostly to
+/// those whose preferred width is furthest above their minimum.
 fn panel_widths_in_row(row: &[DiagramSizeHint], width: f32) -> Vec<f32> {
     let growth_weight = |panel: &DiagramSizeHint| panel.preferred_width - panel.min_size.x + 40.0;
     let spare = width + PANEL_GAP.x - row.iter().map(|panel| panel.min_size.x + PANEL_GAP.x).sum::<f32>();

@@ -1,4 +1,4 @@
-//! Hover and click handling for the items of a picture.
+//! Hover and click handling for the items on a whiteboard.
 
 use eframe::egui::{
     CornerRadius, CursorIcon, Key, Popup, PopupCloseBehavior, Rect, Response, Role, Sense, StrokeKind,
@@ -22,7 +22,7 @@ struct CommandArgumentPrompt {
     was_just_opened: bool,
 }
 
-/// The state of the user's interaction with a picture.
+/// The whiteboard's input state, which holds the prompt for a command's argument while one is open.
 #[derive(Default)]
 pub(super) struct WhiteboardInteraction {
     prompt: Option<CommandArgumentPrompt>,
@@ -42,8 +42,9 @@ fn parse_command_action(playback: &Playback, text: &str) -> Result<UiAction, Str
 }
 
 impl WhiteboardInteraction {
-    /// Handles input for one panel's items, whose rectangles are relative to its corner. Only items that run a command become
-    /// widgets, because a picture can have hundreds of items.
+    /// Handles hovering and clicking on one panel's diagram. `hits` lists the diagram's items with their rectangles, relative to
+    /// the top-left corner of `panel`. Only items that run a command become widgets, because a whiteboard can have hundreds of
+    /// items.
     pub fn handle_panel_input(
         &mut self,
         ui: &Ui,

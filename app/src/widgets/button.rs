@@ -52,7 +52,7 @@ impl<'a> Button<'a> {
         Self::new(label, ButtonKind::Primary)
     }
 
-    /// A neutral button for any other action.
+    /// A button in a neutral colour, for any action other than the screen's main one.
     pub fn secondary(label: &'a str) -> Self {
         Self::new(label, ButtonKind::Secondary)
     }
@@ -240,7 +240,7 @@ pub fn round_button(ui: &mut Ui, icon: Icon, name: &str, shortcut: &str) -> Resp
     with_tooltip(response, name, shortcut).on_hover_cursor(CursorIcon::PointingHand)
 }
 
-/// Shows a button that looks like a search field, for opening the palette.
+/// Shows a button that looks like a search field, for opening the command palette.
 pub fn search_button(ui: &mut Ui, shortcut: &str) -> Response {
     let palette = theme::palette(ui);
     let room = ui.available_width();
@@ -267,8 +267,9 @@ pub fn search_button(ui: &mut Ui, shortcut: &str) -> Response {
         .on_hover_cursor(CursorIcon::PointingHand)
 }
 
-/// The gap between a dropdown button's two labels, and its total horizontal padding.
+/// The gap between a dropdown button's label and its note, in points.
 const DROPDOWN_LABEL_GAP: f32 = 7.0;
+/// The total horizontal padding of a dropdown button, in points.
 const DROPDOWN_PADDING: f32 = 30.0;
 
 /// The width of a [`dropdown_button`] that is not elided.

@@ -12,7 +12,7 @@ use super::{
 use crate::icons::{self, Icon};
 use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
 
-/// The responses of a [`fault_chip`]'s two parts.
+/// The egui responses of a [`fault_chip`]: one for the fault's description and one for its heal button.
 pub struct FaultChipResponse {
     /// The description of the fault.
     pub body: Response,
