@@ -5,7 +5,8 @@
 
 use crate::file::{Lesson, LessonStep, StepAction};
 
-/// Splits `LESSON~STEP` or `#STEP`. The second form has no lesson.
+/// Splits a step reference, `LESSON~STEP` or `#STEP`, into (lesson ID, step ID). The lesson ID is `None` for `#STEP`. Returns
+/// `None` if the reference has neither form.
 pub(crate) fn split_step_reference(reference: &str) -> Option<(Option<&str>, &str)> {
     match reference.strip_prefix('#') {
         Some(step) => Some((None, step)),
@@ -13,7 +14,8 @@ pub(crate) fn split_step_reference(reference: &str) -> Option<(Option<&str>, &st
     }
 }
 
-/// The step that an action names, if it is a `continue` action.
+/// If `action` is a `continue` action, returns the step that it refers to as (lesson ID, step ID). The lesson ID is `None` for a
+/// step of the same lesson.
 pub(crate) fn step_named_by_continue_action(action: &StepAction) -> Option<(Option<&str>, &str)> {
     let StepAction::Command(text) = action else { return None };
     split_step_reference(text.strip_prefix("continue ")?)
@@ -26,7 +28,7 @@ impl LessonStep {
         Some((other.unwrap_or(&lesson.id), step))
     }
 
-    /// Whether the step is solved by changing the program.
+    /// Whether the step's solution loads a node program, which means that the learner solves the step by editing code.
     pub fn is_solved_by_program(&self) -> bool {
         self.solution.iter().any(|action| matches!(action, StepAction::Program(_)))
     }

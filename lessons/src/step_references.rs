@@ -5,10 +5,12 @@
 
 use crate::file::{Lesson, LessonStep};
 
-/// The order of the steps when only their positions were recorded. Never edit this file.
+/// The order that each built-in lesson's steps had when links and saved state referred to them by position. Each line has a
+/// lesson ID followed by its step IDs. Never edit `positions.txt`, because old links depend on it.
 const LEGACY_STEP_ORDER_TEXT: &str = include_str!("positions.txt");
 
-/// Splits a reference into the lesson's ID and the step's. Any other name is returned whole.
+/// Splits `LESSON~STEP` into the lesson ID and the step ID. If there is no `~`, or the lesson is not built in, returns the whole
+/// reference and `None`.
 pub fn split_lesson_and_step(reference: &str) -> (&str, Option<&str>) {
     match reference.split_once('~') {
         Some((lesson, step)) if crate::lesson_exists(lesson) => (lesson, Some(step)),
@@ -16,12 +18,14 @@ pub fn split_lesson_and_step(reference: &str) -> (&str, Option<&str>) {
     }
 }
 
-/// The reference to a step of a lesson. For a lesson that is not built in, this is only the lesson's name.
+/// Formats a reference to a lesson's step as `LESSON~STEP`, such as `lost-write~tea`. If the lesson is not built in, returns just
+/// `lesson`.
 pub fn format_step_reference(lesson: &str, step: &str) -> String {
     if crate::lesson_exists(lesson) { format!("{lesson}~{step}") } else { lesson.to_owned() }
 }
 
-/// The index of the step with this ID. Without an ID, it is the step that had this position before steps were referred to by ID.
+/// Returns the index of the lesson's step with this `id`. Older links and saved state have no ID, only `legacy_position`, which
+/// is looked up in the order that the steps had at the time. If no step is found, returns `legacy_position` unchanged.
 pub fn resolve_step_index(lesson: &Lesson, id: Option<&str>, legacy_position: usize) -> usize {
     let former = || {
         let line = LEGACY_STEP_ORDER_TEXT
@@ -33,8 +37,8 @@ pub fn resolve_step_index(lesson: &Lesson, id: Option<&str>, legacy_position: us
 }
 
 impl LessonStep {
-    /// The built-in lesson and step that teach what this step asks about. A review says so by using the reference to that step
-    /// as its own step's ID.
+    /// For a step of a review lesson, returns the built-in lesson and step that taught its topic. A review step names that step
+    /// through its own ID, which has the form `LESSON~STEP`.
     pub fn original_step_being_reviewed(&self) -> Option<(&'static Lesson, &'static LessonStep)> {
         let (lesson, step) = split_lesson_and_step(&self.id);
         let lesson = crate::find(lesson)?;

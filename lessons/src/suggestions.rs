@@ -3,7 +3,7 @@
 use run::Run;
 use sim::names::NameKind;
 
-/// Longer words are not treated as typos.
+/// The length, in characters, above which an unknown word gets no "did you mean" suggestion.
 const MAX_TYPO_WORD_CHARS: usize = 60;
 
 /// Returns the known word that is closest to `word`, if it is close enough for `word` to be a typo of it.
@@ -34,7 +34,8 @@ pub fn unknown_word_message(noun: &str, word: &str, known: &[&str]) -> String {
     }
 }
 
-/// Accepts one of these IDs, or its alias.
+/// Checks that `word` is one of `ids`, or the alias that the run's lab gives to one of them. Otherwise returns an error message
+/// that suggests a correction. `noun` says what was expected, such as `setting`.
 pub(crate) fn check_known_id(
     run: &Run,
     kind: NameKind,

@@ -9,13 +9,14 @@ use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession, StepPhase, starting_run};
 use run::Run;
 
-/// The warnings for a lesson's conditions.
+/// Returns a warning for each fact, message, field or role that the lesson's conditions name but that its lab does not seem to
+/// have.
 pub fn lesson_warnings(lesson: impl Into<LessonHandle>) -> Vec<LessonProblem> {
     let scenes = crate::multi_lab::split_by_lab(&lesson.into());
     scenes.into_iter().flat_map(|scene| warnings_for_single_lab_lesson(&scene.into())).collect()
 }
 
-/// The warnings for a lesson that has only one lab.
+/// Like [`lesson_warnings`], but for a lesson, or a part of one, that uses a single lab.
 fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     let Ok(run) = starting_run(lesson) else { return Vec::new() };
     let mut vocabulary = LabVocabulary::new(&run);
@@ -32,7 +33,8 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     warnings
 }
 
-/// Collects the names that the lesson's own run shows, as far as its solution works. `check` reports where it does not.
+/// Plays the lesson's solution and adds the names that appear in the run to `vocabulary`. Returns `None` as soon as playing
+/// cannot continue; a solution that fails is reported by `check`, not here.
 fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut LabVocabulary) -> Option<()> {
     let (mut session, mut playback) = LessonSession::begin(lesson.clone()).ok()?;
     session.treat_solution_searches_as_passed();
@@ -49,7 +51,8 @@ fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut L
     Some(())
 }
 
-/// The warnings for an assignment's goal.
+/// Returns a warning for each fact, message, field or role that the assignment's goal names but that its lab does not seem to
+/// have.
 pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
     let (Some(goal), Some(given)) = (&assignment.goal, &assignment.given) else { return Vec::new() };
     let mut vocabulary = LabVocabulary::new(&given.run);
@@ -69,7 +72,8 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
         .collect()
 }
 
-/// The warnings for a condition that will be evaluated on runs like `run`.
+/// Returns a warning for each fact, message, field or role that `condition` names but that the lab of `run` does not seem to
+/// have.
 pub fn condition_unknown_name_warnings(condition: &Condition, run: &Run) -> Vec<String> {
     LabVocabulary::new(run).unknown_name_warnings(condition)
 }

@@ -12,8 +12,8 @@ use sim::{Lab, LabList};
 /// The built-in labs, in the order in which menus show them.
 pub const LABS: &LabList = &BUILT_IN_LABS;
 
-/// This must be a `static`. A constant is copied into every crate that names it, and each of those crates would compile the
-/// kernel's generic code for every lab again.
+/// The array behind [`LABS`]. It must be a `static`: a constant is copied into every crate that names it, and each of those
+/// crates would compile the kernel's generic code for every lab again.
 static BUILT_IN_LABS: [&dyn Lab; 26] = [
     &consensus::raft::LAB,
     &replication::dynamo::LAB,
@@ -43,7 +43,7 @@ static BUILT_IN_LABS: [&dyn Lab; 26] = [
     &yours::LAB,
 ];
 
-/// The source code of each family's labs.
+/// The source files of the built-in labs, with one list for each protocol crate, such as `consensus`.
 static LAB_SOURCES_BY_FAMILY: [&&[LabSource]; 9] = [
     &clocks::SOURCES,
     &consensus::SOURCES,
@@ -56,7 +56,8 @@ static LAB_SOURCES_BY_FAMILY: [&&[LabSource]; 9] = [
     &yours::SOURCES,
 ];
 
-/// The maximum length of a lab's ID, in bytes. The command line reads much longer words as links.
+/// The maximum length of a lab's ID, in bytes. IDs must be short because the command line treats a long argument as a link to a
+/// run.
 const MAX_LAB_ID_LENGTH: usize = 24;
 
 /// The built-in labs followed by the registered ones. Unset until [`register_labs`] succeeds.

@@ -1,20 +1,20 @@
 //! Rewrites appends as compare-and-sets, so that [zones](crate::linearizable::zones) can decide histories of strings
 //! and lists.
 //!
-//! Call the values written or appended to a key its *pieces*. If the pieces are distinct and none is a prefix of
-//! another, every value splits into pieces in exactly one way: at most one written piece, followed by appended ones.
-//! A read therefore reveals which pieces were added and in which order.
+//! Call the values written or appended to a key its *fragments*. If the fragments are distinct and none is a prefix of
+//! another, every value splits into fragments in exactly one way: at most one written fragment, followed by appended ones.
+//! A read therefore reveals which fragments were added and in which order.
 //!
-//! An append whose piece was read is then a compare-and-set from the preceding prefix to the prefix that ends in its
-//! piece, and both values are unique. An append whose piece was never read is equivalent to a write of an unread
+//! An append whose fragment was read is then a compare-and-set from the preceding prefix to the prefix that ends in its
+//! fragment, and both values are unique. An append whose fragment was never read is equivalent to a write of an unread
 //! value, because its effect on the previous value is never observed. Either way each value is written once, so zones
 //! apply.
 //!
-//! If a piece was observed in two different places, or twice in one value, the append is assigned to the first
+//! If a fragment was observed in two different places, or twice in one value, the append is assigned to the first
 //! occurrence. The other then correctly appears as a value that was never written.
 //!
-//! # Repeated pieces
-//! A piece may be appended several times, but not written several times. A value that ends in such a piece could come
+//! # Repeated fragments
+//! A fragment may be appended several times, but not written several times. A value that ends in such a fragment could come
 //! from any of its appends. All assignments are tried if there are few, and the history is linearizable if it is
 //! under any of them. If one append precedes another in real time, it must come first in a value that contains both,
 //! which usually leaves one assignment.
@@ -28,9 +28,10 @@ use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::linearizability_monitor::linearize_without_search;
 use crate::value::Value;
 
-/// The most assignments of repeated pieces to try on one key.
+/// The maximum number of ways to match one key's repeated appends to the values that were read. A key with more is not rewritten.
 const MAX_FRAGMENT_ASSIGNMENTS: usize = 256;
-/// The limit on assignments times operations for one key.
+/// Limits the work of rewriting one key's appends. The key is not rewritten if the number of ways to match its appends to the
+/// values read, multiplied by its number of operations, exceeds this.
 const MAX_ASSIGNMENTS_TIMES_OPERATIONS: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
@@ -38,8 +39,8 @@ const MAX_ASSIGNMENTS_TIMES_OPERATIONS: usize = 20_000_000;
 pub struct RewrittenAppendHistory {
     /// The rewritten history, with the same operations. On rewritten keys, values are replaced by numbers.
     pub history: History,
-    /// Keys whose repeated pieces have several assignments, none of them linearizable. The history uses only one
-    /// assignment, so a violation in it may not be the whole explanation.
+    /// The keys on which a value was appended more than once, and none of the several ways of matching reads to those appends is
+    /// linearizable. `history` uses only one of the matchings, so a violation in it may not be the whole explanation.
     pub ambiguous: Vec<Option<Arc<str>>>,
 }
 
@@ -74,44 +75,47 @@ pub fn rewrite_appends_as_cas(history: &History) -> Result<Option<RewrittenAppen
     changed.map(unfolded).transpose()
 }
 
-/// A node in the trie of a key's observed values. Each child is one piece longer than its parent.
+/// A node in the trie of the values that were read from one key. A child's value is its parent's value with one more fragment
+/// appended.
 #[derive(Clone, Debug)]
 struct TrieNode {
-    /// The children, by piece.
+    /// Maps the ID of a fragment to the index of the child node, whose value is this node's value followed by that fragment.
     children: BTreeMap<u32, u32>,
     parent: u32,
     depth: u32,
 }
 
-/// A piece and the operations that add it.
+/// A string or list element that is appended or written to a key, together with the operations that do so.
 #[derive(Clone, Debug)]
 struct AppendedFragment {
-    /// The operations that write or append it.
+    /// The operations that append or write this fragment, as indexes into the key's operations.
     writing_ops: Vec<u32>,
     is_full_overwrite: bool,
-    /// The trie nodes that end in this piece, in order of discovery.
+    /// The trie nodes that end in this fragment, in order of discovery.
     trie_nodes_ending_here: Vec<u32>,
 }
 
-/// The pieces and observed values of one key.
+/// Rewrites one key's appends as compare-and-sets. It holds the fragments that were appended or written to the key, and a trie of
+/// the values that reads returned.
 #[derive(Debug)]
 struct PerKeyAppendRewriter<'a> {
     fragment_dictionary: AppendFragmentInterner<'a>,
     fragments: Vec<AppendedFragment>,
-    /// The trie. Node 0 is the empty value.
+    /// The nodes of the trie of values that reads returned. Node 0 is the root, which stands for the empty value.
     trie_nodes: Vec<TrieNode>,
 }
 
-/// A dictionary that numbers the pieces of a key.
+/// Assigns IDs to the fragments (strings or list elements) that are appended or written to one key, and splits the key's values
+/// back into those fragments.
 #[derive(Clone, Debug)]
 pub(crate) enum AppendFragmentInterner<'a> {
     Texts(BTreeMap<&'a str, u32>),
-    /// Elements of lists.
+    /// The IDs of the appended elements, for a key that holds a list.
     Elements(BTreeMap<&'a Value, u32>),
 }
 
 impl<'a> AppendFragmentInterner<'a> {
-    /// Creates an empty dictionary of the right kind for `value`: string pieces or list elements.
+    /// Creates an empty dictionary of the right kind for `value`: string fragments or list elements.
     pub(crate) fn empty_for_value(value: &Value) -> Self {
         match value {
             Value::Text(_) => AppendFragmentInterner::Texts(BTreeMap::new()),
@@ -119,8 +123,8 @@ impl<'a> AppendFragmentInterner<'a> {
         }
     }
 
-    /// Returns a piece's number, assigning `next_id` if it has none yet. Returns `None` if the piece is of the wrong
-    /// kind.
+    /// Returns the ID of a fragment (a value that is appended or written), assigning it `next_id` if it is new. Returns `None`
+    /// for an empty string, and if strings would be mixed with list elements.
     pub(crate) fn intern_fragment(&mut self, piece: &'a Value, next_id: u32) -> Option<u32> {
         match (self, piece) {
             (AppendFragmentInterner::Texts(texts), Value::Text(text)) if !text.is_empty() => {
@@ -135,14 +139,15 @@ impl<'a> AppendFragmentInterner<'a> {
         }
     }
 
-    /// Whether no piece is a prefix of another, so that every value splits in only one way.
+    /// Whether no appended or written fragment is a prefix of another. If so, a value can be split into fragments in only one
+    /// way.
     pub(crate) fn is_prefix_free(&self) -> bool {
         let AppendFragmentInterner::Texts(texts) = self else { return true };
         // In sorted order, a string comes directly before its extensions.
         texts.keys().zip(texts.keys().skip(1)).all(|(one, next)| !next.starts_with(one))
     }
 
-    /// Splits a value into its pieces, in order. Returns `None` if it does not consist of known pieces.
+    /// Splits a value into its fragments, in order. Returns `None` if it does not consist of known fragments.
     pub(crate) fn split_into_fragments(&self, value: &Value) -> Option<Vec<u32>> {
         match (self, value) {
             (_, Value::Nil) => Some(Vec::new()),
@@ -150,7 +155,7 @@ impl<'a> AppendFragmentInterner<'a> {
                 let mut rest: &str = text;
                 let mut parts = Vec::new();
                 while !rest.is_empty() {
-                    // The only possible prefix is the greatest piece that sorts at or before the rest.
+                    // The only possible prefix is the greatest fragment that sorts at or before the rest.
                     let (piece, number) = texts.range(..=rest).next_back()?;
                     rest = rest.strip_prefix(piece)?;
                     parts.push(*number);
@@ -166,7 +171,8 @@ impl<'a> AppendFragmentInterner<'a> {
 }
 
 impl<'a> PerKeyAppendRewriter<'a> {
-    /// Collects the pieces of one key. Returns `None` if its operations cannot be rewritten.
+    /// Creates a rewriter from the operations on one key. Returns `None` if they include no append or cannot be rewritten, for
+    /// example because one appended string is a prefix of another.
     fn from_operations(operations: &[&'a Operation]) -> Option<Self> {
         let appends = |operation: &&&Operation| operation.function == "append";
         let first = operations.iter().find(appends)?;
@@ -177,7 +183,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
                 ("read" | "get", _) => {}
                 ("append" | "write" | "put", [piece]) => {
                     let is_full_overwrite = operation.function != "append";
-                    // A list that is written as a whole is not a piece.
+                    // A list that is written as a whole is not a fragment.
                     if is_full_overwrite && matches!(fragment_dictionary, AppendFragmentInterner::Elements(_))
                     {
                         return None;
@@ -205,8 +211,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some(Self { fragment_dictionary, fragments, trie_nodes: vec![nothing] })
     }
 
-    /// Returns the rewritten operations, and whether there were several assignments that all failed. Returns `None`
-    /// if there are too many assignments.
+    /// Rewrites one key's operations, trying each way of matching repeated appends to the values that were read until one is
+    /// linearizable. The returned flag is true if there were several matchings and none was linearizable, in which case the first
+    /// is used. Returns `None` if there are too many to try.
     fn rewrite_with_best_assignment(mut self, operations: &[&Operation]) -> Option<(Vec<Operation>, bool)> {
         let seen: Vec<Option<u32>> = operations
             .iter()
@@ -234,7 +241,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some((first?, true))
     }
 
-    /// Returns the trie node of an observed value. A value that cannot be split gets an unreachable node of its own.
+    /// Returns the index of the trie node for a value that a read returned, adding nodes as needed. If no sequence of writes and
+    /// appends could have built the value, it gets a new node that no operation produces.
     fn intern_trie_node(&mut self, value: &Value) -> u32 {
         let Some(parts) = self.fragment_dictionary.split_into_fragments(value) else {
             return self.add_trie_node(0);
@@ -242,7 +250,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
         let mut at = 0;
         for (index, piece) in parts.into_iter().enumerate() {
             if self.fragments[piece as usize].is_full_overwrite && index > 0 {
-                // A write replaces the whole value, so its piece cannot follow another.
+                // A write replaces the whole value, so its fragment cannot follow another.
                 return self.add_trie_node(0);
             }
             at = match self.trie_nodes[at as usize].children.get(&piece) {
@@ -264,7 +272,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
         self.trie_nodes.len() as u32 - 1
     }
 
-    /// Enumerates the possible assignments. Each gives, for every operation, the trie node that it produces.
+    /// Lists the ways of matching the writes and appends to the values that were read. Each matching has one entry per operation:
+    /// the trie node of the value that it produced, if any. Returns `None` if there are more than [`MAX_FRAGMENT_ASSIGNMENTS`].
     fn candidate_trie_node_assignments(&self, operations: &[&Operation]) -> Option<Vec<Vec<Option<u32>>>> {
         let mut assignments = vec![vec![None; operations.len()]];
         for AppendedFragment { writing_ops, trie_nodes_ending_here, .. } in &self.fragments {
@@ -308,8 +317,9 @@ impl<'a> PerKeyAppendRewriter<'a> {
         Some(assignments)
     }
 
-    /// Whether two (operation, node) assignments contradict real time: the longer value's append precedes that of its
-    /// prefix.
+    /// Whether it is impossible for both appends to have produced their values. Each is given as (index in `operations`, trie
+    /// node of the value). It is impossible if the append that produced the longer value finished before the one that produced
+    /// its prefix began.
     fn append_order_contradicts_real_time(
         &self,
         operations: &[&Operation],
@@ -331,7 +341,8 @@ impl<'a> PerKeyAppendRewriter<'a> {
         node == ancestor
     }
 
-    /// Rewrites the operations under the assignment `produced_nodes`.
+    /// Rewrites one key's operations as reads, writes and compare-and-sets of trie nodes. For each operation, `observed_nodes`
+    /// gives the node of the value that it read, and `produced_nodes` that of the value that it produced.
     fn rewrite_given_produced_nodes(
         &self,
         operations: &[&Operation],
@@ -361,7 +372,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
     }
 }
 
-/// The value that represents a trie node: nil for the root, otherwise the node's number.
+/// The value that stands for a trie node in the rewritten history: nil for the root, and otherwise the node's index.
 fn trie_node_value(node: u32) -> Value {
     match node {
         0 => Value::Nil,

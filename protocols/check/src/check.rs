@@ -71,7 +71,8 @@ use model_map::{DirectlyCheckedModelResult, ModelStatus, ModelStatusMap};
 pub struct HistoryCheckOptions {
     /// The guarantees to check. If empty, all that apply to the model are checked.
     pub guarantees: Vec<Guarantee>,
-    /// The approximate total number of steps, used to divide the budget in advance; [`DEFAULT_STEP_BUDGET`] by default.
+    /// The approximate number of steps that the caller will allow for the whole check. It is used to divide the work among the
+    /// searches in advance. The default is [`DEFAULT_STEP_BUDGET`].
     pub steps: Option<u64>,
     /// The memory limit for all searches together in bytes, excluding the history itself; [`DEFAULT_MEMORY_LIMIT_BYTES`] by default.
     pub memory: Option<u64>,
@@ -85,7 +86,7 @@ pub struct HistoryCheckOptions {
 /// The default memory limit, in bytes.
 pub const DEFAULT_MEMORY_LIMIT_BYTES: u64 = 2_000_000_000;
 
-/// How many steps each job gets in the first round.
+/// How many steps each job may run in its first turn. Jobs take turns, and the turns double in length each round.
 const FIRST_ROUND_STEPS_PER_JOB: u64 = 250_000;
 
 /// The default step budget, which amounts to minutes of work.
@@ -218,7 +219,7 @@ pub struct CounterexampleOperation {
     pub client: String,
     /// A short description, such as `read: milk`.
     pub label: String,
-    /// The line of its invocation in the file.
+    /// The number of the line in the history file on which the operation is invoked, if known.
     pub line: Option<u64>,
     /// The line of the operation's completion in the file.
     pub completed_line: Option<u64>,
@@ -229,7 +230,7 @@ pub struct CounterexampleOperation {
     pub invoked: Option<i64>,
     /// When the operation completed, in nanoseconds by the file's clock. `None` if its outcome is unknown.
     pub answered: Option<i64>,
-    /// Whether the counterexample includes this operation only because another operation read its value.
+    /// Whether the counterexample includes this operation only because it wrote a value that another of its operations read.
     pub source: bool,
 }
 
@@ -287,7 +288,7 @@ fn history_index_of_id(imported: &ImportedHistory, id: u64) -> Option<u32> {
     }
 }
 
-/// Converts a story into evidence whose operations refer to the file.
+/// Converts the explanation of a violation into a [`Counterexample`], adding each operation's location in the history file.
 fn counterexample_from_explanation(
     imported: &ImportedHistory,
     story: ViolationExplanation,
@@ -311,19 +312,18 @@ fn counterexample_from_explanation(
 
 /// One resumable analysis, which may decide several guarantees.
 trait Job {
-    /// Drops the work that the results in `finished_results` have made unnecessary. Returns true if the job still has work to
-    /// do.
-    fn narrow(&mut self, _imported: &ImportedHistory, _found: &[GuaranteeResult]) -> bool {
+    /// Drops the work that the results of the finished jobs have made unnecessary. Returns true if this job still has work to do.
+    fn drop_decided_work(&mut self, _imported: &ImportedHistory, _finished: &[GuaranteeResult]) -> bool {
         true
     }
 
     /// Runs about `steps` more steps of the check. Returns true when the check has finished.
     fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool;
 
-    /// Its results so far, whether or not it has finished.
+    /// Returns the job's results so far for the guarantees that it checks. It may be called before the job has finished.
     fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
-    /// The job's results for the models in the hierarchy, including models that were not requested.
+    /// Returns the job's results for individual consistency models, including models that were not requested.
     fn known(&self, _imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
         Vec::new()
     }
@@ -347,7 +347,7 @@ pub struct HistoryCheck {
     runs_jobs_round_robin: bool,
     /// The finished jobs' results for the requested guarantees.
     finished_results: Vec<GuaranteeResult>,
-    /// The finished jobs' results for the models in the hierarchy.
+    /// The results that the finished jobs reported for consistency models, including models that were not requested.
     finished_model_results: Vec<DirectlyCheckedModelResult>,
     /// Whether the history has no response that could have revealed a violation.
     responses_cannot_reveal_violation: bool,
@@ -413,7 +413,7 @@ impl HistoryCheck {
             self.finished_results.extend(job.claims(&self.imported_history));
             self.finished_model_results.extend(job.known(&self.imported_history));
             self.unfinished_jobs.remove(0);
-            self.unfinished_jobs.retain_mut(|job| job.narrow(&self.imported_history, &self.finished_results));
+            self.unfinished_jobs.retain_mut(|job| job.drop_decided_work(&self.imported_history, &self.finished_results));
             self.job_steps_this_turn = 0;
         } else if self.runs_jobs_round_robin {
             self.job_steps_this_turn = self.job_steps_this_turn.saturating_add(steps);
@@ -439,7 +439,7 @@ impl HistoryCheck {
         (self.initial_job_count - self.unfinished_jobs.len()) as f32 / self.initial_job_count.max(1) as f32
     }
 
-    /// The results so far: one claim per requested guarantee, in the order requested.
+    /// Returns the result so far for each requested guarantee, in the order requested.
     pub fn guarantee_results(&self) -> Vec<GuaranteeResult> {
         let found = self.job_results_so_far();
         self.requested_guarantees
@@ -448,13 +448,14 @@ impl HistoryCheck {
             .collect()
     }
 
-    /// The claims of all jobs, finished or not.
+    /// The results so far of all jobs, finished or not.
     fn job_results_so_far(&self) -> Vec<GuaranteeResult> {
         let unfinished = self.unfinished_jobs.iter().flat_map(|job| job.claims(&self.imported_history));
         self.finished_results.iter().cloned().chain(unfinished).collect()
     }
 
-    /// Downgrades a claim to undecided if the guarantee holds only vacuously.
+    /// Returns `claim` unchanged, unless it says that a guarantee holds although the history could not have revealed a violation,
+    /// for example because nothing was read. Such a result is changed to undecided.
     fn downgrade_if_vacuous(
         &self,
         claim: GuaranteeResult,
@@ -559,7 +560,8 @@ impl HistoryCheck {
     }
 }
 
-/// Whether the history consists of operations or transactions, and its conventions.
+/// Returns whether the history consists of single-object operations or of transactions, and what its file format assumes about
+/// initial values and session order.
 fn history_kind_and_format_assumptions(
     imported: &ImportedHistory,
 ) -> (ModelHistoryKind, HistoryFormatAssumptions) {
@@ -573,8 +575,8 @@ fn history_kind_and_format_assumptions(
     }
 }
 
-/// The model in the hierarchy that corresponds to a guarantee. A transaction counts as one operation on the whole
-/// database.
+/// The consistency model that corresponds to `guarantee`, if any. In a history of transactions, each counts as one operation on
+/// the whole database, so linearizability maps to strict serializability.
 fn consistency_model_for_guarantee(
     guarantee: Guarantee,
     scope: ModelHistoryKind,
@@ -636,7 +638,8 @@ pub const TRANSACTION_GUARANTEES: [Guarantee; 10] = [
     Guarantee::ReadUncommitted,
 ];
 
-/// The single-object guarantees for a model, strongest first.
+/// The guarantees that apply to a single-object history of this data model, strongest first. `include_optional` matters only for
+/// Kafka histories, where it adds the guarantees that Jepsen would not check.
 fn single_object_guarantees(
     model: DataModelName,
     history: &History,
@@ -737,7 +740,7 @@ fn guarantee_implies(stronger: Guarantee, weaker: Guarantee) -> bool {
     }
 }
 
-/// The display name of the client on a lane.
+/// The display name of the client with this lane number. Each client has one lane (row) in the timeline.
 fn client_name(imported: &ImportedHistory, lane: u32) -> String {
     if let HistoryContents::Transactions(history) = &imported.subject {
         return history.process_display_name(lane);

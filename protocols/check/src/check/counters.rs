@@ -14,9 +14,10 @@ use crate::read::{ImportedHistory, OperationSourceInfo};
 
 use super::{Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult};
 
-/// How many ranges may be merged in all while computing possible sums. Subset sum is NP-complete.
+/// The total number of range merges allowed while listing the sums that a counter's reads may return. The limit is needed because
+/// this is the subset sum problem, which is NP-complete.
 const MAX_SUM_RANGE_MERGES: usize = 4_000_000;
-/// How many ranges a message lists.
+/// The maximum number of ranges of valid sums that the counterexample for a counter lists.
 const MAX_SUM_RANGES_IN_MESSAGE: usize = 6;
 
 /// The additions to one counter, and its successful reads with their indexes in the history.
@@ -108,7 +109,8 @@ impl<'h> CounterOperations<'h> {
         self.indexed_reads_with_values.iter().copied().filter(|(op_index, ..)| is_final(*op_index)).collect()
     }
 
-    /// Each process's last read, of those that began after the additions had stopped.
+    /// Returns each process's last read of the counter as (index in the history, operation, value read). Only reads that began at
+    /// least `settle_nanos` after the additions had stopped are considered.
     fn last_read_per_process(
         &self,
         imported: &ImportedHistory,

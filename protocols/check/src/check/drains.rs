@@ -5,9 +5,10 @@ use smallvec::smallvec;
 use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::value::{Value, Values};
 
-/// Returns the history with its drains expanded and a scale factor, or `None` if it has no drain. IDs and positions
-/// are multiplied by that factor, and a drain's dequeues are numbered upwards from its own. With `respects_real_time`, each
-/// dequeue spans the whole drain. Otherwise only session order matters, and they run one after another.
+/// Replaces each `drain` of a queue with a series of dequeues. Returns the new history and a scale factor, or `None` if there is
+/// no drain. All IDs and positions are multiplied by that factor, which leaves room to number a drain's dequeues upwards from the
+/// drain's own ID. With `respects_real_time`, each dequeue spans the whole drain. Otherwise only session order matters, and they
+/// run one after another.
 ///
 /// # Errors
 /// Never in practice: the result is as well formed as the input.

@@ -36,7 +36,7 @@ use crate::isolation::lattice::{
 /// The result of checking one model directly.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DirectlyCheckedModelResult {
-    /// The model.
+    /// The consistency model that was checked.
     pub model: Model,
     /// Whether the model holds, is violated or is undecided.
     pub standing: ModelStatus,
@@ -46,10 +46,10 @@ pub struct DirectlyCheckedModelResult {
     pub evidence: Option<Arc<Counterexample>>,
 }
 
-/// One model on the map, with its status.
+/// One consistency model in a [`ModelStatusMap`], with its status and the text needed to display it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ConsistencyModelWithStatus {
-    /// The model.
+    /// The consistency model that this entry describes.
     pub model: Model,
     /// Its display name, such as `Strict serializability`.
     pub title: String,
@@ -61,13 +61,13 @@ pub struct ConsistencyModelWithStatus {
     pub evidence: Option<Arc<Counterexample>>,
     /// Whether the model was checked directly rather than inferred.
     pub judged: bool,
-    /// Whether a system can provide it during a network partition.
+    /// How available a system that provides this consistency model can be during a network partition.
     pub availability: PartitionAvailability,
     /// The model's definition, in two sentences.
     pub words: &'static str,
 }
 
-/// The status of a history for every model.
+/// For every consistency model in the hierarchy, whether a history satisfies it, violates it or leaves it undecided.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ModelStatusMap {
     /// All models in the layout order of [`ModelHierarchyDiagram`]: by layer, then from left to right.
@@ -130,7 +130,7 @@ impl ModelStatusMap {
         Self::new(known, scope)
     }
 
-    /// The node for a model.
+    /// Returns the status and description of `model`.
     pub fn entry(&self, model: Model) -> &ConsistencyModelWithStatus {
         let found = self.nodes.iter().find(|node| node.model == model);
         found.expect("the map has every model")
@@ -151,7 +151,7 @@ impl ModelStatusMap {
     }
 }
 
-/// The model that a guarantee's name refers to in this kind of history.
+/// The consistency model that the guarantee called `name` refers to in this kind of history, if any.
 pub(super) fn model_for_guarantee_name(
     name: &str,
     scope: ModelHistoryKind,
@@ -167,7 +167,8 @@ pub(super) fn model_for_guarantee_name(
 const EQUIVALENT_MODEL_PAIRS: [(Model, Model); 2] =
     [(Model::Linearizable, Model::StrictSerializable), (Model::Sequential, Model::StrongSessionSerializable)];
 
-/// The model's equivalent in the other scope, if any.
+/// The transactional model that is equivalent to a single-object model, or the reverse, if there is one. For example,
+/// linearizability corresponds to strict serializability.
 fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
     EQUIVALENT_MODEL_PAIRS.iter().find_map(|(one, other)| match model {
         _ if model == *one => Some(*other),
@@ -176,7 +177,7 @@ fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
     })
 }
 
-/// The direct results and the statuses inferred from them.
+/// The results of the consistency models that were checked directly, and the status that they imply for every model.
 struct ModelStatusInference {
     history_kind: ModelHistoryKind,
     /// The results of the models that were checked directly.
@@ -216,7 +217,7 @@ impl ModelStatusInference {
         Self { history_kind, results_of_directly_checked_models, statuses }
     }
 
-    /// A model's status, the reason and the counterexample.
+    /// Returns the status of `model`, a sentence that explains it, and the counterexample if there is one.
     fn status_reason_and_counterexample(
         &self,
         model: Model,
@@ -246,7 +247,8 @@ impl ModelStatusInference {
         (status, self.undecided_reason(model), None)
     }
 
-    /// Finds the closest directly checked model that decides `model`. Returns a sentence about it, and its result.
+    /// Among the directly checked models that have this `status` and pass it on to `model` according to `decides_model`, finds
+    /// the one closest to `model` in the hierarchy. Returns a sentence that explains the inference, and that model's result.
     fn nearest_model_result_implying_status(
         &self,
         model: Model,

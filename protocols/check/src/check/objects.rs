@@ -22,7 +22,8 @@ use super::{
     HistoryCheckOptions, Job, counterexample_from_explanation, guarantee_implies,
 };
 
-/// Creates the jobs needed to decide the requested guarantees.
+/// Creates the jobs that check `guarantees` on a history of single-object operations, in the order in which they should run.
+/// Fails if the data model does not support one of the operations.
 pub(super) fn plan_object_jobs(
     imported: &ImportedHistory,
     history: &History,
@@ -81,8 +82,8 @@ pub(super) fn is_queue(model: DataModelName) -> bool {
     matches!(model, DataModelName::Queue | DataModelName::UnorderedQueue)
 }
 
-/// Maps a proof about a rewritten history, whose IDs and positions are multiplied by `id_scale_factor`, back to the file's
-/// operations.
+/// Translates a proof about a rewritten history back to the operations of the original `history`. `id_scale_factor` is the factor
+/// by which the rewrite multiplied IDs and positions.
 pub(super) fn proof_with_original_ids(
     history: &History,
     proof: &ViolationProof,
@@ -107,7 +108,7 @@ pub(super) fn proof_with_original_ids(
     proof
 }
 
-/// Explains a proof in prose.
+/// Converts the proof of a violation into a counterexample for display, with a prose explanation and hints about likely causes.
 pub(super) fn counterexample_from_proof(
     imported: &ImportedHistory,
     history: &History,
@@ -166,7 +167,7 @@ fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, story: 
     ));
 }
 
-/// Amends the story if the observed value was first written only after the read had completed.
+/// If the value that a read returned was first written only after the read had completed, says so in the explanation `story`.
 fn add_read_before_write_hint(
     imported: &ImportedHistory,
     history: &History,
@@ -198,8 +199,8 @@ fn add_read_before_write_hint(
     story.headline = headline;
 }
 
-/// Adds to the proof, for each append, a read that shows its piece, because that read determined how the append was
-/// rewritten. Returns true if any read was added.
+/// For each append in `proof`, adds a read that returned the appended value unless the proof already has one, because such reads
+/// determined how the append was rewritten as a compare-and-set. Returns true if any read was added.
 pub(super) fn add_reads_observing_appends(history: &History, proof: &mut ViolationProof) -> bool {
     let value = |one: &Operation| match SingleValueModel::KeyValue.call(one) {
         Ok(Some(RegisterCall::Read(Some(value)))) if one.outcome == Outcome::Ok => Some(value),
@@ -230,14 +231,15 @@ pub(super) fn add_reads_observing_appends(history: &History, proof: &mut Violati
 /// The job that checks some of the guarantees weaker than linearizability.
 struct WeakConsistencyCheckJob {
     requested_guarantees: Vec<Guarantee>,
-    /// The request, with this job's share of the memory limit.
+    /// The options of the whole check, with the memory limit reduced to this job's share.
     request: HistoryCheckOptions,
     consistency_check: Option<Box<ConsistencyCheck>>,
     /// The history with its drains expanded, if it has any, and the factor by which its IDs are scaled.
     drain_expanded_history: Option<(History, u64)>,
 }
 
-/// The timestamps of the history's events, if the file gives all of them.
+/// The timestamps of the history's events. If the file omits any, or they go backwards, the result has no timestamps and measures
+/// time in history positions.
 fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimestampsByPosition {
     let mut clock: Vec<(u64, u64)> = Vec::with_capacity(history.operations().len() * 2);
     for (operation, origin) in
@@ -264,7 +266,7 @@ fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes
 }
 
 impl Job for WeakConsistencyCheckJob {
-    fn narrow(&mut self, _imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
+    fn drop_decided_work(&mut self, _imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
         let is_known = |guarantee: Guarantee| {
             known_claims.iter().any(|claim| match claim.holds {
                 Some(true) => guarantee_implies(claim.guarantee, guarantee),

@@ -33,7 +33,7 @@ use super::{
 /// verdict.
 const COUNTEREXAMPLE_BUDGET_DIVISOR: u64 = 400;
 
-/// Limits on the search.
+/// The steps that the search for a linearization has left, and its memory limit.
 #[derive(Clone, Copy)]
 struct RemainingSearchBudget {
     /// The steps left for reaching a verdict.
@@ -48,9 +48,11 @@ struct RemainingSearchBudget {
 pub(super) struct RealTimeOrderCheckJob {
     /// The history that is actually checked, if appends, drains or transactions had to be rewritten.
     rewritten_history: Option<History>,
-    /// The factor by which IDs and positions are scaled in the rewritten history.
+    /// The factor by which operation IDs and history positions were multiplied to make room for the dequeues that replace a
+    /// queue's drains. It is 1 if there are no drains.
     id_and_position_scale: u64,
-    /// If appends were rewritten, the keys on which that was ambiguous: see [`crate::unfold`].
+    /// The keys on which no matching of repeated appends to reads was linearizable, so that one of several had to be picked: see
+    /// [`crate::append_rewrite`]. It is `None` if no appends were rewritten.
     keys_with_ambiguous_appends: Option<Vec<Option<Arc<str>>>>,
     /// The events to replay, each as (position, operation index, whether it is a completion).
     events_to_replay: Vec<(u64, u32, bool)>,
@@ -192,7 +194,8 @@ impl RealTimeOrderCheckJob {
         evidence
     }
 
-    /// Fallback evidence that names only the violating response, for when shrinking ran out of time.
+    /// Builds a counterexample that contains only the operation that completed at `violation_position`. It is used when the
+    /// search for a minimal counterexample ran out of time.
     fn fallback_counterexample(
         &self,
         imported: &ImportedHistory,
@@ -306,7 +309,7 @@ fn transaction_as_operation(history: &TransactionHistory, op_index: u32) -> Oper
 }
 
 impl Job for RealTimeOrderCheckJob {
-    fn narrow(&mut self, imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
+    fn drop_decided_work(&mut self, imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
         match imported.subject {
             // Any other violation is left to the search, which often gives a simpler counterexample.
             HistoryContents::Objects(_) => !known_claims

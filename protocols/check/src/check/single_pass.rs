@@ -12,7 +12,7 @@ use super::{
     Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult, Job, counters,
 };
 
-/// The guarantees of a model that a scan decides.
+/// The guarantees that one pass over a history of this data model can decide, without a search.
 pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
     match model {
         DataModelName::Bank => &[Guarantee::NoNegativeBalance],
@@ -22,7 +22,8 @@ pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static
     }
 }
 
-/// The job that checks all of [`guarantees_decidable_in_one_pass`].
+/// The job that checks the guarantees that need no search, only one pass over the history: see
+/// [`guarantees_decidable_in_one_pass`].
 pub(super) struct SinglePassCheckJob {
     /// How long after the last addition a counter's reads may still be stale: see [`super::HistoryCheckOptions::settle`].
     pub(super) allowed_staleness_nanos: u64,
@@ -74,7 +75,7 @@ fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> G
     )
 }
 
-/// Checks that no ID was returned twice, which is all that linearizability requires of a generator.
+/// Checks that an ID generator never returned the same ID twice, which is all that it needs to be linearizable.
 fn check_unique_ids(imported: &ImportedHistory, history: &History) -> GuaranteeResult {
     let mut first: BTreeMap<&Value, u32> = BTreeMap::new();
     let mut order = Vec::new();

@@ -20,7 +20,7 @@ use super::{
     HistoryCheckOptions, Job, counterexample_from_explanation,
 };
 
-/// Creates the jobs needed to decide the requested guarantees.
+/// Creates the jobs that check the `requested` guarantees on a history of transactions, in the order in which they must run.
 pub(super) fn plan_transaction_jobs(
     history: &Arc<TransactionHistory>,
     requested: &[Guarantee],
@@ -59,7 +59,8 @@ struct IsolationJob {
 }
 
 impl IsolationJob {
-    /// The witness for a model that holds. It includes the order only if no other claim does.
+    /// The evidence that `model` holds. If it follows from the transaction order of another requested model, the evidence names
+    /// that model instead of repeating the order.
     fn witness_for_model(&self, report: &IsolationReport, model: Model) -> EvidenceGuaranteeHolds {
         let Some((by, found)) = report.witness_for(model) else { return EvidenceGuaranteeHolds::default() };
         let mut witness = witness_from_order(found, by);
@@ -82,7 +83,8 @@ impl IsolationJob {
     }
 }
 
-/// Converts the order that showed a model to hold into a witness.
+/// Builds the evidence that `model` holds from the transaction order that the isolation checker found, adding a sentence that
+/// describes the order.
 fn witness_from_order(witness_order: &Found, model: Model) -> EvidenceGuaranteeHolds {
     let (txn_order, sentence) = match witness_order {
         Found::Snapshots(txn_order) => (
@@ -101,7 +103,8 @@ fn witness_from_order(witness_order: &Found, model: Model) -> EvidenceGuaranteeH
     }
 }
 
-/// Whether the model's witness is a serial order.
+/// Whether the consistency model is a form of serializability, so that the order which shows it to hold is a serial order of the
+/// transactions.
 fn requires_serial_order(model: Model) -> bool {
     model.is_at_least_as_strong_as(Model::ViewSerializable)
         || model.is_at_least_as_strong_as(Model::OneCopySerializable)

@@ -8,11 +8,11 @@
 //! - *PRAM*: each session needs a legal order of all updates and its own reads that respects every session's order.
 //!   Sessions are searched one at a time. An indeterminate update can go last, so each session can decide separately
 //!   whether it took effect. A PRAM violation also violates causal consistency.
-//! - *Session guarantees* (Terry et al. 1994), by visibility: if only appends modify the keys and no piece is
+//! - *Session guarantees* (Terry et al. 1994), by visibility: if only appends modify the keys and no fragment is
 //!   appended twice, a read shows exactly the updates visible to it, in order. A read violates *read your writes* if
-//!   it lacks a piece that its session appended earlier, and *monotonic reads* if it lacks a piece that its session
-//!   read earlier. It violates *monotonic writes* or *writes follow reads* if it lacks or misorders a piece that the
-//!   writer of an observed piece had previously appended or read, respectively.
+//!   it lacks a fragment that its session appended earlier, and *monotonic reads* if it lacks a fragment that its session
+//!   read earlier. It violates *monotonic writes* or *writes follow reads* if it lacks or misorders a fragment that the
+//!   writer of an observed fragment had previously appended or read, respectively.
 //!
 //! The remaining guarantees are decided only if a stronger one holds. These are the three variants of causal
 //! consistency, and regularity, staleness and lost writes, which need to know which write a read observed.
@@ -28,9 +28,9 @@ use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome,
 use crate::names::{DataModelName, Guarantee};
 use crate::value::Value;
 
-/// The step budget for the searches of all sessions together.
+/// The maximum number of steps for checking PRAM by search, summed over all sessions.
 const MAX_PRAM_SEARCH_STEPS: u64 = 20_000_000;
-/// The most (read, piece) pairs that may be compared.
+/// The maximum number of comparisons between appended fragments before the check of the session guarantees gives up.
 const MAX_FRAGMENT_COMPARISONS: u64 = 300_000_000;
 
 /// Whether this is a key-value history with appends.
@@ -38,13 +38,15 @@ pub(super) fn has_appends(history: &History, model: DataModelName) -> bool {
     model == DataModelName::Kv && history.operations().iter().any(|one| one.function == "append")
 }
 
-/// The most operations for which PRAM falls back to a search because reads are ambiguous.
+/// The maximum length of a history, in operations, for which PRAM is checked by a search when the incremental checker cannot tell
+/// which write a read observed.
 pub(super) const MAX_PRAM_SEARCH_OPERATIONS: usize = 20_000;
 
-/// Checks PRAM by searching for a legal order for each session in turn. Also used when reads are ambiguous.
+/// Checks PRAM by searching, one session at a time, for a legal order of that session's reads and all updates. It is used when
+/// the incremental checker cannot decide, for example because of appends or repeated values.
 pub(super) struct PramOrderSearch {
     history: History,
-    /// The sessions with reads that have not been searched yet.
+    /// The process IDs of the sessions that contain a read and have yet to be searched.
     sessions_with_unsearched_reads: Vec<u64>,
     current_search: Option<Box<dyn Decider>>,
     options: ConsistencyOptions,
@@ -127,20 +129,20 @@ impl Decider for PramOrderSearch {
     }
 }
 
-/// The result of checking the session guarantees by visibility.
+/// The violations of the four session guarantees that were found in a history with appends.
 pub(super) struct AppendSessionViolations {
     /// The violated guarantees, each with its counterexample.
     pub violations: Vec<(Guarantee, CounterexampleShrinkStart)>,
 }
 
-/// The reason given when visibility is ambiguous.
+/// The message that explains why a session guarantee is undecided when the checker cannot tell which appends each read saw.
 pub(super) const AMBIGUOUS_VISIBILITY_REASON: &str = "this guarantee can only be checked on appends if each value is appended once and nothing else modifies the \
      keys; no stronger guarantee was shown to hold either";
-/// The reason given for the guarantees that this module does not check.
+/// The message that explains why a guarantee is undecided when it cannot be checked directly on a history with appends.
 pub(super) const APPENDS_UNCHECKED_REASON: &str =
     "for histories with appends, this guarantee is only decided when a stronger guarantee holds";
 
-/// One appended piece.
+/// One string or list element that was appended to a key, described by the operation that appended it.
 #[derive(Clone, Copy, Debug)]
 struct AppendedFragment {
     op_index: u32,
@@ -152,21 +154,21 @@ struct AppendedFragment {
 
 type ObjectKey = Option<Arc<str>>;
 
-/// The pieces that a session appended (`false`) or read (`true`), each with the sequence number and history index of
-/// the first operation to do so.
+/// Records when a session first appended or read each fragment. The key is (fragment ID, `true` for a read or `false` for an
+/// append), and the value is the operation's (sequence number in the session, index in the history).
 type FirstOpByFragmentAccess = BTreeMap<(u32, bool), (u32, u32)>;
 
-/// The pieces that a session has appended and read.
+/// The fragments that a session has appended and read.
 #[derive(Default)]
 struct SessionAppendState<'a> {
     operation_count: u32,
     /// The position at which the session's last operation completed, or `None` if its outcome is unknown.
     last_completed_at: Option<u64>,
-    /// The pieces that the session has appended or read, by key.
+    /// The fragments that the session has appended or read, by key.
     known_fragments_by_key: BTreeMap<&'a ObjectKey, FirstOpByFragmentAccess>,
 }
 
-/// A read and the pieces that it returned, in order.
+/// A read and the fragments that it returned, in order.
 struct ReadOfAppendedFragments<'a> {
     op_index: u32,
     process: u64,
@@ -175,11 +177,11 @@ struct ReadOfAppendedFragments<'a> {
     returned_fragments: Vec<u32>,
 }
 
-/// For each writing session, its latest observed piece: the piece's number, its sequence number and the read that
-/// returned it.
+/// Maps each writing process to the latest of its appends that one reader has seen, as (fragment ID, the append's sequence number
+/// in its session, history index of the read that returned it).
 type LatestObservedFragmentByWriter = BTreeMap<u64, (u32, u32, u32)>;
 
-/// The guarantees that are checked by visibility.
+/// The session guarantees that can be checked on a history with appends, by comparing which appends each read saw.
 pub(super) const SESSION_GUARANTEES_CHECKED_BY_VISIBILITY: [Guarantee; 4] = [
     Guarantee::ReadYourWrites,
     Guarantee::MonotonicReads,
@@ -188,7 +190,8 @@ pub(super) const SESSION_GUARANTEES_CHECKED_BY_VISIBILITY: [Guarantee; 4] = [
 ];
 
 impl AppendSessionViolations {
-    /// Checks the session guarantees. Returns `None` if visibility is ambiguous or the check is too expensive.
+    /// Checks the four session guarantees on a history with appends. Returns `None` if it is unclear which appends a read saw, if
+    /// a process's operations have no session order, or if the check would be too expensive.
     pub(super) fn check_history(history: &History) -> Option<Self> {
         let appended = AppendedFragmentIndex::from_history(history)?;
         let mut visible = Self { violations: Vec::new() };
@@ -275,7 +278,7 @@ impl AppendSessionViolations {
                 self.record_violation(broken, &[*op_index, *by, piece(*lost).op_index]);
             }
         }
-        // Each observed piece must be preceded by the pieces that its writer knew. Pieces that the reader had read
+        // Each observed fragment must be preceded by the fragments that its writer knew. Fragments that the reader had read
         // before and lost count against monotonic reads instead.
         let broken = |was_shown| {
             if was_shown { Guarantee::WritesFollowReads } else { Guarantee::MonotonicWrites }
@@ -319,7 +322,8 @@ impl AppendSessionViolations {
     }
 }
 
-/// The pieces of a history in which appends are the only updates.
+/// An index of all appended fragments, by operation and by key. It can only be built for a history in which appends are the only
+/// updates.
 struct AppendedFragmentIndex<'a> {
     fragments: Vec<AppendedFragment>,
     fragment_by_op_index: BTreeMap<u32, u32>,
@@ -362,7 +366,8 @@ impl<'a> AppendedFragmentIndex<'a> {
         appended.fragments_by_key.values().all(AppendFragmentInterner::is_prefix_free).then_some(appended)
     }
 
-    /// Splits a value into its pieces, in order. Returns `None` unless it consists of distinct appended pieces.
+    /// Splits a value of `key` into the IDs of the appended fragments that it consists of, in order. Returns `None` if any part
+    /// of it was never appended or occurs twice.
     fn split_into_fragments(&self, key: &ObjectKey, value: &Value) -> Option<Vec<u32>> {
         let of_key = self.fragments_by_key.get(key).map(|pieces| pieces.split_into_fragments(value));
         let parts = of_key

@@ -29,7 +29,8 @@ pub(super) struct CausalChecker {
     causally_linked_write_count: usize,
     /// For each session, the writes that it has read since its own last write.
     writes_read_since_own_write: Vec<Vec<u32>>,
-    /// For each session, the constraints already derived from its last read of each key.
+    /// For each session, the ordering constraints between writes that have already been derived from its last read of each key,
+    /// so that they are not derived again.
     last_reads_by_session: Vec<LastReadByKey>,
 }
 
@@ -133,7 +134,7 @@ impl CausalChecker {
         self.write_order.insert_conditional_edge(from, to, 0, &mut u64::MAX.clone()).is_ok()
     }
 
-    /// Adds the causal edges of the writes that have become certain since the last call.
+    /// Adds to `write_order` the causal edges into each write that has been acknowledged or observed since the last call.
     fn add_causal_edges(&mut self, reads_from: &ReadsFromGraph) {
         self.write_order.grow_to(reads_from.writes.len() as u32);
         for number in &reads_from.acknowledged_or_observed_writes[self.causally_linked_write_count..] {

@@ -31,7 +31,7 @@ pub(super) enum ConvergentDataType {
 struct KeyConvergenceState {
     /// The number of pending writes.
     pending_write_count: u32,
-    /// The values of indeterminate writes that have not been observed yet.
+    /// For each value, the number of writes of it whose outcome is unknown and that no read has observed yet.
     unobserved_indeterminate_writes: BTreeMap<Value, u32>,
     /// The operations that wrote each value.
     writers_by_value: BTreeMap<Value, SmallVec<[u32; 1]>>,
@@ -51,11 +51,14 @@ pub(super) struct ConvergenceChecker {
     state_by_key: BTreeMap<Option<Arc<str>>, KeyConvergenceState>,
     /// The periods during which the last reads of some key disagreed.
     pub divergence_intervals: Vec<AnomalyInterval>,
-    /// The periods during which some key had last reads from at least two processes.
+    /// The periods during which some key had been read by at least two processes since its writes stopped. Outside these periods,
+    /// convergence is undecided.
     pub intervals_with_multiple_readers: Vec<AnomalyInterval>,
-    /// How many keys currently have last reads from at least two processes.
+    /// The number of keys that at least two processes have read since the writes to that key stopped. Only such keys can show
+    /// whether clients converged.
     keys_with_multiple_readers_count: u32,
-    /// The longest time after writes ceased at which reads still disagreed.
+    /// The longest time after the last write to a key at which reads of it still disagreed. It is in nanoseconds if the history
+    /// has timestamps, and otherwise in history positions.
     pub longest_divergence_after_writes: u64,
 }
 
@@ -238,8 +241,8 @@ impl ConvergenceChecker {
     }
 }
 
-/// Whether a read observes a so far unobserved indeterminate write. That write is then marked as observed, unless
-/// another write of the same value could explain the read.
+/// Returns true if `observed`, the value that a read returned, shows a write whose outcome is unknown and that is still marked as
+/// unobserved. That mark is then cleared, unless another write of the same value could explain the read.
 fn claim_unobserved_indeterminate_write(key: &mut KeyConvergenceState, observed: &Value) -> bool {
     let elements = match observed {
         Value::List(items) if !key.unobserved_indeterminate_writes.contains_key(observed) => items.to_vec(),

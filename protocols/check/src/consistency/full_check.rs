@@ -80,7 +80,7 @@ pub struct ConsistencyCheck {
     /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
     reordered_check: Option<(ReorderedHistory, EventByEventGuaranteeCheck)>,
     sequential_search: Option<Box<dyn Decider>>,
-    /// The checks for histories with appends or causal cycles.
+    /// The extra checks for what the incremental checkers cannot decide, such as a history with appends or a causal cycle.
     append_and_causal_cycle_checks: FallbackConsistencyChecks,
     /// Violated guarantees that do not have a counterexample yet.
     violations_awaiting_counterexample: VecDeque<Guarantee>,
@@ -89,17 +89,19 @@ pub struct ConsistencyCheck {
     results_by_guarantee: Vec<(Guarantee, Option<ConsistencyResult>)>,
 }
 
-/// The checks that neither the incremental checkers nor the search for a total order can do.
+/// The checks for PRAM and the session guarantees on histories that the incremental checkers cannot decide: those with appends,
+/// causal cycles or reads whose writer is ambiguous.
 #[derive(Default)]
 struct FallbackConsistencyChecks {
     /// The guarantees that cannot be checked incrementally because the history has appends.
     non_incremental_guarantees: Vec<Guarantee>,
-    /// The result of the visibility check once it has run. The inner `None` means that it was inconclusive.
+    /// The result of checking the session guarantees on a history with appends. It is `None` until that check has run, and
+    /// `Some(None)` if the check was inconclusive.
     append_visibility_check_result: Option<Option<AppendSessionViolations>>,
     pram_search: Option<PramOrderSearch>,
 }
 
-/// Guarantees that are checked by replaying the history event by event.
+/// A group of guarantees, and the replay that checks them by feeding the history to an incremental checker.
 struct EventByEventGuaranteeCheck {
     guarantees: Vec<Guarantee>,
     replayer: HistoryToCheckerReplay,
@@ -321,7 +323,9 @@ impl ConsistencyCheck {
         }
     }
 
-    /// Turns the results of the finished replay into findings.
+    /// After the history has been replayed, stores the result of each guarantee that is not waiting for a search, and queues the
+    /// violated ones for a counterexample. Starts a search for PRAM instead if the replay left it undecided and a search is
+    /// feasible.
     fn record_replay_results(&mut self, history: &History) {
         let mut found = Vec::new();
         let mut search = false;
@@ -365,7 +369,8 @@ impl ConsistencyCheck {
         }
     }
 
-    /// Whether PRAM can fall back to a search when reads are ambiguous.
+    /// Whether PRAM can be checked by a search after the incremental checker left it undecided. That requires a short enough
+    /// register history without appends, on which no such search has been started yet.
     fn can_pram_use_search_fallback(&self, history: &History) -> bool {
         let is_cell = self.model.is_register_like();
         let is_small = history.operations().len() <= MAX_PRAM_SEARCH_OPERATIONS;
@@ -375,7 +380,8 @@ impl ConsistencyCheck {
             && self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty()
     }
 
-    /// Whether a guarantee has no finding yet and is not waiting for a search.
+    /// Whether the result of `guarantee` can be recorded now: `result` is still `None`, and the guarantee is not waiting for the
+    /// sequential consistency or PRAM search.
     fn is_awaiting_final_result(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
         let searched = || {
             self.append_and_causal_cycle_checks
@@ -387,7 +393,8 @@ impl ConsistencyCheck {
         result.is_none() && !waits
     }
 
-    /// Whether a violation could be an artefact of how repeated pieces were matched to their appends.
+    /// Whether a violation of `guarantee` might be false, because the same value was appended more than once and normalising had
+    /// to guess which append each read saw.
     fn could_violation_be_spurious(&self, guarantee: Guarantee) -> bool {
         let counted = matches!(guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation);
         self.normalized_history.has_ambiguous_append_matching && !counted
@@ -401,7 +408,8 @@ impl ConsistencyCheck {
         }
     }
 
-    /// A sentence with the measurements for a guarantee that holds.
+    /// A sentence that reports what was measured while checking `guarantee`: how stale the reads were, or how long they took to
+    /// converge. Returns `None` if there is nothing to report.
     fn describe_witness_stats(&self, guarantee: Guarantee) -> Option<String> {
         let watch = &self.check_in_real_time_order.as_ref()?.replayer.checker;
         match guarantee {

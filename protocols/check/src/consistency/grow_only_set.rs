@@ -31,15 +31,15 @@ use crate::models::{SetCall, SetModel, model_call_ignoring_outcome, model_call_u
 use crate::names::Guarantee;
 use crate::value::Value;
 
-/// One addition of an element.
+/// One `add` operation on a set.
 #[derive(Clone, Debug)]
 struct ElementAddition {
     op_index: u32,
     session: u32,
-    /// Its sequence number among its session's additions, from 1.
+    /// The number of this addition among those of its session, counting from 1.
     sequence_number: u32,
     is_acknowledged: bool,
-    /// The vector clock of its causal past.
+    /// The additions that causally precede this one, as a vector clock indexed by session.
     causal_past: VectorClock,
 }
 
@@ -47,17 +47,19 @@ struct ElementAddition {
 struct SetElementState {
     additions: SmallVec<[ElementAddition; 1]>,
     failed_additions: SmallVec<[u32; 1]>,
-    /// When the element was first known to be in the set (position + 1), and the operation that showed this.
+    /// The history position, plus 1, at which the element was first known to be in the set, and the index of the read or
+    /// acknowledged addition that showed this.
     first_presence_time_and_op: Option<(u64, u32)>,
-    /// When the element's addition was first acknowledged (position + 1).
+    /// The history position, plus 1, at which an addition of the element was first acknowledged.
     acknowledged_at: Option<u64>,
-    /// When the latest read that contained the element was invoked (position + 1).
+    /// The invocation position, plus 1, of the latest read that returned the element. It is 0 if there is no such read.
     last_seen_present_at: u64,
-    /// When the latest read that missed the acknowledged element was invoked (position + 1).
+    /// The invocation position, plus 1, of the latest read that missed the element although it had been acknowledged. It is 0 if
+    /// there is no such read.
     last_seen_absent_at: u64,
     /// While the element counts as lost, the index of that period in the checker's list of losses.
     lost_interval_index: Option<usize>,
-    /// Whether it is known to be added more than once.
+    /// Whether the element is known in advance to be added more than once.
     is_added_repeatedly: bool,
 }
 
@@ -77,18 +79,20 @@ struct SetSessionState {
 #[derive(Clone, Debug, Default)]
 pub(super) struct GrowOnlySetChecker {
     elements: Vec<SetElementState>,
-    /// The elements of each key, by value.
+    /// For each key, maps the value of a set element to its index in `elements`.
     element_ids_by_key: BTreeMap<Option<Arc<str>>, BTreeMap<Value, u32>>,
     sessions: Vec<SetSessionState>,
     session_by_process: BTreeMap<u64, u32>,
-    /// The position from which session order cannot be checked, and the reason.
+    /// The history position from which the guarantees that depend on session order can no longer be checked, and a message that
+    /// says why.
     uncheckable_position_and_reason: Option<(u64, String)>,
     /// The total number of entries in all vector clocks.
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
-    /// Position of the first removal.
+    /// The history position at which an element was first removed. From there on the set is not grow-only, so checking stops.
     first_removal_position: Option<u64>,
-    /// Position of the first read whose writer is ambiguous.
+    /// The history position of the first read that returned an element that is added more than once, so that its writer is
+    /// ambiguous.
     first_ambiguous_read_position: Option<u64>,
     pub lost_element_intervals: Vec<AnomalyInterval>,
     /// Position of the first completed read.
@@ -249,7 +253,8 @@ impl GrowOnlySetChecker {
         }
     }
 
-    /// Handles a completed addition.
+    /// Updates the checker when an `add` completes at history position `position`. If it failed, its element has already been
+    /// read and no other `add` explains that, every guarantee is violated.
     fn on_element_addition_completed(
         &mut self,
         session: u32,
@@ -386,7 +391,8 @@ impl GrowOnlySetChecker {
         }
     }
 
-    /// Checks all guarantees for a read that lacked the element.
+    /// Records every violation that follows from the read at `op_index` not returning this element. `position` is the history
+    /// position at which the read completed, and `read_invoked_at` is the position of its invocation plus 1.
     fn check_absent_element(
         &mut self,
         session: u32,

@@ -57,7 +57,7 @@ enum CheckersByDataType {
     Registers(Box<RegisterCheckers>),
     Set(Box<GrowOnlySetChecker>),
     Counter(BTreeMap<Option<Arc<str>>, CounterBoundsChecker>),
-    /// The checker of each bank, and the template for a new one.
+    /// The balance checkers for a bank history: one for each key, and an unused one that is cloned for each new key.
     BankCheckersAndTemplate(
         BTreeMap<Option<Arc<str>>, BalanceConservationChecker>,
         BalanceConservationChecker,
@@ -65,7 +65,8 @@ enum CheckersByDataType {
     Unsupported,
 }
 
-/// An incremental checker for the weaker guarantees. The owner of the history reports each event to it, in order.
+/// Checks guarantees weaker than linearizability while a history grows. The caller must report every invocation and completion to
+/// it, in order.
 #[derive(Clone, Debug)]
 pub struct IncrementalConsistencyChecker {
     data_type_checkers: CheckersByDataType,
@@ -89,7 +90,7 @@ pub(super) const SESSION_ORDER_GUARANTEES: [Guarantee; 8] = [
 pub(super) const REAL_TIME_GUARANTEES: [Guarantee; 3] =
     [Guarantee::RegularRegister, Guarantee::BoundedStaleness, Guarantee::NoLostWrite];
 
-/// The guarantees that a [`IncrementalConsistencyChecker`] can check for `model`.
+/// The guarantees that an [`IncrementalConsistencyChecker`] can check for `model`.
 pub(super) fn incrementally_checkable_guarantees(model: DataModelName) -> Vec<Guarantee> {
     let (sessions, recency) = (SESSION_ORDER_GUARANTEES.iter(), REAL_TIME_GUARANTEES.iter());
     match model {
@@ -153,7 +154,8 @@ impl IncrementalConsistencyChecker {
         }
     }
 
-    /// Supplies facts that are known in advance because the history is complete.
+    /// Tells the checker in advance which values have more than one possible writer. Only a caller that has the complete history
+    /// can know this.
     pub(super) fn with_known_ambiguous_writers(mut self, ambiguities: &AmbiguousWriters) -> Self {
         match &mut self.data_type_checkers {
             CheckersByDataType::Registers(cells) => {
@@ -263,25 +265,27 @@ impl IncrementalConsistencyChecker {
         Some(CounterexampleSearch::new(guarantee, self.model, &self.options, history, at, suspects, figures))
     }
 
-    /// The stalest reads so far, by versions and by time.
+    /// Returns the two stalest reads so far: the one that missed the most versions, and the one that was out of date for the
+    /// longest time. Returns `None` if staleness is not being measured.
     pub fn stalest_by_versions_and_time(&self) -> Option<(Staleness, Staleness)> {
         let CheckersByDataType::Registers(cells) = &self.data_type_checkers else { return None };
         let recency = cells.stale_read_checker.as_ref()?;
         Some((recency.max_staleness_by_version_count, recency.stalest_read_by_time))
     }
 
-    /// The longest time after writes ceased at which reads still disagreed.
+    /// The longest time after the last write to a key at which reads of it still disagreed, in the units of
+    /// [`ConsistencyOptions::times`]. Returns `None` if convergence is not being checked.
     pub(super) fn longest_divergence_time(&self) -> Option<u64> {
         self.convergence_checker.as_ref().map(|convergence| convergence.longest_divergence_after_writes)
     }
 
-    /// The bounds on the counter read at this index of the history.
+    /// The lowest and highest values that the counter read at `op_index` was allowed to return, if the checker recorded them.
     fn counter_read_bounds(&self, op_index: u32) -> Option<(i128, i128)> {
         let CheckersByDataType::Counter(counters) = &self.data_type_checkers else { return None };
         counters.values().find_map(|intervals| intervals.bounds_for_read(op_index))
     }
 
-    /// A bank's expected total, if known.
+    /// The sum that the balances of the bank stored under `key` must add up to, if it is known.
     fn expected_bank_total(&self, key: &Option<Arc<str>>) -> Option<i128> {
         let CheckersByDataType::BankCheckersAndTemplate(banks, _) = &self.data_type_checkers else {
             return None;
@@ -303,7 +307,8 @@ impl IncrementalConsistencyChecker {
         }
     }
 
-    /// The start and suspects of the violation in force at `position`, if any.
+    /// If `guarantee` is violated as of history position `position`, returns the position at which that violation began and the
+    /// operations from which to search for a counterexample.
     fn violation_at(&self, guarantee: Guarantee, position: u64) -> Option<(u64, &CounterexampleShrinkStart)> {
         let in_spans = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         if in_spans && self.violations.requested_guarantees.contains(&guarantee) {
@@ -441,7 +446,8 @@ impl RegisterCheckers {
     }
 }
 
-/// Records a violation of all session-order guarantees, for a read of a value that was never written.
+/// Records a violation of every guarantee that depends on session order. This is the result of reading a value that was never
+/// written, or whose write failed.
 fn violate_all_session_guarantees(
     violations: &mut FirstViolationByGuarantee,
     position: u64,
@@ -452,7 +458,7 @@ fn violate_all_session_guarantees(
     }
 }
 
-/// Replays a complete history into a [`IncrementalConsistencyChecker`] in bounded steps.
+/// Feeds the events of a complete history to an [`IncrementalConsistencyChecker`], a limited number at a time.
 pub(super) struct HistoryToCheckerReplay {
     pub checker: IncrementalConsistencyChecker,
     events_to_replay: Vec<(u64, u32, bool)>,

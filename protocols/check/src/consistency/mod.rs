@@ -1,9 +1,9 @@
 //! Single-object guarantees weaker than linearizability: sequential and causal consistency, PRAM, session guarantees,
 //! regularity, bounded staleness, convergence, and the invariants of sets, counters and banks.
 //!
-//! An [`ConsistencyCheck`] checks a complete history in bounded steps and gives a [`ConsistencyResult`] for each requested
+//! A [`ConsistencyCheck`] checks a complete history in bounded steps and gives a [`ConsistencyResult`] for each requested
 //! guarantee. The guarantee either holds (with the order, for sequential consistency), is violated (with a minimal
-//! [`ViolationProof`]), or is undecided (with the reason). A [`IncrementalConsistencyChecker`] checks incrementally, event by event.
+//! [`ViolationProof`]), or is undecided (with the reason). An [`IncrementalConsistencyChecker`] checks incrementally, event by event.
 //!
 //! | guarantee | module | cost | source |
 //! |-|-|-|-|
@@ -15,7 +15,7 @@
 //! | regular, bounded-staleness, no-lost-write | `recency` | nearly linear | Lamport 1986; Shao et al. 2011; Bailis et al. 2012 |
 //! | convergent | `convergence` | nearly linear | Vogels 2009 |
 //! | these on sets, and no-lost-or-stale | `grow_only_set` | elements × reads | as above; Jepsen's `set-full` |
-//! | pram and session guarantees with appends | `appends` | a search per session; pieces × reads | as above |
+//! | pram and session guarantees with appends | `appends` | a search per session; fragments × reads | as above |
 //! | interval-counter, conservation | `sums` | nearly linear | Jepsen's `counter` and `bank` |
 //!
 //! # Variants of causal consistency
@@ -31,7 +31,7 @@
 //!
 //! Reading a value that was never written, or whose write failed, violates every guarantee in the table. Reading a
 //! value whose write is invoked only later violates the real-time guarantees (regular, bounded staleness, no lost
-//! write). The others ignore real time, so [`reorder`] reorders such a history for them. A [`IncrementalConsistencyChecker`] cannot see the
+//! write). The others ignore real time, so [`reorder`] reorders such a history for them. An [`IncrementalConsistencyChecker`] cannot see the
 //! future and treats the value as never written.
 
 mod appends;
@@ -85,9 +85,11 @@ pub struct ConsistencyOptions {
 /// The limit on a read's staleness. If both fields are set, both must be satisfied.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StalenessBound {
-    /// The most newer writes that may have been acknowledged before the read began.
+    /// The maximum number of versions by which a read may lag, counted as the newer writes that were acknowledged before it
+    /// began.
     pub versions: Option<u64>,
-    /// The longest time since the first of those acknowledgements, in the units of [`ConsistencyOptions::times`].
+    /// The maximum time between the acknowledgement of the first newer write that a read missed and the start of that read, in
+    /// the units of [`ConsistencyOptions::times`].
     pub time: Option<u64>,
 }
 
@@ -102,7 +104,8 @@ impl StalenessBound {
 pub struct EventTimestampsByPosition {
     /// Pairs of position and timestamp, sorted by position.
     timestamps_by_position: Option<Arc<Vec<(u64, u64)>>>,
-    /// The offset to subtract from a position before looking it up.
+    /// How far the history's positions have been shifted since the timestamps were recorded. It is subtracted from a position
+    /// before the lookup.
     position_offset: u64,
 }
 
@@ -139,7 +142,7 @@ impl EventTimestampsByPosition {
         upto.checked_sub(1).map_or(0, |last| clock[last].1)
     }
 
-    /// The time elapsed between two positions.
+    /// The time elapsed between two history positions: in nanoseconds if there are timestamps, and otherwise in positions.
     fn elapsed_between(&self, from_position: u64, to_position: u64) -> u64 {
         self.time_at_history_position(to_position)
             .saturating_sub(self.time_at_history_position(from_position))
@@ -149,18 +152,21 @@ impl EventTimestampsByPosition {
 /// Indexes of operations in the history.
 type OpIndexes = SmallVec<[u32; 6]>;
 
-/// The operations from which a counterexample is shrunk.
+/// The operations from which the search for a minimal counterexample starts. The search then removes those that the violation
+/// does not need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum CounterexampleShrinkStart {
-    /// Shrinking starts from these operations.
+    /// The search for a minimal counterexample starts from the operations with these indexes.
     ShrinkFromOperations(OpIndexes),
     /// Shrinking starts from all operations up to the violation.
     ShrinkFromAllOperations,
-    /// Exactly these operations are the counterexample. The explanation summarises the others.
+    /// The operations with these indexes are already the counterexample, so no search is needed. The explanation summarises the
+    /// rest of the history.
     ExactCounterexample(OpIndexes),
 }
 
-/// A period between two positions during which some condition held, such as a write being missing.
+/// A range of history positions during which some condition held, such as a write being missing. The end is exclusive, and is
+/// `None` while the condition still holds.
 #[derive(Clone, Debug)]
 struct AnomalyInterval {
     start_position: u64,
@@ -196,7 +202,8 @@ impl FirstViolationByGuarantee {
         Some((found.1, &found.2))
     }
 
-    /// Records a violation at position `position`, unless an earlier one is known.
+    /// Records that `guarantee` was violated at this history position, unless it was not requested or already has a violation.
+    /// `suspects` are the operations from which to search for a counterexample.
     fn record(&mut self, guarantee: Guarantee, position: u64, suspects: CounterexampleShrinkStart) {
         if self.is_requested_and_unviolated(guarantee) {
             self.recorded_violations.push((guarantee, position, suspects));

@@ -9,17 +9,18 @@ use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome}
 use crate::names::DataModelName;
 use crate::value::Value;
 
-/// The result of normalising a history.
+/// A history as prepared for the checkers, with appends rewritten as compare-and-sets and initial values replaced by nil.
 #[derive(Debug)]
 pub(super) struct NormalizedHistory {
     /// The normalised history, or `None` if nothing changed. Operations keep their IDs.
     pub history_if_changed: Option<History>,
-    /// Whether repeated pieces were matched to their appends in one of several possible ways. A guarantee that holds
-    /// then really holds, but a violation may be spurious.
+    /// Whether the same value was appended to a key more than once, so that normalising had to guess which append each read saw.
+    /// A guarantee that holds on the result really holds, but a violation may be due to a wrong guess.
     pub has_ambiguous_append_matching: bool,
 }
 
-/// Normalises a register or key-value history. Other histories are left unchanged.
+/// Prepares a register or key-value history for the checkers: appends become compare-and-sets where possible, and initial values
+/// become nil. Histories of other data models are left unchanged.
 pub(super) fn normalize_history(
     history: &History,
     model: DataModelName,
@@ -49,7 +50,9 @@ fn has_duplicate_appends(history: &History) -> bool {
     })
 }
 
-/// Removes the synthetic initial writes, and swaps each key's initial value with nil throughout the history.
+/// Removes the first `synthetic_count` operations, which only write initial values, and swaps each key's initial value with nil
+/// in the rest, so that every key starts as nil. Returns `None` if those operations are not all writes or the result is not well
+/// formed.
 fn without_synthetic_initial_writes(history: &History, synthetic_count: u32) -> Option<History> {
     let (first, rest) = history.operations().split_at_checked(synthetic_count as usize)?;
     let mut initial = BTreeMap::new();

@@ -18,10 +18,11 @@ use crate::names::{DataModelName, Guarantee};
 use crate::proof::{CounterBoundsAndBankTotal, ProofCandidateOperations, ProofShrinker, ViolationProof};
 use crate::value::Values;
 
-/// The steps after which a trial's search is abandoned as inconclusive.
+/// The maximum number of steps to spend searching for a legal order of one candidate counterexample. After that, the candidate
+/// counts as inconclusive.
 const MAX_STEPS_PER_SHRINK_TRIAL: u64 = 100_000;
 
-/// A running check of a reduced history.
+/// A running check of whether a subset of the operations still violates the guarantee.
 enum ShrinkTrial {
     Replay(Box<(HistoryToCheckerReplay, History)>),
     OrderSearch(Box<dyn Decider>, u64),
@@ -40,16 +41,17 @@ pub struct CounterexampleSearch {
     running_shrink_trial: Option<ShrinkTrial>,
     /// Whether each trial must first reorder its history: see [`super::reorder`].
     reorders_history_before_each_trial: bool,
-    /// Whether PRAM is checked by a search for each session.
+    /// Whether candidate counterexamples are checked with [`PramOrderSearch`] instead of the incremental checker.
     uses_pram_search: bool,
-    /// Whether it remains to be confirmed that the initial suspects violate the guarantee on their own.
+    /// Whether the search has yet to confirm that the operations it started from violate the guarantee on their own. If they do
+    /// not, it starts again from all operations.
     needs_initial_suspects_check: bool,
     is_finished: bool,
 }
 
 impl CounterexampleSearch {
-    /// Starts from the `suspects` of a violation at position `position`, which is `u64::MAX` if only the whole history
-    /// shows it.
+    /// Creates a search for a minimal counterexample to `guarantee`, starting from the operations in `suspects`. `position` is
+    /// the history position of the violation, or `u64::MAX` if only the whole history shows it.
     pub(super) fn new(
         guarantee: Guarantee,
         model: DataModelName,
@@ -97,12 +99,13 @@ impl CounterexampleSearch {
         }
     }
 
-    /// Makes the trials ignore real-time order.
+    /// Makes the search ignore real-time order: each candidate subset of the operations is reordered by reads-from before it is
+    /// checked.
     pub(super) fn ignoring_real_time(self) -> Self {
         Self { reorders_history_before_each_trial: true, ..self }
     }
 
-    /// Makes the trials check PRAM by search.
+    /// Makes the search check candidate counterexamples with [`PramOrderSearch`] instead of the incremental checker.
     pub(super) fn with_pram_checked_by_search(self) -> Self {
         Self { uses_pram_search: true, ..self }
     }
@@ -146,7 +149,7 @@ impl CounterexampleSearch {
         }
     }
 
-    /// Starts a trial in which all operations outside `is_operation_kept` are forgotten.
+    /// Starts checking whether the operations marked in `is_operation_kept` still violate the guarantee on their own.
     fn start_trial(&mut self, is_operation_kept: &[bool], steps_left: &mut u64) {
         *steps_left = steps_left.saturating_sub(self.candidate_operations.operations.len() as u64 / 4);
         let Some((history, shift)) = self.history_of_kept_operations(is_operation_kept) else {
@@ -178,8 +181,9 @@ impl CounterexampleSearch {
         });
     }
 
-    /// Builds the history in which all operations outside `is_operation_kept` are forgotten. Also returns the offset added to its
-    /// positions.
+    /// Builds a history of the operations marked in `is_operation_kept`. Other operations that they may depend on, such as the
+    /// writes that they read, are placed at the start with an unknown outcome. Also returns the offset that this adds to the kept
+    /// operations' positions. Returns `None` if the result is not well formed.
     fn history_of_kept_operations(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
         let helps = self.candidate_operations.mark_ops_enabling_kept_ops(is_operation_kept, false);
@@ -239,8 +243,8 @@ impl CounterexampleSearch {
     }
 }
 
-/// Advances a trial. Returns `None` while it runs, and then whether it found a violation, or `Some(None)` if it gave
-/// up.
+/// Continues checking whether a subset of the operations still violates `guarantee`. Returns `None` if the check has not
+/// finished, `Some(Some(is_violated))` if it has a verdict, and `Some(None)` if it gave up.
 fn advance_shrink_trial(
     trial: &mut ShrinkTrial,
     guarantee: Guarantee,
