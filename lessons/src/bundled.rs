@@ -10,7 +10,7 @@ static BUNDLED_LESSONS: OnceLock<Vec<Lesson>> = OnceLock::new();
 /// Adds lessons for the rest of the process, each given as its ID and its text. They then behave like built-in lessons. One
 /// without a `path:` line goes on a path that is named after its lab.
 ///
-/// Call this once at startup, after `catalog::register_labs` and before the first call to [`bundled_lessons`](crate::bundled_lessons).
+/// Call this once at startup, after `catalog::register_labs` and before the first call to [`all`](crate::all).
 ///
 /// # Errors
 /// Fails if a lesson cannot be parsed, if its ID is invalid or already in use, or if lessons have been bundled before. No
@@ -22,12 +22,12 @@ pub fn register_lessons(texts: &[(&str, &str)]) -> Result<(), LessonFileError> {
         .map_err(|_| lesson_file_error(first, "lessons can be bundled only once"))
 }
 
-/// The lessons that have been bundled.
+/// The lessons that were added with [`register_lessons`].
 pub(crate) fn bundled_lessons() -> &'static [Lesson] {
     BUNDLED_LESSONS.get().map_or(&[], Vec::as_slice)
 }
 
-/// The bundled lesson with this ID.
+/// Looks up a lesson that was added with [`register_lessons`] by its ID.
 pub(crate) fn find_bundled_lesson(id: &str) -> Option<&'static Lesson> {
     bundled_lessons().iter().find(|lesson| lesson.id == id)
 }

@@ -48,12 +48,14 @@ impl LessonCheckReport {
     }
 }
 
-/// Replays a lesson and makes every check.
+/// Replays a lesson's recorded solution and reports every problem found, such as an unknown name, a step that cannot be
+/// completed, an unnecessary action or a wrong value in the text.
 pub fn check_lesson(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
     check_steps(lesson.into(), RedundantActionCheck::Enabled)
 }
 
-/// Replays a lesson once. This makes every check except the slow one, which repeats each step without each of its actions.
+/// Like [`check_lesson`], but skips the slow check that every action of a step's solution is necessary, so the lesson is replayed
+/// only once.
 pub fn check_lesson_without_redundancy_check(lesson: impl Into<LessonHandle>) -> LessonCheckReport {
     check_steps(lesson.into(), RedundantActionCheck::Disabled)
 }
@@ -110,10 +112,10 @@ fn check_steps(lesson: LessonHandle, leave_one_out: RedundantActionCheck) -> Les
     checked
 }
 
-/// The views that every lab has besides its own strips.
+/// The views that `show: strip=NAME` can select in any lab, in addition to the lab's own state panels.
 const VIEW_NAMES_IN_EVERY_LAB: [&str; 2] = ["overview", "rules"];
 
-/// Reports a step that shows a view that the lab does not have.
+/// Returns a problem if the step's `show: strip=NAME` selects a view that the lab does not have.
 fn missing_view_problem(step: &LessonStep, playback: &Playback) -> Option<LessonProblem> {
     let wanted = step.strip.as_ref()?;
     let strips = &playback.view().strips;
@@ -195,16 +197,16 @@ fn unknown_name_problems(lesson: &Lesson) -> Vec<LessonProblem> {
     wrong
 }
 
-/// What a step needs from an expression.
+/// The type that an expression in a lesson step must have.
 #[derive(Clone, Copy)]
 pub(crate) enum RequiredExpressionType {
-    /// It must be true or false.
+    /// The expression must be a true-or-false condition.
     Boolean,
-    /// It may have any value.
+    /// The expression may have a value of any type.
     AnyValue,
 }
 
-/// Every condition and expression in a step, with its line.
+/// Every expression in a step, each with its line number in the file and the type that it must have.
 pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, RequiredExpressionType)> {
     let mut found = Vec::new();
     found.extend(step.play.iter().map(|play| (step.lines.play, play, RequiredExpressionType::Boolean)));
@@ -306,7 +308,8 @@ fn check_step(
     Ok(())
 }
 
-/// Checks that the solution fails without any one of its actions.
+/// Replays a step's solution once for each of its actions, leaving that action out, and adds a problem if the step can still be
+/// completed.
 fn check_no_redundant_solution_action(
     session: &LessonSession,
     playback: &Playback,
@@ -332,7 +335,8 @@ fn check_no_redundant_solution_action(
     }
 }
 
-/// Checks that each value stated in the prose matches the run.
+/// Adds a problem for each computed value in `paragraphs`, such as `[1.4 s](= …)`, whose written text differs from what its
+/// expression evaluates to in the run.
 fn check_prose_values_match_run(
     paragraphs: &[Paragraph],
     playback: &Playback,

@@ -6,12 +6,16 @@ use sim::chaos::ChaosLevel;
 use sim::{Command, RunPosition, Span, Time, TimedCommand};
 use std::fmt::Write as _;
 
-/// The maximum number of command steps in a generated lesson.
+/// The maximum number of steps in a generated lesson, not counting the final question. Each time at which commands were issued
+/// becomes one step.
 const MAX_DRAFTED_STEPS: usize = 20;
-/// How long the run continues after the last command before its outcome is checked, unless it ends earlier.
+/// The simulated time between the run's last command and the draft's final question, which asks whether a guarantee held. The
+/// wait is shorter if the run ends first.
 const WAIT_AFTER_LAST_COMMAND: Span = Span::secs(5);
-/// The checkers' budget for deciding the outcome: rounds, and events per round.
+/// The maximum number of calls to `Playback::advance_pending_work` while waiting for the consistency checkers to decide whether
+/// the run violated a guarantee.
 const MAX_CHECKER_ROUNDS_FOR_VERDICT: u32 = 200;
+/// The event budget for each call to `Playback::advance_pending_work` while waiting for the consistency checkers.
 const EVENTS_PER_CHECKER_ROUND: u64 = 100_000;
 
 /// The placeholder sentences that the teacher should replace.
@@ -28,7 +32,8 @@ pub fn remaining_placeholders(text: &str) -> Vec<(usize, &'static str)> {
     (1..).zip(text.lines()).filter_map(|(at, line)| Some((at, found(line)?))).collect()
 }
 
-/// Generates the lesson's text. The title is derived from the file name `file_name`.
+/// Generates the text of a draft lesson in which the learner repeats the commands of `run`. The title is derived from
+/// `file_name`.
 ///
 /// # Errors
 /// Fails if the run uses chaos, has no effective commands or needs too many steps.

@@ -54,13 +54,13 @@ pub const MAX_PROSE_WORDS_PER_STEP: usize = 60;
 pub const MAX_FILE_BYTES: usize = 200_000;
 /// The maximum number of steps. Opening a link to the last step has to replay all the earlier ones.
 const MAX_STEPS_PER_LESSON: usize = 60;
-/// The maximum number of runs in a `search` action.
+/// The largest `N` allowed in a step's `search N` action, which tests a program in `N` generated runs.
 const MAX_RUNS_PER_SEARCH: u64 = 1_000;
 
 /// The UI elements that a step can reveal with `show:`. An element is hidden until the step that reveals it.
 ///
-/// `plain` marks a lesson for complete beginners: from that step on, only revealed elements appear, and nothing that uses
-/// technical terms. `lists` shows the items that each node has stored next to that node.
+/// Two entries are modes. `plain` is for complete beginners: from that step on, the UI shows only the elements that have been
+/// revealed, and nothing that uses technical terms. `lists` displays each node's stored items beside the node.
 pub const REVEALABLE_UI_ELEMENTS: &[&str] = &[
     "plain",
     "lists",
@@ -96,13 +96,14 @@ pub struct Lesson {
     pub set: Vec<String>,
     /// The IDs of the prerequisite lessons.
     pub needs: Vec<String>,
-    /// The misconception that it addresses.
+    /// The misconception that the lesson is meant to correct.
     pub mistake: String,
     /// The paper and section that it is based on.
     pub source: String,
     /// The one-sentence takeaway.
     pub say: String,
-    /// Related material to link to at the end: lessons, gallery failures, or labs with settings.
+    /// The links to offer when the lesson ends. Each is a lesson ID, a failure from the gallery (`failure redis`), or a lab with
+    /// settings (`raft reads=lease`).
     pub next: Vec<String>,
     /// The programs that its steps can load, as name and source code.
     pub programs: Vec<(String, String)>,
@@ -125,23 +126,24 @@ pub struct LessonStep {
     pub prose: Vec<Paragraph>,
     /// The UI elements that this step reveals. See [`REVEALABLE_UI_ELEMENTS`].
     pub show: Vec<String>,
-    /// The lab view to bring to the front, by its title in lower case: `open rows`.
+    /// The title of the lab's state panel to bring to the front, in lower case, such as `open rows`. Set by `show:
+    /// strip=open-rows`.
     pub strip: Option<String>,
     /// The setup actions that run immediately when the step is entered.
     pub first: Vec<StepAction>,
-    /// The run plays automatically until this condition holds.
+    /// The `play:` condition. The step begins by playing the run automatically until this holds, and then pauses for the learner.
     pub play: Option<Condition>,
     /// The text shown while the run plays.
     pub meanwhile: String,
     /// The prediction question, if any.
     pub predict: Option<PredictionQuestion>,
-    /// The recorded solution.
+    /// The actions that complete the step, from its `do:` line.
     pub solution: Vec<StepAction>,
     /// The label of a button that performs the solution. Empty if there is no button.
     pub button: String,
     /// The condition that completes the step.
     pub until: Option<Condition>,
-    /// That condition in plain words.
+    /// The `until:` condition in plain words, shown while the step waits for the learner to act. Empty if the lesson gives none.
     pub waiting: String,
     /// The hints, earliest first.
     pub hints: Vec<Hint>,
@@ -180,7 +182,8 @@ pub struct AnswerChoice {
     pub text: String,
     /// The choice is correct if this condition holds in the learner's run.
     pub when: Option<Condition>,
-    /// Whether this is the correct choice of a transfer question, whose answer does not depend on the run.
+    /// Whether this choice is marked as correct with `*`. That is used instead of `when` in a question whose answer does not
+    /// depend on the run.
     pub right: bool,
     /// The feedback for a learner who picks this choice.
     pub reply: Paragraph,
@@ -197,13 +200,14 @@ pub enum StepAction {
     Wait(Span),
     /// Let time pass until this holds.
     Until(Condition),
-    /// Return to the start of a step.
+    /// Rewind the run to the start of the step with this ID.
     Back(String),
     /// Jump to the time that this expression evaluates to.
     Look(Condition),
     /// Load the lesson's program with this name, and replay the run from the start.
     Program(String),
-    /// Test the current program in this many runs. See [`run::Playback::survived`].
+    /// Search this many generated runs of the current program for a guarantee violation. The action succeeds if none has one. See
+    /// [`run::Playback::other_runs_without_violation_count`].
     Search(u64),
 }
 
@@ -236,9 +240,9 @@ pub struct Hint {
 pub enum HintKind {
     /// Shows text. Any lines after the first are the items of a list.
     Words(String),
-    /// Points to the control with this name.
+    /// Tells the learner to look for the UI control with this name.
     Point(String),
-    /// Offers to perform the step.
+    /// Shows a "Do it for me" button that performs the step's solution, unless the step already has a button for that.
     OfferSolution,
 }
 
@@ -300,7 +304,8 @@ impl Lesson {
     }
 }
 
-/// The rest of a text that starts with `word` and any kind of space.
+/// Removes `word` and the whitespace after it from the start of `text`. Returns `None` if `text` does not start with `word`
+/// followed by whitespace.
 fn strip_leading_word<'t>(text: &'t str, word: &str) -> Option<&'t str> {
     text.strip_prefix(word).filter(|rest| rest.starts_with(char::is_whitespace)).map(str::trim_start)
 }
@@ -316,7 +321,8 @@ fn strip_bullet(line: &str) -> Option<&str> {
     rest.starts_with(char::is_whitespace).then(|| rest.trim_start())
 }
 
-/// Splits `text | if condition`.
+/// Splits an answer choice written as `TEXT | if CONDITION` into its text and its condition. Returns `None` if it has no
+/// condition.
 fn split_choice_and_condition(choice: &str) -> Option<(&str, &str)> {
     choice
         .match_indices('|')
@@ -673,7 +679,8 @@ impl LessonParser<'_> {
         Ok(())
     }
 
-    /// A hint's text, followed by the items of the list below it, one per line.
+    /// Consumes the bulleted list that follows a hint, if there is one. Returns `text` followed by the list's items, one per
+    /// line.
     fn read_hint_with_bullets(&mut self, text: &str) -> String {
         let mut lines = vec![text.to_owned()];
         while let Some(item) = self.lines.get(self.line_index + 1).and_then(|line| strip_bullet(line)) {
@@ -792,8 +799,8 @@ impl LessonParser<'_> {
         }
     }
 
-    /// Parses a reply's `see:` target. `see: lab raft` names further material rather than a time, like the header's `next`, and
-    /// gives `None`.
+    /// Parses the text after `see:` in an answer's feedback, as an expression for the time that "Show me" jumps to. Returns
+    /// `None` for a target such as `lab raft`, which refers to further material instead of a time.
     fn parse_time_of_see_directive(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }
     }

@@ -254,7 +254,8 @@ fn list_item_text(line: &str) -> Option<&str> {
     ((is_link || !item.contains(char::is_whitespace)) && is_file(item)).then_some(item)
 }
 
-/// The file that an item names: `[The quorum](quorum.md)`, or the name alone.
+/// Extracts the file name from an item in a course's list of lessons, which is either a Markdown link such as `[The
+/// quorum](quorum.md)` or a bare file name.
 fn linked_file_name(item: &str) -> String {
     let linked = item.rsplit_once("](").and_then(|(_, rest)| rest.split_once(')')).map(|(name, _)| name);
     linked.unwrap_or(item).trim().trim_matches('`').trim_start_matches("./").replace("%20", " ")

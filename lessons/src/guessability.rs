@@ -6,11 +6,12 @@ use crate::file::{Lesson, LessonStep};
 use crate::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession};
 
-/// The correct choice stands out if it is this much longer than all the others, as a percentage and in characters.
+/// When a correct choice is long enough to give itself away, as `(percent, characters)`. Its length must exceed this percentage
+/// of the longest other choice's, and also exceed that length by more than this many characters.
 const GIVEAWAY_LENGTH_PERCENT_AND_CHARS: (usize, usize) = (150, 15);
 
-/// The order in which a step's choices are shown, as indices into the file's order. It is the same for every learner, so that a
-/// class can talk about "the second one". A last choice such as "Both" or "None of these" stays last.
+/// The order in which to show a step's answer choices, as indices into its list of choices. The shuffle is the same for every
+/// learner, so that a class can talk about "the second one". A last choice such as "Both" or "None of these" stays last.
 pub fn choice_display_order(lesson: &Lesson, step: &LessonStep) -> Vec<usize> {
     let choices = step.predict.as_ref().map_or(&[][..], |prediction| &prediction.choices);
     let refers_back =
@@ -26,7 +27,8 @@ pub fn choice_display_order(lesson: &Lesson, step: &LessonStep) -> Vec<usize> {
     order
 }
 
-/// The index of each step's correct choice, as far as the lesson's solution can be replayed. A step without a question has none.
+/// Replays a lesson's solution and returns, for each step, the index of the correct choice, or `None` if the step has no
+/// question. If the replay fails, the list ends before the step that failed.
 pub fn correct_choices(lesson: impl Into<LessonHandle>) -> Vec<Option<usize>> {
     let mut answers = Vec::new();
     let Ok((mut session, mut playback)) = LessonSession::begin(lesson) else { return answers };
@@ -44,12 +46,13 @@ pub fn correct_choices(lesson: impl Into<LessonHandle>) -> Vec<Option<usize>> {
     answers
 }
 
-/// Whether a choice gives a reason for itself.
+/// Whether an answer choice appears to include an explanation, judging by markers such as "because" or a colon.
 pub fn choice_contains_justification(choice: &str) -> bool {
     [": ", "because", ", for ", ", since ", ", so "].iter().any(|mark| choice.contains(mark))
 }
 
-/// Warnings about questions that can be answered without understanding them, given the lesson's [`correct_choices`].
+/// Returns a warning for each clue that gives a question's answer away, such as a correct choice that is much longer than the
+/// others. `answers` is the result of [`correct_choices`] for this lesson.
 pub fn guessability_warnings(lesson: &Lesson, answers: &[Option<usize>]) -> Vec<LessonProblem> {
     let mut warnings = Vec::new();
     for (step, correct) in lesson.steps.iter().zip(answers) {

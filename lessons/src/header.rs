@@ -78,7 +78,8 @@ impl LabHeaderLine {
     }
 }
 
-/// The file name to show in messages. Adds `.md` to the ID of a built-in lesson.
+/// The file name to show in error messages for the lesson `id`. An ID without an extension, like that of a built-in lesson, gets
+/// `.md` appended.
 pub(crate) fn display_file_name(id: &str) -> String {
     if id.contains('.') { id.to_owned() } else { format!("{id}.md") }
 }

@@ -49,7 +49,8 @@ macro_rules! lesson {
     };
 }
 
-/// The ID and text of each built-in lesson. The first screen shows the first one, so its text is always included.
+/// The ID and text of each built-in lesson. In a WebAssembly build the texts are empty and are downloaded later, except for the
+/// first lesson's, which the opening screen needs.
 const BUILT_IN_LESSON_TEXTS: &[(&str, &str)] = &[
     ("lost-write", include_str!("../text/lost-write.md")),
     lesson!("one-then-two"),
@@ -185,7 +186,8 @@ static ALL_LESSONS: LazyLock<Vec<Lesson>> = LazyLock::new(|| {
         .collect()
 });
 
-/// Each lesson is parsed on first use, so that the welcome screen does not wait for all of them.
+/// The parsed form of each built-in lesson, or `None` if it does not parse. Each entry is filled on first use, so that the
+/// welcome screen does not have to wait for all lessons to be parsed.
 static PARSED_LESSON_CACHE: [OnceLock<Option<Lesson>>; BUILT_IN_LESSON_TEXTS.len()] =
     [const { OnceLock::new() }; BUILT_IN_LESSON_TEXTS.len()];
 
@@ -194,8 +196,9 @@ pub type LessonTextLookup = fn(&str) -> Option<&'static str>;
 
 static LESSON_TEXT_LOOKUP: OnceLock<LessonTextLookup> = OnceLock::new();
 
-/// Supplies the texts that a WebAssembly build leaves out. Until then, [`all`] is empty in such a build, and [`find`] finds
-/// only the first lesson. Other builds include every text and do not need this.
+/// Registers the function that supplies the built-in lessons' texts, which a WebAssembly build leaves out. Until this is called,
+/// [`all`] is empty in such a build, and the only built-in lesson that [`find`] finds is the first. Other builds include every
+/// text and do not need this.
 pub fn set_lesson_text_lookup(source: LessonTextLookup) {
     LESSON_TEXT_LOOKUP.get_or_init(|| source);
 }
@@ -205,7 +208,7 @@ pub fn lesson_exists(id: &str) -> bool {
     BUILT_IN_LESSON_TEXTS.iter().any(|(name, _)| *name == id) || bundled::find_bundled_lesson(id).is_some()
 }
 
-/// All lessons, in the order of their paths.
+/// All built-in lessons, ordered by learning path, followed by those added with [`register_lessons`].
 pub fn all() -> &'static [Lesson] {
     if cfg!(target_arch = "wasm32") && LESSON_TEXT_LOOKUP.get().is_none() { &[] } else { &ALL_LESSONS }
 }

@@ -4,13 +4,14 @@
 use crate::file::{Lesson, StepAction};
 use crate::header::LabHeaderLine;
 
-/// The new run that an action starts, if it is a `lab` action.
+/// Parses an action such as `lab paxos 1 seed=3`, which switches the lesson to a new run. Returns `None` for any other action.
 pub(crate) fn parse_lab_switch_action(action: &StepAction) -> Option<Result<LabHeaderLine, String>> {
     let StepAction::Command(text) = action else { return None };
     Some(LabHeaderLine::parse(text.strip_prefix("lab ")?))
 }
 
-/// Splits a lesson wherever a step starts a new run, so that each part has a single lab.
+/// Splits a lesson before each step that starts a new run with a `lab` action. Returns one lesson per run, with that run's lab,
+/// seed and settings.
 pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     let empty = Lesson { steps: Vec::new(), ..lesson.clone() };
     let mut scenes = vec![empty.clone()];

@@ -6,7 +6,7 @@
 use crate::condition::{Condition, EventsVisibleToCondition};
 use run::Playback;
 
-/// A span of a paragraph.
+/// A stretch of a paragraph with one kind of markup: plain text, bold text, inline code or a value computed from the run.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ProseSpan {
     /// Plain text.
@@ -15,11 +15,11 @@ pub enum ProseSpan {
     Strong(String),
     /// Inline code, written in backticks.
     Code(String),
-    /// A live value from the run.
+    /// A value computed from the learner's run, written as `[1.4 s](= EXPRESSION)`.
     Value {
-        /// The value as written in the lesson.
+        /// The text that the author wrote for the value: `1.4 s` in `[1.4 s](= …)`.
         written: String,
-        /// The expression that computes it.
+        /// The expression that computes the value from the run.
         is: Condition,
     },
 }
@@ -33,7 +33,7 @@ pub struct Paragraph {
     pub pieces: Vec<ProseSpan>,
 }
 
-/// A span that is ready to display, with any live value evaluated.
+/// A stretch of a paragraph that is ready to display, with any embedded expression replaced by its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RenderedProseSpan {
     /// Plain text.
@@ -42,7 +42,7 @@ pub enum RenderedProseSpan {
     Strong(String),
     /// Inline code.
     Code(String),
-    /// A live value, formatted.
+    /// The current value of an expression embedded in the text, formatted for display.
     Value(String),
 }
 
@@ -78,12 +78,14 @@ impl Paragraph {
         self.plain_text().split_whitespace().count()
     }
 
-    /// The paragraph as plain text, with live values as written.
+    /// The paragraph's text without markup. A computed value such as `[1.4 s](= …)` appears as the text that the author wrote,
+    /// here `1.4 s`.
     pub fn plain_text(&self) -> String {
         self.pieces.iter().map(ProseSpan::source_text).collect()
     }
 
-    /// The spans to display, with live values evaluated at the playback's current position.
+    /// Converts the paragraph to spans for display. Embedded expressions are evaluated at the playback's current position,
+    /// considering only the events in `scope`.
     pub fn render(&self, playback: &Playback, scope: EventsVisibleToCondition) -> Vec<RenderedProseSpan> {
         let show = |piece: &ProseSpan| match piece {
             ProseSpan::Plain(text) => RenderedProseSpan::Plain(text.clone()),
@@ -94,7 +96,7 @@ impl Paragraph {
         self.pieces.iter().map(show).collect()
     }
 
-    /// The live values, each as its written text and its expression.
+    /// The paragraph's computed values, written as `[TEXT](= EXPRESSION)`, as pairs of text and expression.
     pub fn live_expressions(&self) -> impl Iterator<Item = (&str, &Condition)> {
         self.pieces.iter().filter_map(|piece| match piece {
             ProseSpan::Value { written, is } => Some((written.as_str(), is)),

@@ -17,22 +17,23 @@ use std::collections::VecDeque;
 
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
-/// The maximum number of events to simulate while waiting for a condition, and the size of one slice of work.
+/// The maximum number of events to simulate while waiting for a condition to become true. Also the event budget for each call to
+/// `Playback::advance_pending_work`.
 const MAX_EVENTS_AWAITING_CONDITION: u64 = 300_000;
 
 /// The learner's phase within a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StepPhase {
-    /// The run plays until the step's `play` holds.
+    /// The run plays automatically until the step's `play:` condition holds.
     #[serde(rename = "Playing")]
     AutoPlaying,
     /// The question is open. The run is paused and its outcome is hidden.
     #[serde(rename = "Predicting")]
     AwaitingPrediction,
-    /// The learner acts; the step waits for its `until`.
+    /// The step waits for the learner to make its `until:` condition true.
     #[serde(rename = "Acting")]
     AwaitingLearnerAction,
-    /// `until` holds (or a question without one is answered).
+    /// The step is complete: its `until:` condition has been met or, if it has none, its question has been answered.
     Done,
 }
 
@@ -76,7 +77,7 @@ pub struct AnswerFeedback {
     pub truth: String,
     /// The explanation to show.
     pub words: Vec<RenderedProseSpan>,
-    /// The moment that the "Show me" link jumps to.
+    /// The position in the run that the feedback's "Show me" link jumps to. `None` if there is no such link.
     pub see: Option<RunPosition>,
 }
 
@@ -89,11 +90,12 @@ pub struct LessonSession {
     answers: Vec<Option<LearnerAnswer>>,
     /// The state of the run at the start of each step that has been entered.
     checkpoints: Vec<StepStartCheckpoint>,
-    /// The actions that the step's button has yet to perform, at playback speed.
+    /// The remaining actions of the step's solution, once the learner has asked for it to be performed. They are carried out as
+    /// the run plays.
     queued_actions: VecDeque<StepAction>,
     /// The time at which the `wait` action at the front of the queue ends.
     wait_action_ends_at: Option<Time>,
-    /// Whether the button was pressed in this step and none of its actions has failed.
+    /// Whether the learner has asked for this step's solution to be performed, and none of its actions has failed since.
     is_solution_requested: bool,
     /// Whether a recorded `search` passes without being run. See [`LessonSession::treat_solution_searches_as_passed`].
     skips_recorded_searches: bool,
@@ -126,8 +128,8 @@ pub fn starting_run(lesson: &Lesson) -> Result<Run, String> {
     .to_run()
 }
 
-/// The error for a condition that never becomes true. A likely cause is a wrong fact or field name, which cannot be checked
-/// statically.
+/// The error message for a condition that is still false after [`MAX_CONDITION_WAIT`]. A likely cause is a wrong fact or field
+/// name, which cannot be checked statically.
 const CONDITION_NOT_MET_MESSAGE: &str = "the condition was not met within 60 s of simulated time. Check the names of its facts and fields with \
      `potholes lab ID`";
 
@@ -155,9 +157,9 @@ impl LessonSession {
         Ok((session, playback))
     }
 
-    /// From now on, a recorded solution's `search` counts as passed without being run. A window uses this to skip a step or to
-    /// resume after it, because the search could block it for a minute. [`crate::check`] runs those searches, and so does the
-    /// window after [`LessonSession::queue_solution`].
+    /// Makes every later `search` action in a recorded solution count as passed without being run. The UI uses this when it skips
+    /// a step or resumes a lesson after it, because a search could block it for a minute. The searches still run in
+    /// [`crate::check`], and in the UI after [`LessonSession::queue_solution`].
     pub fn treat_solution_searches_as_passed(&mut self) {
         self.skips_recorded_searches = true;
     }
@@ -192,8 +194,9 @@ impl LessonSession {
         self.phase == StepPhase::AwaitingPrediction
     }
 
-    /// Whether a UI element ([`crate::file::REVEALABLE_UI_ELEMENTS`]) is visible in the current step. An element is hidden until the step that
-    /// reveals it. One that no step reveals is visible, except for `lists` and in a plain lesson.
+    /// Whether a UI element, one of [`crate::file::REVEALABLE_UI_ELEMENTS`], is visible in the current step. An element that a
+    /// `show:` line lists is visible from that step on. Any other element is visible until a step turns on beginner mode with
+    /// `show: plain`, except that `plain` and `lists` are off unless listed.
     pub fn is_element_visible(&self, element: &str) -> bool {
         let (before, after) = self.lesson.steps.split_at(self.step_index + 1);
         let brings = |steps: &[LessonStep], element: &str| {
@@ -212,8 +215,8 @@ impl LessonSession {
         panels
     }
 
-    /// The events that the step's conditions see: those since it began. A step without `until` only asks about the past, so it
-    /// sees the whole run.
+    /// The events that the current step's conditions consider, which are normally those since the step began. A step without an
+    /// `until:` condition only asks about the past, so it considers the whole run.
     pub(crate) fn events_visible_to_step_conditions(&self) -> EventsVisibleToCondition {
         if self.step().until.is_none() {
             return EventsVisibleToCondition::default();
@@ -226,7 +229,8 @@ impl LessonSession {
         }
     }
 
-    /// Enters the current step: performs its `first:` actions and then takes the checkpoint.
+    /// Starts the current step: performs its setup actions (the `first:` line), and then saves the checkpoint to which the step
+    /// rewinds.
     fn enter_step(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
         self.checkpoints.truncate(self.step_index);
         self.queued_actions.clear();
@@ -241,7 +245,8 @@ impl LessonSession {
         Ok(())
     }
 
-    /// Takes the current step's checkpoint and resets the step to its first phase.
+    /// Saves the state of the run as the point to which the current step rewinds, clears the step's answer and queued actions,
+    /// and resets it to its first phase.
     fn take_checkpoint(&mut self, playback: &Playback) {
         self.checkpoints.truncate(self.step_index);
         self.checkpoints.push(StepStartCheckpoint {
@@ -261,9 +266,9 @@ impl LessonSession {
         };
     }
 
-    /// Queues the recorded solution, which [`LessonSession::play_until_phase_change`] then performs at playback speed. If the learner has changed the
-    /// run, it first rewinds to the start of the step and keeps their attempt as a branch. A step with a `play:` line continues
-    /// from the current position instead.
+    /// Queues the step's recorded solution, which [`LessonSession::play_until_phase_change`] then performs as the run plays. If
+    /// the learner has changed the run, this first rewinds to the start of the step and keeps their attempt as a branch, unless
+    /// the step has a `play:` line. Does nothing unless the step is waiting for the learner to act.
     pub fn queue_solution(&mut self, playback: &mut Playback) {
         if self.phase != StepPhase::AwaitingLearnerAction {
             return;
@@ -293,21 +298,24 @@ impl LessonSession {
         self.run_at_step_start() == Some(playback.run())
     }
 
-    /// Whether the button's actions are still running, or their expected outcome is still pending.
+    /// Whether the learner has asked for the step's solution to be performed and it has not yet completed the step. If the
+    /// solution runs the learner's own program, which may never succeed, this is true only until its last action is done.
     pub fn is_solution_playback_in_progress(&self) -> bool {
         // The learner's program may never reach the goal, so the button and the hints return once the actions are done.
         let may_have_failed = self.queued_actions.is_empty() && self.solution_tests_earlier_program();
         self.is_solution_requested && self.phase == StepPhase::AwaitingLearnerAction && !may_have_failed
     }
 
-    /// Whether the step's solution is a test of the program that the learner has brought from an earlier step.
+    /// Whether the current step carries over the learner's program from an earlier step (with `continue`), and its recorded
+    /// solution runs that program instead of loading another.
     fn solution_tests_earlier_program(&self) -> bool {
         self.step().continued_lesson_and_step_ids(&self.lesson).is_some()
             && !self.step().is_solved_by_program()
     }
 
-    /// If this step asks for a program that survives a search, returns the run to search from: the settings that the step began
-    /// with, and the program of the learner's run. Settings that the step's solution changes are taken from the learner too.
+    /// Returns the run from which to search for failures in the learner's program, or `None` unless the step's `until:` condition
+    /// calls `survived()`. The run has no commands, and has the settings that the step began with. Its program, and any setting
+    /// that the step's solution changes, come from `learner_run`.
     pub fn base_run_for_program_search(&self, learner_run: &Run) -> Option<Run> {
         let checkpoint = self.checkpoints.get(self.step_index)?;
         checkpoint.run.lab().code(&checkpoint.parameters)?;
@@ -328,7 +336,8 @@ impl LessonSession {
         Some(run)
     }
 
-    /// Whether the button's next action is a search, which the UI must run.
+    /// Whether the next queued action of the step's solution is a `search`. The session does not run that search itself, but
+    /// waits for the UI to run it.
     pub fn is_next_action_a_search(&self) -> bool {
         matches!(self.queued_actions.front(), Some(StepAction::Search(_)))
     }
@@ -371,7 +380,8 @@ impl LessonSession {
         }
     }
 
-    /// Checks the step's conditions and advances its phase if one is met. Call it whenever the playback has moved.
+    /// Advances the current step to its next phase if the condition that it is waiting for holds, and returns the change, if any.
+    /// Call it whenever the playback has moved.
     pub fn update_phase(&mut self, playback: &Playback) -> Option<StepPhaseChange> {
         match self.phase {
             StepPhase::AutoPlaying => {
@@ -529,15 +539,16 @@ impl LessonSession {
         }
     }
 
-    /// The hints that are due after `idle_time` without progress, earliest first. There are none while the button's actions are
-    /// running, so that the learner is not told to press it again.
+    /// The current step's hints that are due after the learner has made no progress for `idle_time`, earliest first. There are
+    /// none while the step's solution is being performed, so that the learner is not told to start it again.
     pub fn due_hints(&self, idle_time: Span) -> impl Iterator<Item = &HintKind> {
         let shown =
             self.phase == StepPhase::AwaitingLearnerAction && !self.is_solution_playback_in_progress();
         self.step().hints.iter().filter(move |hint| shown && hint.after <= idle_time).map(|hint| &hint.kind)
     }
 
-    /// The step's introductory text, with live values evaluated.
+    /// The step's introductory paragraphs, ready to display, with their embedded expressions evaluated at the playback's current
+    /// position.
     pub fn render_intro(&self, playback: &Playback) -> Vec<Vec<RenderedProseSpan>> {
         self.render_paragraphs(&self.step().prose, playback)
     }
@@ -586,9 +597,9 @@ impl LessonSession {
         self.perform_actions(&actions, playback)
     }
 
-    /// Completes the current step with its recorded solution and no answer, so that the next step starts from the state it
-    /// describes. If the learner has changed the run, it first rewinds to the start of the step and keeps their attempt as a
-    /// branch. If the solution still fails, the step is marked as done anyway.
+    /// Skips the current step by performing its recorded solution and answering any question with "I am not sure", so that the
+    /// next step starts from the state that it expects. If the learner has changed the run, this first rewinds to the start of
+    /// the step and keeps their attempt as a branch. The step is marked as done even if the solution fails.
     pub fn skip_step(&mut self, playback: &mut Playback) {
         if self.phase == StepPhase::Done {
             return;
@@ -627,7 +638,8 @@ impl LessonSession {
         Ok(())
     }
 
-    /// Carries out these actions, then lets time pass until the step's `until` holds.
+    /// Performs `actions` in order, and then advances the run until the step's `until:` condition holds. Fails if an action fails
+    /// or the condition is not met in time.
     pub(crate) fn perform_actions(
         &mut self,
         actions: &[&StepAction],
@@ -736,7 +748,8 @@ impl LessonSession {
         Ok(())
     }
 
-    /// After a rewind to an earlier step, makes the current step's conditions count events from the new position.
+    /// Makes the current step's conditions ignore all events before the playback's current position. Called after the run has
+    /// been rewound to an earlier step.
     fn count_condition_events_from_now(&mut self, playback: &Playback) {
         if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
             checkpoint.first_event_in_condition_scope = playback.view().events;
@@ -765,7 +778,8 @@ impl LessonSession {
         SolutionReplayError { step: self.step().id.clone(), action, reason: reason.to_owned() }
     }
 
-    /// Evaluates the time that a reply jumps to. It looks in the current step first, and then in the whole run.
+    /// Evaluates the expression that gives the target time of a "Show me" link or a `look` action. It tries the current step's
+    /// events first, and the whole run if that finds nothing.
     pub(crate) fn evaluate_jump_time(
         &self,
         time_expression: &Condition,

@@ -10,9 +10,11 @@ use sim::lab::InvariantMode;
 use sim::{EventId, RunPosition};
 use std::collections::VecDeque;
 
-/// The maximum number of work slices that the consistency checkers get at one point in a run. Later results count as undecided.
+/// How many extra calls to `Playback::advance_pending_work` the consistency checkers get once playback has reached the position
+/// to be graded. A guarantee that they have not checked by then counts as undecided.
 const MAX_CHECKER_SLICES_PER_MOMENT: u32 = 200;
-/// The maximum number of commands in a run that must be minimal. Testing each command takes another run.
+/// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
+/// replaying the run without it.
 const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
 /// A submitted run is stopped after this many events.
 const MAX_EVENTS_PER_RUN: u64 = 3_000_000;
@@ -44,13 +46,14 @@ pub struct Grader {
 
 /// One of the checks that grading performs in sequence.
 enum GradingCheck {
-    /// Check the requirements on the submitted run.
+    /// Check that the submitted run meets the goal, and that it violates or preserves the guarantees that the assignment lists.
     MeetsRequirements,
-    /// Check that the run no longer passes without the command at this index.
+    /// Replay the run without the command at this index, and check that it no longer meets every requirement.
     CommandIsNecessary(usize),
     /// Check that the student's program violates no guarantee in the submitted run.
     SubmittedRunHasNoViolation,
-    /// Check the student's program in the search run with this number.
+    /// Check that the student's program violates no guarantee in one of the runs that the failure search generates. The number
+    /// selects the run.
     SurvivesFaultSearchRun(u64),
 }
 
@@ -60,16 +63,19 @@ enum RunningGradingCheck {
     FaultSearchRun(Box<ExecutionUntilViolation>),
 }
 
-/// A run that is played to the submitted moment and then, if necessary, to its end.
+/// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
+/// run, and then on to the end if the goal is not yet met or there are guarantees to check.
 struct GoalCheckPlayback {
     grading_check: GradingCheck,
     playback: Playback,
-    /// Whether the goal held at the submitted moment, once that is known.
+    /// Whether the assignment's goal held at the position in the run where the student submitted it. `None` until playback has
+    /// reached that position.
     was_goal_met_at_submission: Option<bool>,
     checker_time_slices_used: u32,
 }
 
-/// The result of checking one run: the requirements that it fails (`wrong`) and those that are undecided (`undecided_requirements`).
+/// The result of checking one run against an assignment: a message for each requirement that is unmet, and for each that could
+/// not be decided.
 struct GradingCheckOutcome {
     unmet_requirements: Vec<String>,
     undecided_requirements: Vec<String>,
@@ -244,11 +250,12 @@ impl Grader {
     }
 }
 
-/// The prefix of a message about something that could not be decided.
+/// The prefix that marks an entry of [`Grade::why`] as a requirement that could not be decided, as opposed to one that failed.
 const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
 impl GoalCheckPlayback {
-    /// Continues for about `event_budget` events. Returns the outcome once it is known.
+    /// Simulates about `event_budget` more events, first up to `submitted_at` and then, if necessary, to the end of the run.
+    /// Returns the unmet and undecided requirements once it has finished, and `None` until then.
     fn advance(
         &mut self,
         assignment: &Assignment,
@@ -282,7 +289,8 @@ impl GoalCheckPlayback {
         Some(self.evaluate_requirements(assignment, held_at_submission || holds()))
     }
 
-    /// Checks the requirements at the current position. `is_goal_met` says whether the goal was met.
+    /// Lists the assignment's requirements that are unmet or undecided. Guarantees are checked at the playback's current
+    /// position, while the result for the goal is passed in as `is_goal_met`.
     fn evaluate_requirements(&self, assignment: &Assignment, is_goal_met: bool) -> GradingCheckOutcome {
         let mut outcome =
             GradingCheckOutcome { unmet_requirements: Vec::new(), undecided_requirements: Vec::new() };
@@ -322,7 +330,8 @@ impl GoalCheckPlayback {
         outcome
     }
 
-    /// Whether a guarantee or invariant holds, or `None` if that is undecided. Returns the reason if it cannot be checked yet.
+    /// Whether the guarantee or invariant `name` holds, or `Ok(None)` if that is undecided. Returns `Err` with an explanation if
+    /// the guarantee applies only once all faults are healed and one is still active.
     fn guarantee_holds(&self, name: &str) -> Result<Option<bool>, String> {
         let promise = self.playback.guarantee_statuses().iter().find(|promise| promise.guarantee == name);
         if let Some(promise) = promise {
@@ -344,7 +353,8 @@ impl GoalCheckPlayback {
 }
 
 impl Assignment {
-    /// A cheap test, using only results that are already computed, of whether the run is worth grading at the current time.
+    /// A cheap pre-check for grading: whether the run appears to meet the requirements and rules at the playback's current
+    /// position. It uses only results that are already computed, so a full grading can still fail.
     pub fn is_run_worth_grading(&self, playback: &Playback) -> bool {
         let broken = |name: &&str| playback.violation_time_and_event(name).is_some();
         self.goal
@@ -356,10 +366,11 @@ impl Assignment {
             && self.check_submission_rules(&self.run_to_submit(playback.run())).broken_rules.is_empty()
     }
 
-    /// Checks that the starting run does not pass unchanged, whenever it is submitted.
+    /// Checks that a student cannot pass by submitting the starting run unchanged, either at its start or when its goal first
+    /// holds.
     ///
     /// # Errors
-    /// Returns a message for the teacher if it does pass.
+    /// Returns a message for the teacher if the unchanged run passes.
     pub fn check_not_already_solved(&self) -> Result<(), String> {
         let Some(given) = &self.given else { return Ok(()) };
         let done = |moment| Grader::new(self, &given.run, moment).grade_to_completion().done == Some(true);

@@ -33,7 +33,7 @@ pub struct Assignment {
     pub title: String,
     /// The task description.
     pub task: Vec<Paragraph>,
-    /// A condition that must hold at the submitted moment or at the end of the run.
+    /// A condition that must hold either at the position in the run where the student submits it, or at the end of the run.
     pub goal: Option<Condition>,
     /// The goal in plain words. Empty if the teacher gave none.
     pub waiting: String,
@@ -41,17 +41,19 @@ pub struct Assignment {
     pub breaks: Vec<&'static str>,
     /// The IDs of the guarantees that must hold until the end of the run.
     pub keeps: Vec<&'static str>,
-    /// The number of additional runs in which the student's program must not violate any guarantee.
+    /// The number of generated runs, besides the submitted one, in which the student's program must not violate any guarantee.
+    /// Zero if the assignment has no such requirement.
     pub survives: u64,
-    /// The maximum number of faults.
+    /// The maximum number of faults that the student may inject. `None` means no limit.
     pub faults: Option<u32>,
-    /// The permitted types of fault. Empty means all.
+    /// The types of fault that the student may inject, as command IDs such as `crash`. Empty means that all are allowed.
     pub kinds: Vec<String>,
-    /// The maximum number of commands.
+    /// The maximum number of commands that the student may add to the starting run. `None` means no limit.
     pub commands: Option<usize>,
-    /// Whether the run must be minimal, so that it fails without any one of the student's commands.
+    /// Whether every command that the student adds must be necessary: removing any one of them must leave a requirement unmet.
     pub smallest: bool,
-    /// The starting run. `None` for older links, which contain only a task and a goal.
+    /// The run that students start from, and what they may change in it. `None` for an assignment from an older link, which
+    /// contains only a task and a goal.
     pub given: Option<AssignmentStartingRun>,
     /// The teacher's solution, which is used to check the file.
     pub solution: Option<ReferenceSolution>,
@@ -64,7 +66,7 @@ pub struct Assignment {
 pub struct ReferenceSolution {
     /// The run that meets the requirements.
     pub run: Run,
-    /// The moment at which it is submitted, if the solution is a link.
+    /// The position in the run at which the solution counts as submitted. Present only if the solution was given as a link.
     pub shown: Option<RunPosition>,
     /// The solution's line number in the file, from 1.
     pub line: usize,
@@ -75,7 +77,8 @@ pub struct ReferenceSolution {
 pub struct AssignmentStartingRun {
     /// The starting run.
     pub run: Run,
-    /// What may be changed: IDs of settings and potholes, or the categories `seed`, `settings`, `mistakes` and `program`.
+    /// What the student may change. Each entry is the ID of a setting, or one of `seed`, `program`, `mistakes` (any pothole, or
+    /// planted bug) and `settings` (any other setting).
     pub change: Vec<String>,
 }
 
@@ -149,7 +152,7 @@ impl Assignment {
         asks
     }
 
-    /// The standard name of one of its guarantees.
+    /// The display title of the guarantee with this ID.
     fn guarantee_title(&self, id: &str) -> String {
         let name = self.given.as_ref().map(|given| run::guarantees::describe_guarantee(given.run.lab(), id));
         name.unwrap_or_else(|| run::guarantees::describe_standard_guarantee(id)).title.into_owned()
@@ -171,7 +174,9 @@ impl Assignment {
     }
 }
 
-/// The ID that a word stands for. `alias_of` gives each ID's alias, which is also accepted. Spaces, hyphens and case are ignored.
+/// Returns the entry of `ids` that matches `name`, either directly or through the alias that `alias_of` gives for it. Case is
+/// ignored, and spaces, underscores and hyphens are interchangeable. If none matches, the error describes `name` as an unknown
+/// `noun`.
 fn resolve_id_or_alias(
     noun: &str,
     name: &str,

@@ -11,7 +11,8 @@ pub(super) struct ProgramCodeBlock {
     pub source_line_range: Range<usize>,
 }
 
-/// The programs of an assignment. Their blocks may be anywhere in the body.
+/// The code blocks in an assignment's body that hold the students' starter program and the teacher's solution. Either may be
+/// absent, and they may appear anywhere in the body.
 #[derive(Default)]
 pub(super) struct StarterAndSolutionBlocks {
     pub starter: Option<ProgramCodeBlock>,
@@ -22,7 +23,8 @@ pub(super) struct StarterAndSolutionBlocks {
 type LineNumberAndError = (usize, String);
 
 impl StarterAndSolutionBlocks {
-    /// Reads the body, which starts at line index `first_line_index`.
+    /// Finds the starter program and the solution in an assignment's body, which starts at `lines[first_line_index]`. Fails if
+    /// either block is unclosed or repeated, or if students would be able to see a solution.
     pub fn parse(lines: &[&str], first_line_index: usize) -> Result<Self, LineNumberAndError> {
         let blocks = markdown::fenced_blocks(lines, first_line_index);
         let mut programs = Self::default();
@@ -60,7 +62,8 @@ impl StarterAndSolutionBlocks {
         self.starter.iter().chain(&self.solution).any(|program| program.source_line_range.contains(&index))
     }
 
-    /// Fails where students would see a solution: under a “Solution” heading, or in a block whose fence was not recognised.
+    /// Checks that no solution is left in the text that students receive. Fails on text under a "Solution" heading, or on a
+    /// solution block whose fence was not recognised.
     fn check_solution_is_hidden(
         &self,
         lines: &[&str],
@@ -92,7 +95,8 @@ impl StarterAndSolutionBlocks {
     }
 }
 
-/// If a lower-case line is a heading or label such as `## solution` or `**model solution:** …`, the text after it.
+/// If `line` is a heading or label that introduces a solution, such as `## solution` or `**model solution:** …`, returns the rest
+/// of the line. `line` must be in lower case.
 fn text_after_solution_heading(line: &str) -> Option<&str> {
     let (label, rest) = line.split_once(':').unwrap_or((line, ""));
     let decoration = [' ', '\t', '#', '*', '_'];

@@ -7,7 +7,8 @@ use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Command, Parameters, Span, TimedCommand};
 
-/// Counts the faults among a run's commands. Redrawing the random choices, moving sites apart and enabling a pothole also count.
+/// Counts the faults among a run's enabled commands. Besides crashes, partitions and the like, this includes reseeding the run
+/// (`redraw`), adding latency between sites (`apart`) and enabling a pothole (a planted bug).
 pub fn fault_count(run: &Run) -> u32 {
     count_faults(run, run.commands.iter().filter(|timed| !timed.disabled), &[])
 }
@@ -21,7 +22,8 @@ fn count_faults<'a>(
     commands.filter(is_fault).map(|timed| fault_count_of_command(run, timed)).sum()
 }
 
-/// How many faults a command counts as. A fault on a site counts once per node, but a partition always counts once.
+/// The number of faults that one fault command counts as. A command that targets a site, such as `crash west`, counts once for
+/// each node at that site. Any other, including a partition, counts once.
 fn fault_count_of_command(run: &Run, fault: &TimedCommand) -> u32 {
     let (Command::Crash { who, .. }
     | Command::Pause { who, .. }
@@ -59,7 +61,8 @@ fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
     }
 }
 
-/// Whether a setting may be changed, because `allowed_changes` lists its ID or its category.
+/// Whether the student may change the setting `id`. That is the case if `allowed_changes` lists the ID or its category:
+/// `mistakes` for a pothole (a planted bug), and `settings` for any other setting.
 fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
     let is_pothole = run.lab().potholes().iter().any(|pothole| pothole.id == id);
     let kind = if is_pothole { "mistakes" } else { "settings" };
@@ -68,7 +71,8 @@ fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -
 
 /// A submitted run, normalised for grading, and the rules that it breaks.
 pub(super) struct SubmissionRuleReport {
-    /// The run, with the length that the assignment specifies.
+    /// The submitted run as it will be graded. If the assignment has a starting run, it ends at the same time, and later commands
+    /// are dropped.
     pub run_with_assigned_length: Run,
     /// The indices of the commands that the student added.
     pub student_command_indices: Vec<usize>,
@@ -79,8 +83,9 @@ pub(super) struct SubmissionRuleReport {
 }
 
 impl Assignment {
-    /// If the assignment asks for a program that survives a search, returns the run to search from. That is the learner's run
-    /// without its commands if it follows the rules, and otherwise the given run with the learner's program.
+    /// Returns the run from which to search for failures in the learner's program, or `None` if the assignment has no `survives:`
+    /// requirement or `learner_run` is from another lab. It is `learner_run` if that follows the rules, and otherwise the
+    /// assignment's starting run with the learner's program. Either way, its commands are removed.
     pub fn base_run_for_survival_search(&self, learner_run: &Run) -> Option<Run> {
         let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
@@ -91,8 +96,9 @@ impl Assignment {
         Some(run)
     }
 
-    /// The run that a learner submits. If only the program matters and the learner's run breaks the rules, as a shrunken
-    /// failure does, this is the given run with the learner's program.
+    /// Returns the run to submit for grading, which is normally `learner_run`. The exception is an assignment that grades only
+    /// the program: if `learner_run` breaks its rules, as a minimised failing run does, this returns the assignment's starting
+    /// run with the learner's program.
     pub fn run_to_submit(&self, learner_run: &Run) -> Run {
         let only_program =
             self.survives > 0 && self.goal.is_none() && self.breaks.is_empty() && self.keeps.is_empty();
@@ -110,7 +116,8 @@ impl Assignment {
         Some(run)
     }
 
-    /// Normalises a submitted run and checks it against the rules.
+    /// Checks a submitted run against the assignment's limits on faults, commands and settings. The report includes the run as it
+    /// will be graded: without disabled commands, with aliases resolved, and ending when the starting run does.
     pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
         let mut run_with_assigned_length = submitted.clone();
         run_with_assigned_length.commands.retain(|timed| !timed.disabled);

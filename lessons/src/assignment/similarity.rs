@@ -11,24 +11,29 @@ use sim::kit::pluralize;
 use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
 
-/// The largest time difference at which two commands can match.
+/// Commands from two submissions count as matching only if they were issued at most this far apart in simulated time.
 const MAX_MATCHING_COMMAND_TIME_GAP: Span = Span::millis(10);
-/// To detect a run that was shifted in time, its first command is aligned with each of this many leading commands of the other
-/// run.
+/// How many time offsets are tried, at most, to detect a copy whose commands were all shifted in time. Each offset lines up one
+/// submission's first command with one of the other submission's first commands.
 const MAX_COMMANDS_TRIED_FOR_ALIGNMENT: usize = 8;
-/// The bits deducted when two runs match only after a time shift, because two students may simply work at the same pace.
+/// The number of bits deducted from the similarity score when two submissions' commands match only after a constant time shift,
+/// because two students may simply work at the same pace.
 const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
 /// The maximum number of commands compared per submission.
 const MAX_COMPARED_COMMANDS: usize = 300;
-/// The safety margin in bits, chosen so that about one class in sixteen has a false match.
+/// The number of bits by which a similarity score must exceed log2 of the number of pairs of submissions. With 4 bits, about one
+/// class in 16 has a pair that is reported by chance.
 const FALSE_MATCH_SAFETY_BITS: u32 = 4;
-/// The minimum score to report, however small the class is.
+/// The lowest similarity score, in bits, at which matching commands are reported. A larger class needs a higher score, because it
+/// has more pairs that could match by chance.
 const MIN_REPORTED_SIMILARITY_BITS: u32 = 7;
 /// Programs are compared as sets of n-grams of this many tokens.
 const TOKENS_PER_NGRAM: usize = 5;
-/// Programs with fewer original n-grams than this are too short to compare.
+/// The minimum number of token n-grams, not counting those in the starter program, that each of two programs needs before their
+/// overlap counts as evidence of copying.
 const MIN_NGRAMS_TO_COMPARE: usize = 60;
-/// The overlap at which two programs are reported, as a percentage of the smaller one. Independent solutions share about half.
+/// Two programs are reported as similar if at least this percentage of the smaller one's token n-grams also occur in the other.
+/// Independent solutions share about 50%.
 const MIN_NGRAM_OVERLAP_PERCENT: usize = 80;
 /// Rhai's keywords. Any other word may be an identifier that the author chose.
 const RHAI_KEYWORDS: [&str; 15] = [
@@ -48,7 +53,7 @@ pub struct SubmissionFingerprint {
     program_ngrams: SortedSet<u64>,
 }
 
-/// The parts of a student's command that are compared.
+/// The parts of a student's command that are compared to detect copying: its time, its name and the actors that it names.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct CommandSimilarityFeatures {
     #[serde(rename = "at")]
@@ -56,7 +61,7 @@ struct CommandSimilarityFeatures {
     /// The command's first word.
     #[serde(rename = "verb")]
     command_name: String,
-    /// The actors that it names. `None` is a role, which could be any actor.
+    /// The nodes and clients that the command names. `None` stands for a role such as `@leader`, which could be any of them.
     #[serde(rename = "who")]
     actors: Vec<Option<ActorId>>,
 }
@@ -66,9 +71,11 @@ struct CommandSimilarityFeatures {
 pub struct SubmissionSimilarity {
     /// Whether the two runs are identical.
     pub same: bool,
-    /// How unlikely the matching commands are by chance, in bits.
+    /// The evidence that the commands were copied, in bits: a score of `n` means that they would match by chance with a
+    /// probability of roughly 2^-n.
     match_improbability_bits: u32,
-    /// A description of the similarity, or a note that it may be a coincidence. May be empty.
+    /// A note for the teacher, such as "3 commands in common, at identical times". For identical runs it is empty, or says that
+    /// the match may be a coincidence.
     pub how: String,
 }
 
@@ -209,15 +216,18 @@ impl SubmissionFingerprint {
 /// The result of matching two lists of commands.
 struct CommandSequenceMatch {
     matched_count: usize,
-    /// How unlikely the match is by chance, in bits.
+    /// The evidence of copying, in bits: a score of `n` means that the commands would match by chance with a probability of
+    /// roughly 2^-n.
     chance_match_surprisal_bits: u32,
     /// The largest time difference between two matched commands.
     max_time_difference: Span,
-    /// The shift by which our commands are later than the other run's, in nanoseconds.
+    /// The offset that was added to the other submission's command times to line them up with this one's, in nanoseconds.
+    /// Positive if this submission's commands are later.
     time_shift_ns: i64,
 }
 
-/// How unlikely it is, in bits, that an independent solution has the same command `time_difference` from time `at`. One of the bits is for
+/// Scores one pair of matching commands, one issued at `at` and the other `time_difference` away from it. A score of `n` bits
+/// means that independent students would match this closely with a probability of roughly 2^-n. The score includes one bit for
 /// choosing the same command.
 fn timing_coincidence_surprisal_bits(at: Time, time_difference: Span) -> u32 {
     match time_difference.0 {
@@ -245,7 +255,9 @@ impl CommandSimilarityFeatures {
         Self { issued_at: timed.at.at, command_name, actors: words.filter_map(who).collect() }
     }
 
-    /// Whether both commands have the same verb and at least one actor in common. `cut n1` can also be written as `cut n2 n3`.
+    /// Whether two commands could be the same action: they have the same name and an actor in common, or the same name and one of
+    /// them names a role or no actor. One common actor is enough because a partition has several spellings, such as `cut n1` and
+    /// `cut n2 n3`.
     fn is_same_action(&self, other: &Self) -> bool {
         let is_anybody = |command: &Self| command.actors.is_empty() || command.actors.contains(&None);
         let meet = self.actors.iter().any(|actor| other.actors.contains(actor));

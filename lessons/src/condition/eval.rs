@@ -8,7 +8,8 @@ use sim::view::{ActorStatus, ActorView, LogCellState};
 use sim::{ActorId, EventId, Span, Time};
 use std::fmt;
 
-/// The part of a run's past that a condition can see.
+/// Limits which past events a condition considers, such as only those since a lesson step began. The default includes the whole
+/// run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EventsVisibleToCondition {
     /// Events before this one are ignored.
@@ -254,7 +255,8 @@ pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<Str
     }
 }
 
-/// Evaluates an argument to a list of words.
+/// Converts a function argument to strings. A list of words such as `n1 n2` gives one string per word, and any other expression
+/// gives its formatted value.
 fn evaluate_argument_as_strings(
     argument: &Expression,
     playback: &Playback,
@@ -338,12 +340,14 @@ impl FunctionCall<'_> {
         self.argument_words(index).join(" ")
     }
 
-    /// The released and the current wordings of a text argument, any of which may match.
+    /// The text of the argument at `index`, followed by its equivalents in other releases if the lab has reworded it. Matching
+    /// any of them keeps older conditions working.
     fn accepted_spellings(&self, index: usize) -> Vec<String> {
         self.lab_names.wordings_across_releases(&self.argument_text(index))
     }
 
-    /// The actors that an argument names. `*` means all of them.
+    /// The nodes and clients that the argument at `index` refers to. `*` stands for all of them, and `@leader` for the current
+    /// leader.
     fn actors_named_by_argument(&self, index: usize) -> Vec<ActorId> {
         let view = self.playback.view();
         let mut actors = Vec::new();
@@ -424,7 +428,8 @@ impl FunctionCall<'_> {
             .any(|cell| texts.iter().any(|text| *cell.text == *text) && is_wanted_state(cell.state))
     }
 
-    /// When a guarantee or invariant was violated, if that has happened by the current time.
+    /// The time and event at which the guarantee or invariant `name` was violated. `None` if it has not been violated by the
+    /// playback's current position.
     fn violation_time_and_event(&self, name: &str) -> Option<(Time, EventId)> {
         self.playback.violation_time_and_event(name)
     }
@@ -493,7 +498,8 @@ impl FunctionCall<'_> {
         ConditionValue::Happened(last)
     }
 
-    /// The number of messages between nodes per client request, rounded up. It has no value before the first request.
+    /// The average number of node-to-node messages per client request, rounded up. Returns `ConditionValue::Missing` if no
+    /// request is in scope.
     fn messages_per_request(&self) -> ConditionValue {
         let story = self.playback.timeline();
         let requests =
@@ -507,8 +513,9 @@ impl FunctionCall<'_> {
         )
     }
 
-    /// Evaluates a function on client operations. `answered_by` takes a node and then a client. The others (`asked`, `pending`,
-    /// `answered`, `failed` and `gave_up`) take the client first.
+    /// Evaluates `asked`, `pending`, `answered`, `failed`, `gave_up` or `answered_by`, and returns the latest time at which that
+    /// happened to a matching client operation. The first argument names the client, except that `answered_by` takes the node
+    /// first and the client second.
     fn last_matching_operation_time(&self, function: &str) -> ConditionValue {
         let first = usize::from(function == "answered_by");
         let clients = self.actors_named_by_argument(first);
@@ -548,7 +555,8 @@ impl FunctionCall<'_> {
     }
 }
 
-/// Whether a word is an operation's function, key, or one of its values.
+/// Whether `word` equals a client operation's function name, key, label, or one of its input or output values. `*` matches any
+/// operation.
 fn operation_matches_word(operation: &OperationRecord, word: &str) -> bool {
     word == "*"
         || operation.function == word

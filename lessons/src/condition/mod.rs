@@ -35,7 +35,8 @@ use run::{Playback, Run};
 use sim::Span;
 use std::fmt;
 
-/// A parsed condition, or an expression with any other value.
+/// A parsed expression in the condition language. It is usually true or false, like `leads(n1)`, but may also evaluate to a
+/// number, a time, a duration or text.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Condition {
     pub(crate) text: String,
@@ -53,7 +54,7 @@ pub(crate) enum Expression {
     Subtract(Box<Expression>, Box<Expression>),
     Number(i64),
     Span(Span),
-    /// One or more bare words, such as node IDs, values or names.
+    /// One or more words that are not a function call, such as `n1 n2` or `linearizable`.
     BareWords(Vec<String>),
     Call(String, Vec<Expression>),
 }

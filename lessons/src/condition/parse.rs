@@ -6,7 +6,7 @@ use sim::Span;
 
 /// The maximum length of a condition, in bytes.
 const MAX_CONDITION_BYTES: usize = 2_000;
-/// The maximum nesting depth.
+/// How deeply the parts of a condition may be nested. The limit keeps the recursive parser from overflowing the stack.
 const MAX_NESTING_DEPTH: u32 = 40;
 
 /// A syntax error in a condition.
@@ -87,7 +87,8 @@ fn tokenize(text: &str) -> Result<Vec<(usize, ConditionToken)>, ConditionSyntaxE
     Ok(tokens)
 }
 
-/// Whether `c` is part of a word. A hyphen counts only inside a word, as in `no-lost-write`, and not before a space.
+/// Whether the tokenizer treats `c` as part of a word, given the character `next` after it. A hyphen counts only if a word has
+/// already started (`is_inside_word`) and a letter or digit follows, as in `no-lost-write`.
 fn is_word_char(c: char, is_inside_word: bool, next: Option<&char>) -> bool {
     c.is_alphanumeric()
         || matches!(c, '_' | '@' | '*' | '.' | '\'' | '→')

@@ -29,7 +29,8 @@ pub(super) fn setting_name_in_param_call(node: &Expression) -> Option<&str> {
     }
 }
 
-/// Whether `word` is another spelling of `value`, which is the result of `expression`.
+/// Whether `word` is an alias of `value`, or its wording in another release. `expression` is the expression that produced
+/// `value`, and determines which aliases apply: a setting's choices for `param(…)`, and role names for `role(…)`.
 pub(super) fn is_alternative_spelling_of_value(
     names: DisplayNames,
     expression: &Expression,
@@ -48,7 +49,8 @@ pub(super) fn is_alternative_spelling_of_value(
     }
 }
 
-/// The words of a recorded command that a word in `did(…)` can stand for.
+/// All spellings that match `word`, the word at `position` in a `did(…)` condition: the word itself and the IDs for which it may
+/// be an alias. Position 0 is the command's name.
 pub(super) fn command_word_spellings(names: DisplayNames, position: usize, word: &str) -> Vec<String> {
     let mut words = vec![word.to_owned()];
     if position == 0 {

@@ -35,7 +35,7 @@ enum FunctionReturnType {
     Boolean,
     Number,
     EventTime,
-    /// A word, which always counts as true.
+    /// Text, such as the result of `role(n1)`. It would always count as true, so it cannot be a condition by itself.
     BareWord,
     AnyType,
 }
@@ -182,7 +182,8 @@ impl<'a> ConditionValidator<'a> {
         Ok(())
     }
 
-    /// The setting that `node` reads, if it has the form `param(ID)` or `param ID`.
+    /// If `node` has the form `param(ID)` or `param ID`, returns the validator's run and the definition of that setting. Returns
+    /// `None` if there is no run or no such setting.
     fn setting_read_by_expression(&self, node: &Expression) -> Option<(&'a Run, &'static sim::Parameter)> {
         let run = self.run?;
         Some((run, run.parameters.find(spelling::setting_name_in_param_call(node)?).ok()?.1))
@@ -353,7 +354,8 @@ fn validate_actor_name(run: &Run, function: &str, actor: &str) -> Result<(), Str
     }
 }
 
-/// The IDs of all guarantees that are checked in this run, whether or not they apply, and of the safety invariants.
+/// The IDs that a condition can pass to `holds(…)` and `broken(…)`: every guarantee that is checked in `run`, even one that does
+/// not apply to it, and the lab's safety invariants.
 pub(crate) fn checked_guarantee_ids(run: &Run) -> Vec<&'static str> {
     let playback = Playback::new(run.clone());
     let guarantees = playback.guarantee_statuses().iter().map(|promise| promise.guarantee);
@@ -367,7 +369,7 @@ pub(crate) fn checked_guarantee_ids(run: &Run) -> Vec<&'static str> {
     names
 }
 
-/// The length of a sample run.
+/// The simulated length of each run that is played to discover a lab's fact and message names.
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 
 /// Collects the names in two samples of `run`, one with chaos and one without. Rare names may be missing.

@@ -15,9 +15,10 @@ use sim::ordered::SortedSet;
 use sim::timeline_data::TimelineState;
 use sim::trace::Trace;
 
-/// How many sample runs, besides one for each pothole, are tried before a name counts as unknown.
+/// How many sample runs are searched for a name before it is reported as unknown, not counting one extra run for each of the
+/// lab's potholes (planted bugs).
 const MAX_RUNS_SAMPLED_FOR_NAMES: u64 = 24;
-/// The length of a sample run.
+/// The simulated length of each run that is played to discover which names a lab uses.
 const SAMPLE_RUN_DURATION: Time = Time(15_000_000_000);
 /// A sample run stops after this many events.
 const MAX_EVENTS_PER_SAMPLE_RUN: u64 = 10_000;
@@ -41,11 +42,13 @@ impl VocabularyCategory {
     }
 }
 
-/// The names that runs of one lab have shown so far.
+/// The fact, message, field and role names seen so far in sample runs of one lab. Used to warn about a condition that mentions a
+/// name that the lab does not seem to have.
 pub(crate) struct LabVocabulary {
     run: Run,
     known_names: SortedSet<(VocabularyCategory, &'static str)>,
-    /// The text of the programs that the nodes may run. A program invents its own messages and fields.
+    /// The source code of the user programs that the nodes may run. A program defines its own message, field and role names, so
+    /// any word in it counts as known for those.
     node_program_source_text: String,
     sample_run_count: u64,
 }
@@ -68,14 +71,15 @@ impl LabVocabulary {
         self.node_program_source_text.push_str(text);
     }
 
-    /// Adds the names in the beginning of a run.
+    /// Simulates `run` for about [`MAX_EVENTS_PER_SAMPLE_RUN`] events and adds the fact, message and role names that occur.
     pub(crate) fn add_names_from_run(&mut self, run: &Run) {
         let mut execution = RunExecution::new(run);
         execution.advance_and_check_ended(MAX_EVENTS_PER_SAMPLE_RUN);
         self.learn_names_from_trace(execution.trace());
     }
 
-    /// Adds the names in what has been played so far, and the fields that are shown.
+    /// Adds the fact, message and role names from the playback's trace, and the fields and roles that its actors have at the
+    /// current position.
     pub(crate) fn add_playback(&mut self, playback: &Playback) {
         self.learn_names_from_trace(playback.trace());
         for actor in &playback.view().actors {
@@ -96,8 +100,9 @@ impl LabVocabulary {
         }
     }
 
-    /// Plays one more sample: first the run itself, then the run under chaos, then the lab with random settings and
-    /// faults, and last the lab with each of its potholes.
+    /// Plays the next sample run and adds the names that occur in it. Successive calls play the original run, then that run with
+    /// random faults, then runs with random settings and faults, and finally one run for each of the lab's potholes (planted
+    /// bugs).
     fn add_names_from_sample_run(&mut self) {
         let mut sample = self.run.clone();
         sample.end = SAMPLE_RUN_DURATION;
@@ -134,7 +139,8 @@ impl LabVocabulary {
             || category != VocabularyCategory::Fact && in_program
     }
 
-    /// A sentence for each name in the condition that no sample run has.
+    /// Returns a warning for each fact, message, field or role name in `condition` that the lab does not seem to have. Before it
+    /// warns, it plays more sample runs, up to a limit, to look for the name.
     pub(crate) fn unknown_name_warnings(&mut self, condition: &Condition) -> Vec<String> {
         let mut names = Vec::new();
         collect_referenced_names(&condition.root, &mut names);
@@ -181,7 +187,7 @@ impl LabVocabulary {
     }
 }
 
-/// Collects the names that a condition uses.
+/// Appends to `names` every fact, message, field and role name that the expression `node` mentions, with its category.
 fn collect_referenced_names(node: &Expression, names: &mut Vec<(VocabularyCategory, String)>) {
     let literal = |node: Option<&Expression>| match node? {
         Expression::BareWords(words) => Some(words.join(" ")),
