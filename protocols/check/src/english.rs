@@ -38,12 +38,13 @@ pub(crate) fn capitalized(sentence: &str) -> String {
     }
 }
 
-/// A value for a sentence in which "nothing" would not be grammatical.
+/// Formats a value like its `Display` implementation, except that `Value::Nil` becomes "nil" instead of "nothing", as in
+/// "compare-and-set from nil to 3".
 pub(crate) fn value_or_nil_text(value: &Value) -> String {
     if *value == Value::Nil { "nil".to_owned() } else { value.to_string() }
 }
 
-/// A value with its key: "x=3". A numeric key would look like an equation, so it gives "3 (key 7)".
+/// Formats a key and its value as "x=3". A numeric key would make that look like an equation, so key 7 gives "3 (key 7)" instead.
 pub(crate) fn format_key_value(key: impl Display, value: impl Display) -> String {
     let key = key.to_string();
     if key.parse::<i64>().is_ok() { format!("{value} (key {key})") } else { format!("{key}={value}") }

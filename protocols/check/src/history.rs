@@ -45,9 +45,9 @@ pub enum Outcome {
 pub struct Invocation {
     /// The operation's ID, unique within its history.
     pub id: u64,
-    /// The timeline lane of the client that invoked it.
+    /// The row of the timeline that shows the invoking client. Each client has its own lane.
     pub lane: u32,
-    /// The logical process. A client continues as a new process after an indeterminate operation.
+    /// The ID of the session that the operation belongs to. A client continues as a new process after an indeterminate operation.
     pub process: u64,
     /// The function name, such as `read`, `write`, `cas` or `append`. The model interprets it.
     pub function: Cow<'static, str>,
@@ -58,7 +58,7 @@ pub struct Invocation {
 }
 
 impl Invocation {
-    /// A read of the object.
+    /// Creates an invocation that reads the object at `key`.
     pub fn read(id: u64, lane: u32, key: Option<Arc<str>>) -> Self {
         Self::new(id, lane, "read", key, Values::new())
     }
@@ -84,8 +84,8 @@ impl Invocation {
         Self::new(id, lane, "append", key, smallvec![value.into()])
     }
 
-    /// An invocation of any function. The process ID defaults to the lane number; set the field for a client's later
-    /// processes.
+    /// Creates an invocation of `function` with the arguments `input`. Its `process` is set to `lane`; overwrite that field if
+    /// the client has continued as a new process after an indeterminate operation.
     pub fn new(
         id: u64,
         lane: u32,
@@ -119,11 +119,11 @@ impl Invocation {
 pub struct Operation {
     /// The operation's ID, unique within its history.
     pub id: u64,
-    /// The timeline lane of the client that invoked it.
+    /// The row of the timeline that shows the invoking client. Each client has its own lane.
     pub lane: u32,
-    /// The logical process.
+    /// The ID of the session that the operation belongs to. A client continues as a new process after an indeterminate operation.
     pub process: u64,
-    /// The function name, which the model interprets.
+    /// The name of the operation's function, such as `read`, `write` or `cas`. The data model defines what it means.
     pub function: Cow<'static, str>,
     /// The key of the object, if the history has several objects.
     pub key: Option<Arc<str>>,
@@ -135,7 +135,7 @@ pub struct Operation {
     pub invoked: u64,
     /// The position of the operation's completion event. Operations with an unknown outcome have one too.
     pub completed: Option<u64>,
-    /// Whether it succeeded, failed, is indeterminate or is still pending.
+    /// Whether the operation succeeded, failed, is indeterminate or is still pending.
     pub outcome: Outcome,
 }
 
@@ -168,7 +168,7 @@ impl Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum HistoryError {
-    /// Positions must be strictly increasing.
+    /// An event at position `at` follows one at position `last`, but positions must be strictly increasing.
     #[error(
         "the event at position {at} follows an event at position {last}; add events in strictly increasing order \
          of position"
@@ -177,10 +177,10 @@ pub enum HistoryError {
     /// Two operations have the same ID.
     #[error("operation {id} was invoked twice (again at position {at}); give each operation a unique ID")]
     InvokedTwice { id: u64, at: u64 },
-    /// A completion without an invocation.
+    /// Operation `id` completes at position `at`, but was never invoked.
     #[error("operation {id} completes at position {at} but was never invoked; add its invocation first")]
     NeverInvoked { id: u64, at: u64 },
-    /// A second completion.
+    /// Operation `id` completes at position `at`, but it already completed at position `first`.
     #[error("operation {id} completes at position {at}, but it already completed at position {first}")]
     CompletedTwice { id: u64, at: u64, first: u64 },
     /// An operation cannot complete with the outcome `Pending`.
@@ -192,8 +192,8 @@ pub enum HistoryError {
     /// An operation has an outcome but no completion position.
     #[error("operation {id} has an outcome but no completion position; specify when it completed")]
     NeverCompleted { id: u64 },
-    /// The position or the operation count is out of range. The largest position is reserved for "never", and indexes
-    /// are 32-bit.
+    /// The position `at` is too large, or the history has too many operations. The largest positions are reserved to mean
+    /// "never", and operation indexes are 32-bit.
     #[error(
         "position {at} is too large, or the history has too many operations; use smaller positions or a shorter \
          history"
@@ -205,7 +205,7 @@ pub enum HistoryError {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     operations: Vec<Operation>,
-    /// The operations' IDs, in the same order.
+    /// The ID of each operation, at the same index as in `operations`, for lookup by ID.
     operation_ids: InternSet<u64>,
     last_position: Option<u64>,
 }

@@ -29,12 +29,13 @@ const MAX_CLOCK_ENTRIES: u64 = 50_000_000;
 pub(super) const OUT_OF_MEMORY_REASON: &str =
     "the history has too many operations and processes for the check to fit in memory";
 
-/// How many numbers the vector clocks of one checker may hold.
+/// The maximum total number of entries in all vector clocks of one checker. It bounds the checker's memory use.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct VectorClockEntryLimit(pub u64);
 
 impl VectorClockEntryLimit {
-    /// The limit for each of the three checkers that share `memory` bytes.
+    /// Derives the limit from a total budget of `memory` bytes. The reads-from graph, the PRAM checker and the causal memory
+    /// checker get a third each, up to `MAX_CLOCK_ENTRIES`, which is also the limit if there is no budget.
     pub(super) fn from_memory_bytes(memory: Option<u64>) -> Self {
         Self(
             memory.map_or(MAX_CLOCK_ENTRIES, |bytes| {
@@ -55,7 +56,7 @@ impl Default for VectorClockEntryLimit {
 pub(super) struct VectorClock(Vec<u32>);
 
 impl VectorClock {
-    /// The number of entries.
+    /// The number of per-session counters that the clock stores, which measures its memory use.
     pub(super) fn entry_count(&self) -> u64 {
         self.0.len() as u64
     }
@@ -91,15 +92,16 @@ impl VectorClock {
 
 #[derive(Clone, Debug)]
 pub(super) struct TrackedWrite {
-    /// The index of its operation in the history.
+    /// The history index of the operation that made this write.
     pub op_index: u32,
     pub session: u32,
-    /// Its sequence number among its session's certain writes, from 1. It is 0 while the write is not certain.
+    /// The write's number, from 1, among the writes of its session that are known to have taken effect. It is 0 until this write
+    /// is acknowledged or read.
     pub sequence_number: u32,
     pub key_id: u32,
     /// The write's causal past, excluding the write itself.
     pub causal_past: VectorClock,
-    /// The interned value that was written.
+    /// The ID of the written key-value pair, which is an index into `ReadsFromGraph::writes_by_value`.
     value_id: u32,
     /// For a compare-and-set, the interned value that it expected. Otherwise `NO_INDEX`.
     cas_expected_value_id: u32,
@@ -110,7 +112,7 @@ pub(super) struct TrackedWrite {
 /// The source of the value that a read returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReadSource {
-    /// The initial value.
+    /// The read returned the key's initial value, which no operation wrote.
     Initial,
     Write(u32),
     /// No operation can have written the value.
@@ -119,7 +121,7 @@ pub(super) enum ReadSource {
     Ambiguous,
 }
 
-/// A completed operation of a session.
+/// A completed register operation, reduced to its key, the source of the value that it read, and the write that it made.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SessionOperation {
     pub op_index: u32,
@@ -134,42 +136,44 @@ pub(super) struct SessionOperation {
 pub(super) struct RegisterSessionState {
     /// The session's writes that are known to have taken effect, in order.
     pub writes_known_applied: Vec<u32>,
-    /// Its completed operations, in order.
+    /// The session's completed operations, in session order.
     pub completed_operations: Vec<SessionOperation>,
-    /// The writes in the causal past of its last operation, including that operation.
+    /// The writes that causally precede the session's last completed operation, and that operation's own write, if any.
     pub causal_past: VectorClock,
     /// The history index of the session's pending operation, or `NO_INDEX`.
     pending_op_index: u32,
 }
 
-/// The writes of one value.
+/// The IDs of the writes that stored one value in one key. There is usually just one.
 type WriteIds = SmallVec<[u32; 1]>;
 
-/// The certain writes of one session to one key.
+/// One session's writes to one key that are known to have taken effect, in session order.
 #[derive(Clone, Debug)]
 pub(super) struct SessionWritesToKey {
     pub session: u32,
     pub writes: Vec<u32>,
 }
 
-/// The effect of a completion on the graph.
+/// What the reads-from graph learned from an operation's completion, for the checkers to act on.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum CompletionEffectOnGraph {
-    /// An operation read, wrote, or did both in that order.
+    /// `operation` of `session` read a value, wrote one, or did both in that order (a compare-and-set).
     ReadOrWrote { session: u32, operation: SessionOperation },
     /// A write failed although its value had been read.
     WriteFailedAfterBeingRead { op_index: u32, observer_op_index: u32 },
 }
 
-/// A session's last observed write and causal past for each key, so that earlier writes need not be compared again.
+/// For each key, the write that a session last read and the session's causal past at that time. The next read of the key then
+/// need not be checked again against the writes in that past.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastReadByKey {
     write_and_clock_by_key: BTreeMap<u32, (u32, VectorClock)>,
 }
 
 impl LastReadByKey {
-    /// The writes to `key` in `past`, except `excluded_write`, that can add a constraint: the write observed by the previous
-    /// read, and the last write of each session that has advanced since. All others precede one of these.
+    /// The writes that a new read of `key` must be checked against, out of those in its causal past `past`. These are the write
+    /// that the previous read of `key` returned, and each session's last write to `key` (skipping `excluded_write`) if `past` has
+    /// gained writes of that session since. Every other write precedes one of these.
     pub(super) fn writes_constraining_read(
         &self,
         reads_from: &ReadsFromGraph,
@@ -194,8 +198,8 @@ impl LastReadByKey {
         others
     }
 
-    /// Records that a read returned `observed_write`, so that all other writes to `key` in `past`, except the operation's own,
-    /// precede it.
+    /// Records that a read of `key` with the causal past `past` returned `observed_write`. All other writes to `key` in `past`
+    /// then precede that write, except `own_write`, which the reading operation itself made if it is a compare-and-set.
     pub(super) fn order_past_writes_before_observed(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -220,24 +224,27 @@ pub(super) struct ReadsFromGraph {
     /// The writes that are known to have taken effect (acknowledged or observed), in the order in which that became
     /// known.
     pub acknowledged_or_observed_writes: Vec<u32>,
-    /// The sessions, by process.
+    /// The state of each session, keyed by process ID. A session's index in this map is its session number.
     pub session_by_process: InternMap<u64, RegisterSessionState>,
-    /// The certain writes of each key, grouped by session.
+    /// For each key, the writes that are known to have taken effect, grouped by session. A key's index in this map is its key ID.
     writes_by_key: InternMap<Option<Arc<str>>, Vec<SessionWritesToKey>>,
-    /// The writes of each key and value.
+    /// Maps each (key ID, value) pair to the writes that may have stored that value in that key. A pair's index in this map is
+    /// its value ID.
     writes_by_value: InternMap<(u32, Value), WriteIds>,
-    /// For each operation of the history, its write or `NO_INDEX`.
+    /// For each operation of the history, the ID of the write that it attempts, or `NO_INDEX` if it attempts none.
     write_by_op_index: Vec<u32>,
     /// For each write, the operation whose completion showed that the write took effect, or `NO_INDEX`.
     op_proving_effect_by_write: Vec<u32>,
     /// The position from which the history cannot be analysed, and the reason.
     uncheckable_position_and_reason: Option<(u64, String)>,
-    /// The total number of entries in all vector clocks.
+    /// A running count of the entries in this graph's vector clocks, which is checked against `clock_entry_limit` to bound memory
+    /// use.
     total_vector_clock_entries: u64,
     clock_entry_limit: VectorClockEntryLimit,
     /// Position of the first read whose writer is ambiguous.
     first_ambiguous_read_at: Option<u64>,
-    /// The indexes of the operations that are known in advance to be ambiguous.
+    /// The history indexes of the operations whose read value has several possible writers, as found by an earlier pass over the
+    /// whole history.
     known_ambiguous_operations: BTreeSet<u32>,
 }
 
@@ -333,8 +340,8 @@ impl ReadsFromGraph {
         }
     }
 
-    /// Appends to `path_op_indexes` the reads and writes on a causal path from `write` to the given operation, excluding that
-    /// operation.
+    /// Appends to `path_op_indexes` the history indexes of the reads and writes on a causal path from `write` to the operation at
+    /// `op_index`, which belongs to `session`. They show why `write` causally precedes that operation.
     pub(super) fn collect_causal_path(
         &self,
         write: u32,
@@ -382,7 +389,7 @@ impl ReadsFromGraph {
 
     // Events
 
-    /// Updates the checker for the invocation of the operation at this index of the history.
+    /// Updates the graph for the invocation of the operation at `op_index`, registering the write that it attempts, if any.
     pub(super) fn on_invoke(&mut self, history: &History, op_index: u32) {
         let operation = &history.operations()[op_index as usize];
         let session = self.intern_session(operation.process);
@@ -437,7 +444,8 @@ impl ReadsFromGraph {
         self.write_by_op_index[op_index as usize] = write;
     }
 
-    /// Updates the checker for the completion of the operation at this index of the history.
+    /// Updates the graph for the completion of the operation at `op_index`. Returns what the checkers must now examine, or `None`
+    /// if the completion tells them nothing or the graph has exceeded its memory limit.
     pub(super) fn on_complete(
         &mut self,
         history: &History,
@@ -496,7 +504,8 @@ impl ReadsFromGraph {
         Some(CompletionEffectOnGraph::ReadOrWrote { session, operation: step })
     }
 
-    /// The failed writes of the value that the given operation read.
+    /// The history indexes of the failed operations that were invoked before the one at `op_index` and tried to write the value
+    /// that it read.
     pub(super) fn failed_writers_of_value(&self, history: &History, op_index: u32) -> SmallVec<[u32; 6]> {
         let all = history.operations();
         let reader = &all[op_index as usize];
@@ -535,7 +544,8 @@ impl ReadsFromGraph {
         session.completed_operations.push(step);
     }
 
-    /// Finds the source of a value that was read. If it has a unique write, that write becomes certain.
+    /// Finds the source of `value`, which the operation at `observer_op_index` read. If exactly one write can have produced it,
+    /// also records that this write took effect.
     fn resolve_read_source(&mut self, value: u32, observer_op_index: u32, position: u64) -> ReadSource {
         if self.known_ambiguous_operations.contains(&observer_op_index) {
             self.first_ambiguous_read_at.get_or_insert(position);
@@ -559,8 +569,8 @@ impl ReadsFromGraph {
         }
     }
 
-    /// Records that a write took effect, because it was acknowledged or observed. Returns false if it cannot have
-    /// taken effect.
+    /// Records that `write` took effect, because the operation at `observer_op_index` acknowledged or read it. Returns false if
+    /// it cannot have taken effect: it is a compare-and-set whose expected value the key can never have held.
     fn try_mark_write_took_effect(&mut self, write: u32, observer_op_index: u32, position: u64) -> bool {
         // All earlier compare-and-sets in the chain become certain too.
         let mut chain: SmallVec<[u32; 4]> = SmallVec::new();
@@ -612,7 +622,8 @@ impl ReadsFromGraph {
         true
     }
 
-    /// The writes of a value, and whether it is the initial value.
+    /// Returns the IDs of the writes that may have written the interned `value`, and whether that value is also the key's initial
+    /// value (nil).
     fn writers_and_whether_initial(&self, value: u32) -> (&[u32], bool) {
         let known = self.writes_by_value.get_index(value as usize);
         known.map_or((&[], false), |((_, value), writers)| (writers, *value == Value::Nil))

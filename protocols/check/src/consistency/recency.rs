@@ -29,7 +29,8 @@ use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome,
 use crate::names::Guarantee;
 use crate::value::Value;
 
-/// An operation that wrote or may have written. Times are positions plus one, so that 0 stands for the initial value.
+/// A write or attempted write, with the times of its invocation and acknowledgement. A time is a history position plus one, which
+/// leaves 0 for the pseudo-write of the initial value.
 #[derive(Clone, Copy, Debug)]
 struct TimedWrite {
     op_index: u32,
@@ -42,29 +43,32 @@ struct TimedWrite {
 const INITIAL_WRITE: TimedWrite =
     TimedWrite { op_index: u32::MAX, invoked_at: 0, acknowledged_at: 0, has_failed: false };
 
-/// The staleness of one read.
+/// How far one read lagged behind the acknowledged writes, in versions and in time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Staleness {
-    /// A lower bound on the number of newer writes acknowledged before the read began.
+    /// A lower bound on the number of writes that are newer than the one that the read returned and were acknowledged before the
+    /// read began.
     pub versions: u64,
-    /// The time since the first of them was acknowledged, in nanoseconds if there is a clock and otherwise in
-    /// positions.
+    /// The time from the earliest acknowledgement of a write newer than the returned one to the read's invocation. It is in
+    /// nanoseconds if the history has timestamps, and otherwise in history positions.
     pub time: u64,
     /// The read's operation ID.
     pub operation: u64,
 }
 
-/// A write that is currently considered missing.
+/// An acknowledged write that a later read failed to see, and that no read has seen since.
 #[derive(Clone, Copy, Debug)]
 struct MissedWrite {
     missed_write: TimedWrite,
-    /// The invocation time of the read that missed it.
+    /// The invocation time (history position plus one) of the latest read that missed the write.
     stale_read_invoked_at: u64,
-    /// The index of the period during which the write is missing, in the checker's list of such periods.
+    /// The index of the interval during which this write is missing, in the checker's `missed_write_intervals` or
+    /// `lost_write_intervals`.
     missing_period_index: usize,
 }
 
-/// A stale read, kept until another stale read begins after its completion.
+/// A read that missed an acknowledged write. It is kept until a later, non-overlapping read is also stale, because a write that
+/// both miss counts as lost.
 #[derive(Clone, Copy, Debug)]
 struct StaleRead {
     op_index: u32,
@@ -75,10 +79,11 @@ struct StaleRead {
 
 #[derive(Clone, Debug, Default)]
 struct KeyStalenessState {
-    /// Acknowledged writes in completion order, each with the running maximum of their invocation times.
+    /// The key's acknowledged writes in completion order. Each is paired with the latest invocation time among it and the writes
+    /// before it.
     acked_writes_with_latest_start: Vec<(TimedWrite, u64)>,
-    /// Pairs of a write's completion time and the invocation time of a read that returned it. Dominated pairs are
-    /// removed.
+    /// For past reads of this key, (acknowledgement time of the returned write, invocation time of the read), sorted by the
+    /// former. A pair is dropped once another is at least as late in both.
     write_completion_read_invocation_pairs: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
     missed_writes: Vec<MissedWrite>,
@@ -87,7 +92,8 @@ struct KeyStalenessState {
     stale_reads: Vec<StaleRead>,
     /// For each value, the operations that wrote it or may have written it.
     writers_by_value: Vec<SmallVec<[TimedWrite; 1]>>,
-    /// For each value, the reads that returned it while one of its writes could still fail.
+    /// For each value ID, the history indexes of the reads that returned the value while a write of it was still unacknowledged.
+    /// They are checked again if that write fails.
     reads_of_unconfirmed_values: Vec<SmallVec<[u32; 1]>>,
 }
 
@@ -95,13 +101,14 @@ struct KeyStalenessState {
 #[derive(Clone, Debug)]
 pub(super) struct StaleReadChecker {
     state_by_key: BTreeMap<Option<Arc<str>>, KeyStalenessState>,
-    /// Maps each key and value to its index in the key's `writers_by_value`.
+    /// Maps each (key, value) pair to its value ID, which indexes that key's `writers_by_value`.
     value_ids: InternMap<(Option<Arc<str>>, Value), u32>,
     staleness_bound: StalenessBound,
-    /// Position of the first append, from which reads are ambiguous.
+    /// The history position of the first append, if any. From then on, a value that was read can no longer be matched to a single
+    /// write.
     pub first_append_at: Option<u64>,
-    /// Position at which a write first failed after its value had been read. From then on it is unclear which missing
-    /// writes were found again.
+    /// The history position at which a write first failed after its value had been read. That read may have wrongly cleared a
+    /// missing write, so the missed and lost writes are unreliable from then on.
     pub first_failed_observed_write_position: Option<u64>,
     pub max_staleness_by_version_count: Staleness,
     pub stalest_read_by_time: Staleness,
@@ -226,8 +233,8 @@ impl StaleReadChecker {
         }
     }
 
-    /// Checks a read or compare-and-set at its completion, or again at `position` when a write that it relied on has
-    /// failed.
+    /// Checks whether `operation`, a read or compare-and-set that saw `observed`, was stale, and records any violation at
+    /// `position`. This runs when the operation completes, and again if a write of that value later fails.
     fn check_read(
         &mut self,
         operation: &Operation,
@@ -308,7 +315,8 @@ impl StaleReadChecker {
         }
     }
 
-    /// Records that a read returned `returned_write`, so that writes that are not newer are no longer missing.
+    /// Records that the read `operation` returned `returned_write`. A write that an earlier read missed stops counting as missing
+    /// or lost, unless it is newer than `returned_write`.
     fn clear_missed_writes(&mut self, operation: &Operation, returned_write: TimedWrite, position: u64) {
         let Self { state_by_key, missed_write_intervals, lost_write_intervals, .. } = self;
         let Some(key) = state_by_key.get_mut(&operation.key) else { return };
@@ -328,8 +336,8 @@ impl StaleReadChecker {
         key.record_read(returned_write.acknowledged_at, read_invoked_at);
     }
 
-    /// Records that a read missed an acknowledged write. Only the last invoked of the missed writes is tracked,
-    /// because a read that finds it also clears the others.
+    /// Records that the read `operation` returned `returned_write` although the newer `missed_write` had been acknowledged. If a
+    /// read misses several writes, only the last invoked is tracked, because any read that sees that one also clears the others.
     fn mark_write_missed(
         &mut self,
         operation: &Operation,
@@ -402,7 +410,8 @@ impl StaleReadChecker {
     }
 }
 
-/// Records that a write is missing according to a read invoked at `read_invoked_at`.
+/// Adds `missed_write` to `writes` as missed by a read invoked at `read_invoked_at`, and opens an interval for it in `spans` at
+/// `position`. `suspects` are the operations that show the miss. If the write is already listed, only the read's time is updated.
 fn record_missed_write(
     writes: &mut Vec<MissedWrite>,
     spans: &mut Vec<AnomalyInterval>,
@@ -436,18 +445,19 @@ fn record_missed_write(
     });
 }
 
-/// A summary of the newer writes that were acknowledged before a read began.
+/// A summary of the writes that make a read stale: those invoked after the returned write was acknowledged, and acknowledged
+/// before the read began.
 #[derive(Clone, Copy, Debug)]
 struct NewerWritesSummary {
     count: u64,
-    /// The newer write that was acknowledged first.
+    /// Among the writes newer than the one that the read returned, the one that was acknowledged first.
     earliest_acknowledged_write: TimedWrite,
-    /// The newer write that was invoked last.
+    /// Among the writes newer than the one that the read returned, the one that was invoked last.
     last_invoked_write: TimedWrite,
 }
 
 impl TimedWrite {
-    /// Its index in the history, or `None` for the initial value.
+    /// The history index of the write's operation, or `None` for the pseudo-write of the initial value.
     fn history_index(self) -> Option<u32> {
         (self.op_index != INITIAL_WRITE.op_index).then_some(self.op_index)
     }
@@ -506,7 +516,8 @@ impl KeyStalenessState {
         self.write_completion_read_invocation_pairs.insert(index, (write_acknowledged_at, read_invoked_at));
     }
 
-    /// The latest invocation time of a read that returned a write acknowledged at or after `acknowledged_since`.
+    /// Among the reads that returned a write acknowledged at or after `acknowledged_since`, the latest invocation time, or 0 if
+    /// there are no such reads.
     fn latest_read_of_writes_since(&self, acknowledged_since: u64) -> u64 {
         let index = self
             .write_completion_read_invocation_pairs

@@ -31,18 +31,21 @@ use crate::value::Value;
 pub(super) struct ReorderedHistory {
     /// The reordered history, or `None` if the order is unchanged. Operations keep their IDs.
     pub history_if_changed: Option<History>,
-    /// The ambiguities caused by later writes.
+    /// The reads and set elements whose writer is ambiguous once later writes are taken into account.
     pub ambiguities_from_later_writes: AmbiguousWriters,
-    /// Whether the causal order has a cycle, so that no such reordering exists.
+    /// Whether session order and reads-from form a cycle, so that no order of the events has every write invoked before it is
+    /// read.
     pub has_causal_cycle: bool,
 }
 
-/// Facts from the complete history that the incremental checkers need in advance.
+/// The reads and set elements that have several possible writers. The incremental checkers need these in advance, because they
+/// cannot see writes that come later in the history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AmbiguousWriters {
-    /// The indexes of the operations whose value has several possible writers, some of them later.
+    /// The indexes of the operations that read a value with several possible writers, at least one of which may be invoked only
+    /// after the read has completed.
     pub ambiguous_op_indexes: BTreeSet<u32>,
-    /// The elements that are added to a set more than once.
+    /// The (key, element) pairs for which the element is added to that key's set more than once.
     pub repeatedly_added_elements: BTreeSet<(Option<Arc<str>>, Value)>,
 }
 
@@ -55,20 +58,24 @@ struct ValuesReadAndWritten {
     cas_expected_value_id: Option<u32>,
 }
 
-/// A value's possible writers, and its state during the reordering.
+/// The operations that may have written one value, and those that are waiting for it while the history is reordered.
 #[derive(Clone, Debug, Default)]
 struct ValueWriteState {
     writers: SmallVec<[u32; 2]>,
     is_initial: bool,
-    /// Whether it is the initial value, or one of its writes has been invoked.
+    /// Whether readers may see this value yet: it is the initial value, or a write of it has been invoked and is not a
+    /// compare-and-set that is still waiting for its expected value.
     is_initial_or_write_invoked: bool,
     /// The processes that have read this value and are blocked until its write is invoked.
     blocked_processes: Vec<u64>,
-    /// The compare-and-sets that expect this value and cannot take effect until it is available.
+    /// The history indexes of the compare-and-sets that expect this value. Their own writes are held back until it has been
+    /// written.
     blocked_cas_operations: Vec<u32>,
 }
 
-/// Reorders the history. Returns `None` if ignoring real time makes no difference.
+/// Reorders the history so that every write is invoked before its value is read, keeping each session's order. Returns `None` if
+/// the model is not a register, key-value store or set, or if there is nothing to reorder and no causal cycle or ambiguous writer
+/// to report.
 pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> Option<ReorderedHistory> {
     let mut facts = match model {
         DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv | DataModelName::Set => {
@@ -213,7 +220,8 @@ impl<'a> EventReorderer<'a> {
         access
     }
 
-    /// A value that the operation read and that another operation has yet to write.
+    /// The ID of a value that the operation at `op_index` read but that is not available yet, because the operation that writes
+    /// it comes later. Returns `None` if the read need not wait.
     fn find_value_read_before_written(&self, op_index: u32) -> Option<u32> {
         let waits = |value: &&u32| {
             let known = &self.value_states[**value as usize];
@@ -222,8 +230,8 @@ impl<'a> EventReorderer<'a> {
         self.values_read_and_written[op_index as usize].read_value_ids.iter().find(waits).copied()
     }
 
-    /// Handles an invocation: its value becomes available once the value it needs is. Returns the processes that this
-    /// unblocks.
+    /// Makes the value written by the operation at `op_index` available to readers. For a compare-and-set, this is deferred until
+    /// its expected value is available. Returns the processes whose reads this unblocks.
     fn publish_write_and_unblock_processes(&mut self, op_index: u32) -> Vec<u64> {
         let (mut woken, mut asked) = (Vec::new(), vec![op_index]);
         while let Some(op_index) = asked.pop() {
@@ -334,7 +342,8 @@ fn has_definite_outcome(operation: &Operation) -> bool {
     matches!(operation.outcome, Outcome::Ok | Outcome::Failed)
 }
 
-/// Rebuilds the history with its events in the given order, at new positions.
+/// Rebuilds the history with its events in the order of `events`, at positions from 0. Each event is (operation index, whether it
+/// is a completion). Returns `None` if the result is not a valid history.
 fn rebuild_history_in_event_order(history: &History, events: &[(u32, bool)]) -> Option<History> {
     let all = history.operations();
     let mut moments: Vec<(Option<u64>, Option<u64>)> = vec![(None, None); all.len()];

@@ -28,15 +28,17 @@ use super::reads_from::{
 use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
-/// The writes of one session that have predecessors beyond the base order.
+/// The writes that must precede one session's writes, beyond those implied by session order (for PRAM) or causal order (for
+/// causal memory).
 #[derive(Clone, Debug, Default)]
 struct SessionWritesWithExtraPredecessors {
-    /// Pairs of a write's sequence number and the extra predecessors of it and its session's earlier writes, sorted.
+    /// Pairs of a sequence number and a vector clock, sorted by sequence number. The clock holds the writes inferred to precede
+    /// the write with that number or any earlier write of this session.
     predecessors_by_sequence_number: Vec<(u32, VectorClock)>,
 }
 
 impl SessionWritesWithExtraPredecessors {
-    /// The extra predecessors of the session's first `write_count` writes.
+    /// The writes that were inferred to precede any of this session's first `write_count` writes, or `None` if there are none.
     fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
         let within = self.predecessors_by_sequence_number.partition_point(|(index, _)| *index <= write_count);
         within.checked_sub(1).map(|last| &self.predecessors_by_sequence_number[last].1)
@@ -56,16 +58,16 @@ impl SessionWritesWithExtraPredecessors {
     }
 }
 
-/// The ordering constraints for one session.
+/// What one session's reads imply about the order in which it must have seen all writes.
 #[derive(Clone, Debug, Default)]
 struct SessionOrderConstraints {
     /// The writes that precede the session's last operation.
     writes_before_last_operation: VectorClock,
     extra_predecessors_by_session: BTreeMap<u32, SessionWritesWithExtraPredecessors>,
     last_reads: LastReadByKey,
-    /// Its reads, in session order.
+    /// The session's reads, in session order.
     reads: Vec<SessionRead>,
-    /// How many times its reads have been rechecked.
+    /// How many times the session's earlier reads have been rechecked against newly inferred write orderings.
     read_recheck_count: u64,
 }
 
@@ -74,13 +76,14 @@ struct SessionOrderConstraints {
 struct SessionRead {
     key_id: u32,
     observed_write: Option<u32>,
-    /// The write of the same operation if it is a compare-and-set, otherwise `NO_INDEX`.
+    /// If the read is part of a successful compare-and-set, the ID of the write that this made. Otherwise `NO_INDEX`.
     cas_write_id: u32,
     /// The writes that precede this read.
     preceding_writes: VectorClock,
 }
 
-/// The most rechecks of one session's reads before the check gives up.
+/// How many times in total one session's earlier reads may be rechecked against newly inferred write orderings before the checker
+/// gives up.
 const MAX_READ_RECHECKS_PER_SESSION: u64 = 2_000_000;
 
 /// The incremental checker for PRAM or causal memory.
@@ -88,7 +91,8 @@ const MAX_READ_RECHECKS_PER_SESSION: u64 = 2_000_000;
 pub(super) struct SessionViewChecker {
     guarantee: Guarantee,
     constraints_by_session: Vec<SessionOrderConstraints>,
-    /// The total number of entries in all vector clocks.
+    /// A running estimate of the entries in this checker's vector clocks, which is checked against `clock_entry_limit` to bound
+    /// memory use.
     vector_clock_entry_count: u64,
     clock_entry_limit: VectorClockEntryLimit,
     /// The position at which the check exceeded its limits and gave up.
@@ -111,7 +115,8 @@ impl SessionViewChecker {
         self.guarantee
     }
 
-    /// How many of `session`'s writes precede or equal `write` in the base order.
+    /// The number of writes by `session` that come at or before `write` in session order (for PRAM) or in causal order (for
+    /// causal memory).
     fn count_session_writes_up_to(&self, reads_from: &ReadsFromGraph, write: u32, session: u32) -> u32 {
         let write = reads_from.write_by_id(write);
         match (write.session == session, self.guarantee) {
@@ -121,7 +126,8 @@ impl SessionViewChecker {
         }
     }
 
-    /// A write and all its predecessors in a view.
+    /// A vector clock that includes `write` and every write that must precede it under the ordering constraints of one session,
+    /// `view`.
     fn clock_of_write_and_predecessors(
         &self,
         reads_from: &ReadsFromGraph,
@@ -145,7 +151,7 @@ impl SessionViewChecker {
         predecessors
     }
 
-    /// Whether `write` precedes `other` in a view.
+    /// Whether `write` must come before `other` under the ordering constraints of one session, `view`.
     fn write_precedes(
         &self,
         reads_from: &ReadsFromGraph,
@@ -166,7 +172,8 @@ impl SessionViewChecker {
             })
     }
 
-    /// Checks a session's completed operation.
+    /// Adds `step`, a completed operation of `session`, to that session's ordering constraints. Records a violation at `position`
+    /// if they can no longer be satisfied.
     pub(super) fn check_operation(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -229,7 +236,8 @@ impl SessionViewChecker {
         }
     }
 
-    /// Adds the constraints of a read of write `observed_write`. Returns false if they are contradictory.
+    /// Adds to `view` the write orderings that follow from `step` having read `observed_write`. Returns false if they contradict
+    /// the existing ones, which is a violation.
     fn try_add_read_constraints(
         &self,
         reads_from: &ReadsFromGraph,
@@ -277,8 +285,8 @@ impl SessionViewChecker {
         true
     }
 
-    /// Rechecks the session's reads since it observed `write`, which has gained the predecessors `new_predecessors`. Returns
-    /// false on a violation.
+    /// Handles `write` having gained `new_predecessors` by rechecking every read that the session has made since it first
+    /// observed `write`. Returns false if one of those reads is now a violation.
     fn try_propagate_new_predecessors(
         &self,
         reads_from: &ReadsFromGraph,
@@ -323,7 +331,8 @@ impl SessionViewChecker {
         true
     }
 
-    /// Orders the writes in `predecessors` ahead of `write` and all its successors.
+    /// Records in `view` that the writes in `predecessors` precede `write` and all its successors. `was_in_view` says whether the
+    /// session had already seen `write` before the current read. If not, there are no successors to update.
     fn order_writes_before(
         &self,
         reads_from: &ReadsFromGraph,

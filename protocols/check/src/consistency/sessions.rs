@@ -30,30 +30,31 @@ use super::reads_from::{NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, 
 use super::{CounterexampleShrinkStart, FirstViolationByGuarantee};
 use crate::names::Guarantee;
 
-/// One observation of another session's write.
+/// A record that a session read a particular write, and how many writes of its own it had made by then.
 #[derive(Clone, Copy, Debug)]
 struct WriteObservation {
-    /// How many certain writes the observer had made at the time.
+    /// How many of the reading session's own writes were known to have taken effect before this read.
     definite_write_count_of_observer: u32,
     /// The observed write's sequence number within its session.
     write_sequence_number: u32,
-    /// The history index of the observing operation.
+    /// The history index of the operation that read the write.
     observer_op_index: u32,
 }
 
 /// What a session has observed of one key.
 #[derive(Clone, Debug, Default)]
 struct ObservedWritesOfKey {
-    /// The last observed write, and the operation that observed it.
+    /// The session's most recent read of a write to this key, as (write ID, history index of the read).
     last_observed_write_and_op: Option<(u32, u32)>,
-    /// For each writing session, the observations of successively newer writes.
+    /// For each writing session, the reads at which this session saw a newer write of that writer than before, oldest first.
     observations_by_writer: BTreeMap<u32, Vec<WriteObservation>>,
-    /// All observed writes.
+    /// The IDs of all writes to this key that the session has read.
     observed_writes: BTreeSet<u32>,
 }
 
 impl ObservedWritesOfKey {
-    /// The newest write of `session` that the observer had seen before making its own write number `before_own_write`.
+    /// Among the writes by `session` to this key, the newest that the observing session had read before it made its own write
+    /// with sequence number `before_own_write`. Pass `NO_INDEX` to consider all its reads so far.
     fn newest_seen_before_own_write(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
         let within = observations
@@ -62,7 +63,8 @@ impl ObservedWritesOfKey {
     }
 }
 
-/// The newest observed write of one session, and its newest observed write to a different key.
+/// The newest write that a reader has seen from one writing session, and the newest that it has seen from that session on a
+/// different key. Each is (sequence number, key ID, history index of the read).
 #[derive(Clone, Copy, Debug)]
 struct NewestObservedWrites {
     newest_on_any_key: (u32, u32, u32),
@@ -73,7 +75,7 @@ struct NewestObservedWrites {
 #[derive(Clone, Debug, Default)]
 struct WritesSeenBySession {
     observations_by_key: BTreeMap<u32, ObservedWritesOfKey>,
-    /// For each writing session, its newest observed writes as (sequence number, key, observing operation).
+    /// For each session whose writes this session has read, the newest of those writes.
     newest_writes_by_writer_session: BTreeMap<u32, NewestObservedWrites>,
 }
 
@@ -84,7 +86,8 @@ pub(super) struct SessionGuaranteeChecker {
 }
 
 impl SessionGuaranteeChecker {
-    /// Checks a session's completed operation.
+    /// Checks a completed operation of `session` against the four session guarantees, and records any violations at `position`.
+    /// Only operations that read a value with a known source are checked.
     pub(super) fn check_operation(
         &mut self,
         reads_from: &ReadsFromGraph,
@@ -122,7 +125,7 @@ impl SessionGuaranteeChecker {
         self.observations_by_session.get(session as usize)?.observations_by_key.get(&key)
     }
 
-    /// Adds the read to its session's view.
+    /// Records that the session of `read` has now observed the write with ID `write`.
     fn record_read(&mut self, read: &CompletedRead<'_>, write: u32) {
         let CompletedRead { reads_from, session, operation, .. } = *read;
         let definite_write_count_of_observer =
@@ -158,7 +161,8 @@ impl SessionGuaranteeChecker {
         }
     }
 
-    /// Checks monotonic reads: the read must not return something older than the session has seen.
+    /// Checks monotonic reads: a read must not return an older value than its session has already seen. On a violation, returns
+    /// the operations from which to shrink a counterexample.
     fn check_monotonic_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let seen = self.key_observations(session, operation.key_id)?;
@@ -184,7 +188,8 @@ impl SessionGuaranteeChecker {
         newer.map(|(newer, by)| read.counterexample_suspects(&[last, newer], &[by, last_op_index]))
     }
 
-    /// Checks monotonic writes: the read must not miss a write whose session has a later observed write.
+    /// Checks monotonic writes: once a session has seen a write, its reads must not miss an earlier write by the same writer. On
+    /// a violation, returns the operations from which to shrink a counterexample.
     fn check_monotonic_writes(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
@@ -224,7 +229,8 @@ impl SessionGuaranteeChecker {
             .then(|| read.counterexample_suspects(&[met], &[later.observer_op_index]))
     }
 
-    /// Checks writes follow reads: the read must not miss a write that the author of an observed write had read.
+    /// Checks writes follow reads: once a session has seen a write, its reads must not miss a write that the writer had read
+    /// beforehand. On a violation, returns the operations from which to shrink a counterexample.
     fn check_writes_follow_reads(&self, read: &CompletedRead<'_>) -> Option<CounterexampleShrinkStart> {
         let CompletedRead { reads_from, session, operation, observed_write } = *read;
         let view = &self.observations_by_session[session as usize];
@@ -324,7 +330,8 @@ struct CompletedRead<'a> {
 }
 
 impl CompletedRead<'_> {
-    /// Checks read your writes: the read must not return something older than its session's own last write.
+    /// Checks read your writes: a read must not return an older value than its own session last wrote to the key. On a violation,
+    /// returns the operations from which to shrink a counterexample.
     fn check_read_your_writes(&self) -> Option<CounterexampleShrinkStart> {
         let Self { reads_from, session, operation, observed_write } = *self;
         let own =
@@ -339,7 +346,8 @@ impl CompletedRead<'_> {
         is_older.then(|| self.counterexample_suspects(&[newest], &[]))
     }
 
-    /// The suspects for a counterexample: this read, its writer, the given writes and the `other_op_indexes`.
+    /// Collects the operations from which to shrink a counterexample: this read, the write that it returned, `writes` (write IDs)
+    /// and `other_op_indexes` (history indexes).
     fn counterexample_suspects(&self, writes: &[u32], other_op_indexes: &[u32]) -> CounterexampleShrinkStart {
         let mut all: SmallVec<[u32; 6]> = smallvec![self.operation.op_index];
         let writes = self.observed_write.into_iter().chain(writes.iter().copied());

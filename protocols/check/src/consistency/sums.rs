@@ -10,7 +10,7 @@ use crate::models::{
 use crate::names::Guarantee;
 use crate::value::Value;
 
-/// The lower and upper bounds on the sum of some additions.
+/// The smallest and the largest sum that a set of counter additions can have, when some of them may not have taken effect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct SumBounds {
     min: i128,
@@ -49,10 +49,11 @@ struct CounterRead {
 /// of either sign.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CounterBoundsChecker {
-    /// For each acknowledged addition, its completion position and two prefix sums: with all additions certain, and
-    /// with all optional.
+    /// One entry per acknowledged addition, in completion order. It holds the completion position and two bounds on the sum of
+    /// the additions so far: first if all of them must count, then if each may or may not count.
     addition_prefix_sums: Vec<(u64, SumBounds, SumBounds)>,
-    /// The bounds on the pending and indeterminate additions.
+    /// The least and the most that the pending and indeterminate additions can contribute to the counter, given that each may or
+    /// may not take effect.
     pending_addition_bounds: SumBounds,
     reads: Vec<CounterRead>,
 }
@@ -126,7 +127,8 @@ impl CounterBoundsChecker {
         }
     }
 
-    /// The bounds on the read at this index of the history.
+    /// The inclusive range `(min, max)` of values that the read at history index `op_index` may return, or `None` if no such read
+    /// has been checked.
     pub(super) fn bounds_for_read(&self, op_index: u32) -> Option<(i128, i128)> {
         let read = self.reads.iter().find(|read| read.op_index == op_index)?;
         Some((read.allowed_range.min, read.allowed_range.max))
@@ -148,7 +150,8 @@ impl CounterRead {
 /// Checks that every read of a bank shows the same total. An account that a read omits counts as missing money.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BalanceConservationChecker {
-    /// The expected total, and the read that established it, if any.
+    /// The total balance that every read must show, once known, and the history index of the read that established it. The index
+    /// is `None` if the total came from the initial balances.
     expected_total_and_source_read: Option<(i128, Option<u32>)>,
 }
 
@@ -163,7 +166,7 @@ impl BalanceConservationChecker {
         Self { expected_total_and_source_read }
     }
 
-    /// The expected total, if known.
+    /// The total balance that every read must show, or `None` until the initial balances or a first read have established it.
     pub(super) fn expected_total(&self) -> Option<i128> {
         self.expected_total_and_source_read.map(|(total, _)| total)
     }

@@ -19,14 +19,14 @@ use crate::names::{DataModelName, Guarantee};
 use crate::proof::{OrderingConstraintReason, ViolationProof};
 use crate::value::Value;
 
-/// The most reasons that a story lists.
+/// The maximum number of sentences about ordering constraints in one explanation.
 const MAX_LISTED_REASONS: usize = 8;
 
-/// How a headline ends if the proof matches no more specific pattern.
+/// The last sentence of the headline for a linearizability violation that has no more specific explanation.
 const NO_VALID_ORDER_SENTENCE: &str =
     "No order that respects real time explains both this result and the other operations in the proof.";
 
-/// The headline of a proof in which no operation stands out.
+/// The headline for a linearizability violation when there is no last response to describe.
 const FALLBACK_HEADLINE: &str = "No order of these operations explains every response.";
 
 /// The key-value model, which supports the functions of all register models.
@@ -35,11 +35,11 @@ const KEY_VALUE_MODEL: SingleValueModel = SingleValueModel::KeyValue;
 /// One operation of a counterexample, ready to be drawn on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProofOperation {
-    /// Its name in the explanation, such as `T1`. If `None`, the explanation names its client instead.
+    /// The operation's name in the explanation, such as `T1`. If `None`, the explanation refers to it by its client instead.
     pub name: Option<String>,
     /// The operation's ID.
     pub id: u64,
-    /// The lane of its client.
+    /// The row of the timeline that shows the operation's client.
     pub lane: u32,
     /// A short description, such as `write milk` or `read: milk`.
     pub label: String,
@@ -56,18 +56,18 @@ pub struct ProofOperation {
 pub struct ViolationExplanation {
     /// A short summary of the violation.
     pub headline: String,
-    /// The size of the counterexample, such as `The minimal proof uses 3 of 5 operations`.
+    /// A sentence that gives the size of the counterexample, such as `The minimal proof uses 3 of 5 operations`.
     pub counted: String,
     /// The operations of the counterexample, in invocation order.
     pub proof: Vec<ProofOperation>,
-    /// A caption that says that the operations ran one after another, or `None` if they overlap or the guarantee is
-    /// not linearizability.
+    /// A caption that says that the operations ran one after another. It is `None` if they overlap, if there are fewer than two,
+    /// or if the guarantee is not linearizability.
     pub between: Option<String>,
-    /// The reasoning, in one or more sentences.
+    /// The sentences that explain why the operations violate the guarantee. There is at least one.
     pub because: Vec<String>,
 }
 
-/// A headline and the reasons for it.
+/// The text of an explanation: a summary of the violation, and the sentences that justify it.
 type HeadlineAndReasons = (String, Vec<String>);
 
 impl ViolationProof {
@@ -121,7 +121,7 @@ impl ViolationProof {
         }
     }
 
-    /// Whether the proof is a single operation on a cell that saw a value which no client had written.
+    /// Whether the violation consists of a single register operation that saw a value which no client had written.
     pub(crate) fn is_unwritten_value_read(&self) -> bool {
         let narrator = ViolationExplainer {
             proof: self,
@@ -163,7 +163,7 @@ fn value_in_prose(value: &Value) -> String {
     }
 }
 
-/// The verb for appending this piece: "add" for a word in a list, otherwise "append".
+/// The verb that describes appending `piece`: "add" if it is a word in a space-separated list, otherwise "append".
 fn prose_verb_for_append(piece: &Value) -> &'static str {
     if is_space_separated_append_list(piece) { "add" } else { "append" }
 }
@@ -172,7 +172,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
     matches!(operation.outcome, Outcome::Ok | Outcome::Failed)
 }
 
-/// Builds the sentences about one proof.
+/// Builds the sentences that explain one [`ViolationProof`] to the user.
 struct ViolationExplainer<'a> {
     proof: &'a ViolationProof,
     lane_display_name: &'a dyn Fn(u32) -> String,
@@ -188,7 +188,8 @@ impl ViolationExplainer<'_> {
         (self.lane_display_name)(operation.lane)
     }
 
-    /// A value that an operation wrote or saw, with its key where there are several.
+    /// Formats a value that `operation` wrote or saw. If the history has several keys, the text includes the operation's key, as
+    /// in "x=3".
     fn describe_value(&self, operation: &Operation, value: &Value) -> String {
         match (&operation.key, value) {
             (Some(key), Value::Nil) if self.proof.several_keys => format!("no value for {key}"),
@@ -232,7 +233,8 @@ impl ViolationExplainer<'_> {
         self.proof.guarantee == Guarantee::Linearizable
     }
 
-    /// " for key x" or the like, if the history has several keys.
+    /// A phrase that names the operation's key, with a leading space: " for key x" if `preposition` is "for". Empty unless the
+    /// history has several keys.
     fn key_phrase_if_several_keys(&self, preposition: &str, operation: &Operation) -> String {
         let key = operation.key.as_ref().filter(|_| self.proof.several_keys);
         key.map_or_else(String::new, |key| format!(" {preposition} key {key}"))
@@ -274,7 +276,7 @@ impl ViolationExplainer<'_> {
         }
     }
 
-    /// A request with its client: "c1's write of milk".
+    /// Names an operation by its client and its request, as in "c1's write of milk".
     fn request_phrase_with_client(&self, operation: &Operation) -> String {
         format!("{}'s {}", self.client_name(operation), self.request_phrase(operation))
     }
@@ -301,7 +303,8 @@ impl ViolationExplainer<'_> {
         }
     }
 
-    /// One sentence for each constraint between the operations.
+    /// One sentence for each ordering constraint in the proof, up to `MAX_LISTED_REASONS`. If the proof has none, returns a
+    /// single generic sentence.
     fn constraint_sentences(&self) -> Vec<String> {
         let named = |id: u64| {
             let operation = self.proof.operations.iter().find(|operation| operation.id == id);

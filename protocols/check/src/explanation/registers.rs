@@ -10,7 +10,8 @@ use crate::models::{RegisterCall, model_call_ignoring_outcome, model_call_unless
 use crate::proof::OrderingConstraintReason;
 use crate::value::Value;
 
-/// The proof's needed operations, each with its call.
+/// The operations necessary for a violation, each with its interpretation as a register call. The call is `None` if the operation
+/// failed without observing anything.
 type ProofOpsWithCalls<'n> = &'n [(&'n Operation, Option<RegisterCall>)];
 
 impl ViolationExplainer<'_> {
@@ -28,8 +29,8 @@ impl ViolationExplainer<'_> {
             .unwrap_or_else(|| self.generic_explanation())
     }
 
-    /// How a clause refers to an operation's client, as a subject and as a possessive. The client of `already_named`, which the
-    /// sentence has already named, is "it".
+    /// Returns the subject and possessive forms of an operation's client, such as ("c1", "c1's"). If the sentence has
+    /// `already_named` an operation of the same client, returns ("it", "its own").
     fn client_subject_and_possessive(
         &self,
         operation: &Operation,
@@ -42,7 +43,8 @@ impl ViolationExplainer<'_> {
         }
     }
 
-    /// What happened, in the simple past: "c2 read milk", "c1's write of salt was acknowledged".
+    /// Describes what an operation did, in the simple past: "c2 read milk", "c1's write of salt was acknowledged". If the
+    /// sentence has `already_named` an operation of the same client, that client is called "it".
     fn describe_call_past_tense(
         &self,
         operation: &Operation,
@@ -96,7 +98,8 @@ impl ViolationExplainer<'_> {
         }
     }
 
-    /// Whether the only needed operation saw a value that no client had written.
+    /// Whether the violation needs just one operation, and that operation saw a value that no client had written. This test is
+    /// for linearizability proofs.
     pub(super) fn is_lone_unwritten_value_read(&self) -> bool {
         let [operation] = self.necessary_operations.as_slice() else { return false };
         let saw = match model_call_unless_failed(&KEY_VALUE_MODEL, operation) {
@@ -116,7 +119,8 @@ impl ViolationExplainer<'_> {
         })
     }
 
-    /// Explains a single operation that is impossible whatever the others did.
+    /// Explains a violation that needs just one operation, whose result is impossible whatever the others did. Returns `None` if
+    /// the proof has a different form.
     fn explain_impossible_operation(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
         let [(operation, Some(call))] = needed else { return None };
         let client_name = self.client_name(operation);
@@ -150,7 +154,8 @@ impl ViolationExplainer<'_> {
         Some((headline, vec![because]))
     }
 
-    /// Explains a failed write whose value was read.
+    /// Explains a violation in which a client read the value of a write that failed. Returns `None` if the proof has a different
+    /// form.
     fn explain_observed_failed_write(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
         let (failed, _) = needed.iter().find(|(operation, call)| {
             call.is_none()
@@ -177,7 +182,8 @@ impl ViolationExplainer<'_> {
         Some((headline, vec![because]))
     }
 
-    /// Explains two successful compare-and-sets from a value that was written only once.
+    /// Explains a violation in which two compare-and-sets both succeeded in replacing a value that was written only once. Returns
+    /// `None` if the proof has a different form.
     fn explain_cas_succeeding_twice(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
         let swaps: Vec<(&Operation, &Value)> = needed
             .iter()
@@ -287,8 +293,9 @@ impl ViolationExplainer<'_> {
         Some((headline, vec![because]))
     }
 
-    /// Returns `Some` if `value` is known to precede the value that `newer` wrote or read. It contains a sentence
-    /// saying why, unless that is obvious because both are writes or `newer` replaced the value.
+    /// Works out why `value` is older than the value that `newer` wrote or read. Returns `None` if the proof does not show this,
+    /// and `Some(Some(sentence))` with the reason if it does. Returns `Some(None)` if the reason is obvious: both operations are
+    /// writes, or `newer` is a compare-and-set that replaced `value`.
     fn explain_why_value_is_older(
         &self,
         needed: ProofOpsWithCalls<'_>,
@@ -321,7 +328,8 @@ impl ViolationExplainer<'_> {
         Some(told)
     }
 
-    /// The fallback explanation: the last response, and every constraint between the operations.
+    /// Explains a violation that matches no specific pattern. The headline reports the last response, and the reasons list the
+    /// ordering constraints between the operations.
     fn generic_explanation(&self) -> HeadlineAndReasons {
         let answered = self.proof.operations.iter().filter(|operation| has_definite_outcome(operation));
         let last = answered.max_by_key(|operation| operation.completed);

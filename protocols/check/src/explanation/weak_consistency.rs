@@ -18,7 +18,8 @@ pub(crate) fn format_duration(duration: u64, is_nanos: bool) -> String {
     }
 }
 
-/// A sentence that reports the maximum staleness of the reads.
+/// A sentence that reports how stale the reads were at worst: by `versions` versions, and by the time `max_lag`. That time is in
+/// nanoseconds if `is_nanos`, and otherwise a number of events.
 pub(crate) fn describe_staleness(versions: u64, max_lag: u64, is_nanos: bool) -> String {
     match versions {
         0 => "No read was stale.".to_string(),
@@ -60,7 +61,7 @@ impl<'a> ViolationExplainer<'a> {
         answered.max_by_key(|one| one.completed)
     }
 
-    /// What an operation observed, without its subject: "read milk".
+    /// A verb phrase for what an operation observed, such as "read milk", or `None` if it observed no value.
     fn describe_observed_value(&self, operation: &Operation) -> Option<String> {
         Some(match self.observed_value(operation)? {
             _ if operation.function == "contains" => {
@@ -90,14 +91,16 @@ impl<'a> ViolationExplainer<'a> {
         }
     }
 
-    /// Whether the only needed operation saw a value that no client had tried to write.
+    /// Whether the violation needs just one operation, and that operation saw a value that no client had tried to write. This
+    /// test is for guarantees weaker than linearizability.
     pub(super) fn is_read_of_unwritten_value(&self) -> bool {
         let [only] = self.necessary_operations.as_slice() else { return false };
         let is_failed_write = only.outcome == Outcome::Failed && self.written_value(only).is_some();
         !is_failed_write && self.observed_value(only).is_some_and(|seen| seen != Value::Nil)
     }
 
-    /// The headline for a read of a value that was never successfully written.
+    /// The headline for a read of a value that no successful write accounts for, or `None` if the proof shows something else.
+    /// `last` is the proof's necessary operation that completed last.
     fn unwritten_value_headline(&self, last: &Operation) -> Option<String> {
         if matches!(self.proof.guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation) {
             return None;
@@ -157,7 +160,7 @@ impl<'a> ViolationExplainer<'a> {
         })
     }
 
-    /// The latest needed operation that was invoked before `last` and satisfies `predicate`.
+    /// Among the operations necessary for the violation, the last one invoked before `last` that satisfies `predicate`.
     fn latest_matching_before(
         &self,
         last: &Operation,
@@ -256,7 +259,8 @@ impl<'a> ViolationExplainer<'a> {
         }
     }
 
-    /// The headline for a proof that matches no more specific pattern.
+    /// The headline for a violation that has no more specific explanation. It starts with `read_clause`, such as "c1 read milk",
+    /// and then names the violated guarantee.
     fn generic_violation_headline(&self, read_clause: &str) -> String {
         let guarantee = guarantee_name_in_prose(self.proof.guarantee);
         format!("{read_clause}. Together with the other operations in the proof, this violates {guarantee}.")
@@ -373,7 +377,8 @@ impl<'a> ViolationExplainer<'a> {
         }
     }
 
-    /// The constraints between the operations, followed by the guarantee's definition.
+    /// The sentences that justify the headline for a guarantee weaker than linearizability: how the proof's operations are
+    /// ordered and which writes they observed, followed by the guarantee's definition.
     pub(super) fn weak_consistency_reasons(&self) -> Vec<String> {
         let mut lines = Vec::new();
         let all: Vec<&Operation> = self.proof.operations.iter().collect();

@@ -32,16 +32,17 @@ pub(crate) type AnomaliesWithUnfinishedSearch = Vec<Anomaly>;
 #[derive(Clone, Debug)]
 pub(crate) struct CycleSearch {
     components: StronglyConnectedComponents,
-    /// Scratch space with one entry per node.
+    /// Scratch space that [`Graph::induced_subgraph`] uses to renumber nodes, with one entry per node of the full graph. It is
+    /// kept to avoid reallocating it.
     subgraph_index_scratch: Vec<u32>,
     are_components_computed: bool,
     next_cycle_query_index: u32,
     inconclusive_anomalies: AnomaliesWithUnfinishedSearch,
-    /// The step limit for one query on one SCC.
+    /// The maximum number of steps to spend looking for one kind of cycle in one strongly connected component.
     step_limit_per_cycle_query: u64,
 }
 
-/// The cycle shapes to look for in each SCC, in order.
+/// The kinds of dependency cycle to look for in each strongly connected component, in the order in which they are tried.
 const SEARCHED_CYCLE_SHAPES: [CycleShape; 5] = [
     CycleShape::G0,
     CycleShape::G1c,
@@ -67,7 +68,8 @@ impl CycleSearch {
         self.inconclusive_anomalies
     }
 
-    /// Runs for about `budget` steps, without interrupting a query on one SCC. Returns true when finished.
+    /// Continues the search for about `budget` steps and adds the cycles it finds to `findings`. It pauses only between queries
+    /// (one cycle shape in one strongly connected component). Returns true when the whole search has finished.
     pub(crate) fn advance(
         &mut self,
         history: &TransactionHistory,
@@ -116,7 +118,8 @@ impl CycleSearch {
     }
 }
 
-/// Whether the findings make the search for this anomaly unnecessary.
+/// Whether there is no need to search for a cycle of `shape` under `order`, because `findings` already include or imply that
+/// anomaly.
 fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: ExtraOrderingEdges) -> bool {
     match shape {
         // Report these even if a worse anomaly implies them, unless they were already found with a weaker order.
@@ -132,7 +135,8 @@ fn can_skip_cycle_search(findings: &AnomalyFindings, shape: CycleShape, order: E
     }
 }
 
-/// The edge kinds for `order`, excluding anti-dependencies.
+/// The edge kinds that a path without anti-dependencies may use: write-write, write-read, edges out of auxiliary nodes, and the
+/// session or real-time edges that `order` adds.
 fn edge_kinds_except_anti_dependencies(order: ExtraOrderingEdges) -> EdgeKindSet {
     let data = EdgeKindSet::NONE
         .with(EdgeKind::WriteWrite)
@@ -155,16 +159,17 @@ fn with_ordering_edge_kinds(allowed_kinds: EdgeKindSet, order: ExtraOrderingEdge
 /// One strongly connected component, extracted as its own graph.
 struct SccSubgraph<'a> {
     graph: Graph,
-    /// Maps its nodes to those of the whole graph.
+    /// For each node of this subgraph, its ID in the full dependency graph.
     full_graph_node_ids: &'a [u32],
     explainer: EdgeExplainer<'a>,
 }
 
-/// A cycle as pairs of edge kind and target node. It starts and ends at the last node.
+/// A cycle as a list of edges, each given by its kind and its target node. The first edge starts at the target of the last.
 type CyclePath = Vec<(EdgeKind, u32)>;
 
 impl SccSubgraph<'_> {
-    /// Finds a short cycle of the given shape. `has_g0` says that a G0 cycle was already found.
+    /// Finds a short cycle of the given shape, using data dependencies and the edges that `order` adds. `has_g0` says that a G0
+    /// (write-only) cycle was already found, so such a cycle need not be reported as G1c.
     fn find_cycle(
         &self,
         shape: CycleShape,
@@ -338,8 +343,8 @@ impl SccSubgraph<'_> {
     }
 }
 
-/// Reduces a closed walk with no adjacent anti-dependencies to a simple cycle. Where it crosses itself, one of the
-/// two loops has the same property, unless neither has an anti-dependency.
+/// Reduces a closed walk with no adjacent anti-dependencies to a simple cycle. Wherever the walk revisits a node, it is split
+/// into two loops, and one with no adjacent anti-dependencies is kept. The result may have no anti-dependency at all.
 fn to_simple_cycle(mut cycle: CyclePath) -> CyclePath {
     loop {
         let meets = (0..cycle.len())

@@ -34,30 +34,35 @@ enum DependencyGraphBuildStage {
 /// A resumable builder of the dependency graph.
 #[derive(Clone, Debug)]
 pub(crate) struct DependencyGraphBuilder {
-    pass: DependencyGraphBuildStage,
+    stage: DependencyGraphBuildStage,
     next_item_in_pass: u32,
     edges: EdgeList,
     node_count: u32,
-    /// For lists, each key's offset in `next_writer_by_list_prefix`.
+    /// For each key of a list history, the index at which its entries start in `next_writer_by_list_prefix`.
     next_writer_offsets_by_key: Vec<u32>,
-    /// For lists, the writer of the next element after each prefix of a key's agreed version order.
+    /// For list histories, the transaction that appended the next element after each prefix of a key's list, as far as all reads
+    /// agree on that list. Indexed by the key's offset plus the prefix length. `NO_INDEX` means that no later writer is known.
     next_writer_by_list_prefix: Vec<u32>,
-    /// For lists, each key's last writer and last acknowledged writer.
+    /// For each key of a list history, the last writer and the last acknowledged writer within the prefix on which all reads
+    /// agree. Either is `NO_INDEX` if there is none.
     last_and_acked_writer_by_key: Vec<(u32, u32)>,
-    /// The sources of the anti-dependencies still to be added. For lists, (key, reader of the whole agreed list). For
-    /// registers, (version, reader).
+    /// The readers that still need outgoing anti-dependency edges. For lists, each entry is (key, transaction that read the whole
+    /// prefix on which all reads agree). For registers, it is (version, transaction that read it).
     pending_anti_dependency_sources: Vec<(u32, u32)>,
-    /// The targets of the anti-dependencies still to be added. For lists, (key, writer of an element beyond the
-    /// agreed list). For registers, (version, overwriter).
+    /// The writers that still need incoming anti-dependency edges. For lists, each entry is (key, transaction that appended an
+    /// element beyond the prefix on which all reads agree). For registers, it is (version, transaction that overwrote it).
     pending_anti_dependency_targets: Vec<(u32, u32)>,
-    /// The last committed transaction of each process.
+    /// For each process, its latest transaction so far whose commit was acknowledged, or `NO_INDEX`. The process's next
+    /// session-order edge starts there.
     last_committed_by_process: Vec<u32>,
     /// Invocations (`true`) and completions (`false`), each with its position and transaction.
     begin_and_end_events: Vec<(u64, bool, u32)>,
     first_real_time_helper_node: u32,
-    /// The latest auxiliary node in the chain that encodes real-time order.
+    /// Real-time order is encoded as a chain of auxiliary nodes, which stand for points in time and not for transactions. This is
+    /// the newest of them, or `NO_INDEX` if there is none yet.
     real_time_chain_tail: u32,
-    /// The completed transactions that will get an edge to the next real-time auxiliary node.
+    /// The transactions that have completed since the last invocation. At the next invocation, each gets an edge to a new node in
+    /// the chain that encodes real-time order.
     txns_awaiting_real_time_edge: Vec<u32>,
 }
 
@@ -65,7 +70,7 @@ impl DependencyGraphBuilder {
     pub(crate) fn new(history: &TransactionHistory) -> Self {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
-            pass: if is_list {
+            stage: if is_list {
                 DependencyGraphBuildStage::VersionOrderEdges
             } else {
                 DependencyGraphBuildStage::TransactionEdges
@@ -86,21 +91,22 @@ impl DependencyGraphBuilder {
         }
     }
 
-    /// Returns the finished graph and its first real-time auxiliary node. The earlier auxiliary nodes carry
-    /// anti-dependencies.
+    /// Returns the finished graph and the ID of the first auxiliary (non-transaction) node that encodes real-time order.
+    /// Auxiliary nodes with smaller IDs encode anti-dependencies.
     pub(crate) fn into_graph_and_real_time_boundary(self) -> (Graph, u32) {
         (Graph::new(self.node_count, self.edges), self.first_real_time_helper_node)
     }
 
-    /// Runs for about `steps_left` steps. Returns true once the graph is complete.
+    /// Continues building the graph for about `steps_left` steps and subtracts the steps used. Returns true once the graph is
+    /// complete.
     pub(crate) fn advance_and_check_done(
         &mut self,
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.pass != DependencyGraphBuildStage::Done {
-            let end = match self.pass {
+        while *steps_left > 0 && self.stage != DependencyGraphBuildStage::Done {
+            let end = match self.stage {
                 DependencyGraphBuildStage::VersionOrderEdges => history.key_count(),
                 DependencyGraphBuildStage::TransactionEdges => history.len(),
                 DependencyGraphBuildStage::AntiDependencies => 1,
@@ -110,7 +116,7 @@ impl DependencyGraphBuilder {
             };
             if self.next_item_in_pass == end {
                 self.next_item_in_pass = 0;
-                self.pass = match self.pass {
+                self.stage = match self.stage {
                     DependencyGraphBuildStage::VersionOrderEdges => {
                         DependencyGraphBuildStage::TransactionEdges
                     }
@@ -131,7 +137,7 @@ impl DependencyGraphBuilder {
                 };
                 continue;
             }
-            let cost = match self.pass {
+            let cost = match self.stage {
                 DependencyGraphBuildStage::VersionOrderEdges => {
                     self.add_version_order_edges(history, facts);
                     facts.agreed_prefix_len(self.next_item_in_pass)
@@ -153,10 +159,11 @@ impl DependencyGraphBuilder {
             *steps_left = steps_left.saturating_sub(u64::from(cost) + 1);
             self.next_item_in_pass += 1;
         }
-        self.pass == DependencyGraphBuildStage::Done
+        self.stage == DependencyGraphBuildStage::Done
     }
 
-    /// Adds the write-write edges along the current key's agreed version order.
+    /// Adds write-write edges between the successive appenders to the key being processed, as far as all reads agree on the order
+    /// of its list.
     fn add_version_order_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
         let key = self.next_item_in_pass;
         let start = self.next_writer_by_list_prefix.len();
@@ -186,8 +193,8 @@ impl DependencyGraphBuilder {
         }
     }
 
-    /// Adds write-write edges to `writer` from the previous writer and from the last acknowledged one. The latter
-    /// edge remains valid if the writer in between aborted after all.
+    /// Adds a write-write edge to `writer` from the key's previous writer, `previous`. If `writer` is acknowledged, also adds one
+    /// from the last acknowledged writer, `previous_ok`, which remains valid even if `previous` turns out to have aborted.
     fn add_write_write_edges(
         &mut self,
         facts: &ReadWriteIndex,
@@ -256,7 +263,8 @@ impl DependencyGraphBuilder {
         }
     }
 
-    /// Adds the current transaction's session edge and records its timing.
+    /// If the transaction being processed committed, adds a session-order edge to it from its process's last acknowledged
+    /// transaction. Also records its invocation and completion for the real-time edges.
     fn add_session_order_edge(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
         let txn = self.next_item_in_pass;
         if !facts.is_committed(txn) {
@@ -277,7 +285,8 @@ impl DependencyGraphBuilder {
         }
     }
 
-    /// Adds anti-dependencies from the readers of each agreed list or version to the writers that come after it.
+    /// Adds the pending anti-dependency edges, which lead from the readers of a list or register version to the transactions that
+    /// later appended to it or overwrote it. Returns the cost in steps.
     fn add_anti_dependencies(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) -> u32 {
         self.pending_anti_dependency_sources.sort_unstable();
         self.pending_anti_dependency_sources.dedup();
@@ -302,7 +311,8 @@ impl DependencyGraphBuilder {
         (readers.len() + writers.len()) as u32
     }
 
-    /// Adds an anti-dependency from every reader to every writer other than itself.
+    /// Adds an anti-dependency from every reader to every writer other than itself. Each entry is (key or version, transaction),
+    /// and `writers` must be sorted by transaction.
     fn add_reader_writer_anti_dependencies(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) + 8 {
             for (_, reader) in readers {

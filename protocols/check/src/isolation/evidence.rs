@@ -11,7 +11,8 @@ use super::lattice::Anomaly;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum DependencyReason {
-    /// Write-write dependency: the later transaction's version of a key follows the earlier one's.
+    /// Write-write dependency: the earlier transaction wrote version `earlier` of a key, and the later transaction wrote version
+    /// `later`, which follows it.
     Overwrote { earlier: u32, later: u32 },
     /// Write-read dependency: the later transaction read this version, which the earlier one wrote.
     Saw { version: u32 },
@@ -27,9 +28,9 @@ pub enum DependencyReason {
     /// Real-time order: the earlier transaction completed before the later one began.
     #[serde(rename = "Time")]
     RealTimeOrder,
-    /// Inferred from the isolation level's axiom. `reader` read the later transaction's version `seen`, although the
-    /// earlier transaction wrote version `other` of that key and precedes `reader`. So `other` must be older than
-    /// `seen`.
+    /// An order of two writes that the isolation level's axiom forces. The earlier transaction wrote version `other` of a key,
+    /// and the later one wrote version `seen`. `reader` comes after the earlier transaction and yet read `seen`, so `other` must
+    /// be the older version.
     Must {
         reader: u32,
         seen: u32,
@@ -37,7 +38,8 @@ pub enum DependencyReason {
         /// The path from the earlier transaction to `reader`.
         via: Vec<Dependency>,
     },
-    /// Assumed in this branch of a case analysis on the order of two writes to a key.
+    /// The order of the two transactions' writes to a key is not known, but is assumed in this branch of a
+    /// [`VersionOrderCaseAnalysis`].
     #[serde(rename = "Supposed")]
     AssumedWriteOrder,
 }
@@ -49,18 +51,18 @@ pub struct Dependency {
     pub from: u32,
     /// The transaction that must come second.
     pub to: u32,
-    /// The kind of dependency.
+    /// Why `from` must come before `to`.
     pub because: DependencyReason,
 }
 
 /// What a read should have returned, given its transaction's earlier reads and writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadExpectedWithinTransaction {
-    /// This version of a register.
+    /// The read should have returned this version of the register.
     Version(u32),
-    /// Exactly this list.
+    /// The read should have returned exactly this list.
     List(Vec<u32>),
-    /// A list that ends in these elements.
+    /// The read should have returned a list that ends in these elements, which its own transaction had appended.
     Ending(Vec<u32>),
 }
 
@@ -103,8 +105,8 @@ pub enum AnomalyProof {
     Aborted { reader: u32, writer: u32, version: u32 },
     /// `reader` read a version that its writer later overwrote in the same transaction (G1b).
     Intermediate { reader: u32, writer: u32, version: u32 },
-    /// In a list that `reader` read, element `version` of the aborted transaction `failed` is followed by element
-    /// `later` of transaction `by`.
+    /// A dirty update: a transaction built on an aborted write. `reader` read a list in which element `version`, appended by the
+    /// aborted transaction `failed`, is followed by element `later`, appended by transaction `by`.
     DirtyUpdate { reader: u32, failed: u32, version: u32, by: u32, later: u32 },
     /// Transactions `first` and `second` read lists from `key` that have different elements at index `at`.
     Incompatible { key: u32, first: u32, second: u32, at: u32 },
@@ -130,7 +132,8 @@ pub enum AnomalyProof {
     /// A cycle in the version order of one key.
     Versions {
         versions: Vec<u32>,
-        /// For each version, a transaction that accessed it and a later one that accessed the next version.
+        /// For each version in the cycle, the evidence that it is older than the next: a transaction that read or wrote it, and
+        /// one (possibly the same) that afterwards read or wrote the next version.
         transactions: Vec<(u32, u32)>,
     },
     /// A case analysis showing that every version order leads to a cycle.
@@ -201,7 +204,8 @@ pub struct AnomalyFinding {
     pub anomaly: Anomaly,
     /// The evidence for its first occurrence.
     pub proof: AnomalyProof,
-    /// A lower bound on how often the anomaly occurred. The search for a kind of cycle stops at the first.
+    /// A lower bound on how often the anomaly occurred. It can be too low because the search for each kind of cycle stops at the
+    /// first one that it finds.
     pub times: u64,
 }
 

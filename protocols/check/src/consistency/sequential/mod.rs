@@ -21,16 +21,16 @@ use crate::linearizability_monitor::linearize_without_search;
 use crate::models::{Any, MultiRegisterModel};
 use crate::names::DataModelName;
 
-/// The status of the check.
+/// The progress or result of a search for a legal order of a history's operations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum OrderSearchStatus {
-    /// Still running.
+    /// The search has not reached an answer yet.
     Running,
     /// A legal order exists, given as operation indexes.
     Holds(Vec<u32>),
     /// No legal order exists.
     Violated,
-    /// This method cannot decide the history, for example because a read's writer is ambiguous.
+    /// The chosen algorithm cannot decide this history, for example because a read has several possible writers.
     Unsupported,
     /// The check exceeded its resource limit.
     LimitExceeded,
@@ -39,16 +39,18 @@ pub(super) enum OrderSearchStatus {
 /// The default memory limit of a search, in bytes.
 const DEFAULT_SEARCH_MEMORY_BYTES: u64 = 1_000_000_000;
 
-/// A resumable decision procedure.
+/// A check for a legal order of a history's operations that runs in installments: call `work` until `answer` is no longer
+/// `Running`.
 pub(super) trait Decider: Send {
-    /// The current status.
+    /// The result of the check, or `Running` if it needs more work.
     fn answer(&self) -> &OrderSearchStatus;
 
     /// Works for about `budget` steps and subtracts the steps used.
     fn work(&mut self, budget: &mut u64);
 }
 
-/// Chooses the procedure for a history: dependency analysis if it applies, and otherwise the general search.
+/// Picks the algorithm that checks `history` for sequential consistency. For registers, it tries a quick linearizability test and
+/// then dependency analysis. If neither applies, it falls back to depth-first search.
 pub(super) fn choose_sequential_search(
     model: DataModelName,
     history: &History,
@@ -68,7 +70,8 @@ pub(super) fn choose_sequential_search(
     new_general_order_search(model, history, options)
 }
 
-/// Creates the general search, which handles any history.
+/// Creates the depth-first search for a sequentially consistent order. It works for any data model, but can be much slower than
+/// the check for registers.
 pub(super) fn new_general_order_search(
     model: DataModelName,
     history: &History,
@@ -96,7 +99,7 @@ pub(super) fn new_general_order_search(
     }
 }
 
-/// A procedure whose answer is already known.
+/// A [`Decider`] that does no work, because its answer was known when it was created.
 struct DeciderWithKnownAnswer(OrderSearchStatus);
 
 impl Decider for DeciderWithKnownAnswer {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::history::Operation;
 use crate::models::{Model, ModelError, WhatCallEnables};
 
-/// The product model, with one instance of `M` per key.
+/// A model of a whole keyed store, in which each key holds an independent object of model `M`.
 #[derive(Clone, Debug)]
 pub(super) struct PerKeyProductModel<M>(pub M);
 

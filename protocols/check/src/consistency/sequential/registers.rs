@@ -20,7 +20,7 @@ use crate::value::Value;
 pub(super) struct SequentialRegisterCheck {
     status: OrderSearchStatus,
     isolation_check: Option<IsolationCheck>,
-    /// For each transaction, the index of its operation.
+    /// Each operation is checked as its own transaction. This maps each transaction's number to the operation's history index.
     op_index_by_txn: Vec<u32>,
 }
 
@@ -75,11 +75,12 @@ struct RegisterAccess {
     written_value_id: Option<usize>,
 }
 
-/// The writers of each key and value.
+/// Maps each (key, value) pair to the history indexes of the operations that may have written that value to that key.
 type WritersByKeyAndValue = InternMap<(Value, Value), Vec<usize>>;
 
-/// Converts the operations that definitely took effect into transactions, with the index of each. Returns `Err` with
-/// the answer if no check is needed or possible.
+/// Turns each operation that definitely took effect into its own transaction. Returns the transactions and, for each, its
+/// operation's history index. Returns `Err` with the final status if the history is plainly in violation or cannot be checked
+/// this way.
 fn effective_operations_as_transactions(
     history: &History,
 ) -> Result<(TransactionHistory, Vec<u32>), OrderSearchStatus> {
@@ -160,8 +161,8 @@ fn has_definite_outcome(operation: &Operation) -> bool {
     matches!(operation.outcome, Outcome::Ok | Outcome::Failed)
 }
 
-/// Marks the operations that definitely took effect: the completed ones and, transitively, the writes that they
-/// observed.
+/// Returns a flag for each operation that says whether it definitely took effect: it completed, or such an operation read its
+/// value. Returns `Err(Violated)` if a value that was read was never written, and `Err(Unsupported)` if its writer is ambiguous.
 fn mark_operations_known_effective(
     operations: &[Operation],
     accesses: &[RegisterAccess],

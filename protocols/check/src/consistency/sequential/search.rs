@@ -31,7 +31,7 @@ struct SearchFrame {
     has_scheduled_legal_read: bool,
 }
 
-/// The search for one history.
+/// A resumable depth-first search for a legal order of one history's operations that preserves each session's order.
 #[derive(Clone, Debug)]
 pub(super) struct SequentialConsistencySearch<M: Model> {
     model: M,
@@ -39,20 +39,22 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
     interned_states: InternSet<M::State>,
     /// The approximate memory used by the interned states and visited configurations.
     used_bytes: u64,
-    /// The search gives up once it uses more memory than this.
+    /// The memory limit in bytes. The search gives up once `used_bytes` exceeds it.
     max_memory_bytes: u64,
     scheduled_count_by_session: Vec<u32>,
-    /// How many required operations have not been scheduled yet.
+    /// The number of completed operations that are not yet in the order being built. The search succeeds when this reaches 0.
     required_calls_left: u32,
     stack: Vec<SearchFrame>,
-    /// The visited configurations: a state followed by each session's progress.
+    /// The points that the search has already visited. Each is a state ID followed by the number of operations scheduled from
+    /// each session.
     visited_configurations: InternSet<Box<[u32]>>,
     has_add_only_updates: bool,
     status: OrderSearchStatus,
 }
 
 impl<M: Model> SequentialConsistencySearch<M> {
-    /// The first `initial_write_count` operations set up the initial state, so they come before all others in any order.
+    /// Creates a search that gives up once it uses more than `max_memory_bytes`. The first `initial_write_count` operations of
+    /// `history` set up the initial state, so they come before all others in any order.
     pub(super) fn new(model: M, history: &History, max_memory_bytes: u64, initial_write_count: u32) -> Self {
         let (first, _) =
             history.operations().split_at_checked(initial_write_count as usize).unwrap_or_default();
@@ -166,7 +168,8 @@ impl<M: Model> SequentialConsistencySearch<M> {
         }
     }
 
-    /// Finds a session whose next operation is a read that is legal in `state`.
+    /// Finds a session whose next operation is read-only and returns a result that matches the state with ID `state`. Returns the
+    /// session's index.
     fn session_with_legal_next_read(&self, state: u32) -> Option<usize> {
         let state = &self.interned_states[state as usize];
         (0..self.calls_by_session.len()).find(|session| {
