@@ -179,7 +179,7 @@ impl TimelinePainter<'_> {
             ];
             self.shapes.push(Shape::line(line, stroke));
         }
-        if operation.outcome == OperationOutcome::Failed && rect.width() > 12.0 {
+        if !open && operation.outcome == OperationOutcome::Failed && rect.width() > 12.0 {
             let at = rect.right_center() - vec2(7.0, 0.0);
             primitives::push_cross(&mut self.shapes, at, 2.5, Stroke::new(spacing::LINE_WIDTH, colour));
         }
