@@ -8,7 +8,8 @@ use super::graph::EdgeKind;
 use super::history::{KeyDataType, MicroOp, TransactionHistory};
 use super::read_write_index::{ReadWriteIndex, VersionSource};
 
-/// One edge of a path: its kind, its target, and its reason if that cannot be derived from the history.
+/// One edge of a path through the dependency graph. `reason` is set only if the reason for the edge cannot be worked out from the
+/// history later.
 #[derive(Clone, Debug)]
 pub(crate) struct DependencyPathStep {
     pub(crate) kind: EdgeKind,
@@ -17,7 +18,7 @@ pub(crate) struct DependencyPathStep {
 }
 
 impl DependencyPathStep {
-    /// Converts a path whose reasons can all be derived from the history.
+    /// Converts (edge kind, target) pairs into steps with no stored reason. The reasons are worked out from the history later.
     pub(crate) fn from_path(path: &[(EdgeKind, u32)]) -> Vec<DependencyPathStep> {
         path.iter()
             .map(|(kind, node)| DependencyPathStep { kind: *kind, target_node: *node, reason: None })
@@ -25,7 +26,8 @@ impl DependencyPathStep {
     }
 }
 
-/// Merges consecutive session edges, and consecutive real-time edges, because both orders are transitive.
+/// Shortens a cycle, given as (source transaction, step) pairs, by merging each run of session-order edges or of real-time edges
+/// into one edge. This is valid because both orders are transitive. It never shortens a cycle to fewer than two edges.
 fn merge_transitive_edges(edges: &mut Vec<(u32, DependencyPathStep)>) {
     let is_order = |kind: EdgeKind| matches!(kind, EdgeKind::SessionOrder | EdgeKind::RealTime);
     let mut at = 0;
@@ -49,8 +51,8 @@ pub(crate) struct EdgeExplainer<'a> {
 }
 
 impl EdgeExplainer<'_> {
-    /// Explains a cycle whose last step leads to the source of the first. Auxiliary nodes are removed, and
-    /// consecutive session or real-time edges are merged.
+    /// Turns a cycle, in which each step starts at the previous step's target, into explained dependencies between transactions.
+    /// Nodes that are not transactions are skipped, and consecutive session or real-time edges are merged.
     pub(crate) fn explain_cycle_steps(&self, path: Vec<DependencyPathStep>) -> Vec<Dependency> {
         // Start after an edge that ends at a transaction, so that no link is split in two.
         let Some(begin) = path.iter().position(|step| !self.is_non_transaction_node(step.target_node)) else {
@@ -82,12 +84,13 @@ impl EdgeExplainer<'_> {
         edges.into_iter().map(link).collect()
     }
 
-    /// Explains a cycle given as plain edges.
+    /// Like [`Self::explain_cycle_steps`], for a cycle given as (edge kind, target) pairs.
     pub(crate) fn explain_cycle_from_edges(&self, path: &[(EdgeKind, u32)]) -> Vec<Dependency> {
         self.explain_cycle_steps(DependencyPathStep::from_path(path))
     }
 
-    /// Explains a path from `start`.
+    /// Turns a path from transaction `start`, given as (edge kind, target) pairs, into explained dependencies. Nodes that are not
+    /// transactions are skipped.
     pub(crate) fn explain_path(&self, start: u32, path: &[(EdgeKind, u32)]) -> Vec<Dependency> {
         let (mut from, mut kind) = (start, EdgeKind::ContinuesFromAuxiliaryNode);
         let mut links = Vec::new();
@@ -196,7 +199,7 @@ impl EdgeExplainer<'_> {
         }
     }
 
-    /// The versions that a transaction wrote, with their keys.
+    /// Every version that `txn` wrote or appended, as (version, key) pairs in program order.
     fn versions_written(&self, txn: u32) -> impl Iterator<Item = (u32, u32)> + '_ {
         self.history.micro_ops(txn).filter_map(|mop| match mop {
             MicroOp::Append { key, version } | MicroOp::Write { key, version } => Some((version, key)),
@@ -206,7 +209,8 @@ impl EdgeExplainer<'_> {
 }
 
 impl ReadWriteIndex {
-    /// A version's index in its list, or the length of the agreed prefix if it is not in that prefix.
+    /// The index of element `version` in the list under `key`. An element outside the prefix on which all reads agree gets that
+    /// prefix's length, so that it sorts last. Always 0 for registers.
     pub(crate) fn list_index_within_agreed_prefix(
         &self,
         history: &TransactionHistory,

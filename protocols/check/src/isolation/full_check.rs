@@ -1,6 +1,6 @@
 //! Checks a transaction history against one model or all of them, in bounded steps.
 //!
-//! The examination first gathers facts and finds the non-cycle anomalies, then builds the dependency graph and
+//! The check first indexes reads and writes and finds the non-cycle anomalies, then builds the dependency graph and
 //! searches it for cycles. Each model that is still undecided then gets its own [`DedicatedModelCheck`]: [`super::weak`] for the
 //! weak levels, and [`super::search`] for the strong ones. The strongest go first, because a model that holds decides
 //! all weaker ones. A task that uses up its share of the budget leaves its model undecided.
@@ -31,13 +31,14 @@ pub enum ModelsToDecide {
     All,
 }
 
-/// An order that explains a history.
+/// An order of transactions that proves that a history satisfies a model, such as a serial order for serializability.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WitnessOrder {
-    /// A serial order for serializability. For weaker models without snapshots, the commit order, which also gives
-    /// the version order of each key.
+    /// The transaction numbers in order. For serializability this is a serial order. For weaker models without snapshots it is
+    /// the commit order, which also gives the version order of each key.
     Order(Vec<u32>),
-    /// An order in which each transaction appears twice: at its snapshot and at its commit.
+    /// The transaction numbers in an order in which each appears twice: first where it takes its snapshot, and again where it
+    /// commits.
     Snapshots(Vec<u32>),
 }
 
@@ -47,7 +48,7 @@ pub enum UndecidedReason {
     /// The step budget or memory limit was exhausted.
     #[serde(rename = "Budget")]
     BudgetExhausted,
-    /// A version that was read has several writers.
+    /// The check is inconclusive because a read returned a value that was written more than once, so its writer is ambiguous.
     Unclear {
         /// The ambiguous version.
         version: u32,
@@ -55,7 +56,8 @@ pub enum UndecidedReason {
     /// The model depends on real time, but the history has no timing.
     #[serde(rename = "NoTimes")]
     NoTimingInformation,
-    /// No forbidden anomaly was found and no stronger model holds. Reads and writes alone cannot decide the model.
+    /// No anomaly that the model forbids was found, but no stronger model was shown to hold either, and a history of reads and
+    /// writes is not enough to prove this one directly.
     #[serde(rename = "NotShown")]
     NotDecidableFromReadsAndWrites,
 }
@@ -90,10 +92,10 @@ pub enum ModelVerdict {
     Undecided(UndecidedReason),
 }
 
-/// The results of an examination.
+/// The results of an [`IsolationCheck`]: the anomalies found, and which models hold, are violated or remain undecided.
 #[derive(Clone, Debug)]
 pub struct IsolationReport {
-    /// The anomalies found, one of each kind.
+    /// The anomalies found, with one example of each kind.
     pub findings: Vec<AnomalyFinding>,
     /// For each finding, the models that it rules out.
     ruled_out_models_per_finding: Vec<ModelSet>,
@@ -101,14 +103,14 @@ pub struct IsolationReport {
     pub statuses: ModelStatuses,
     /// The reason for each model that was checked but left undecided.
     undecided_reasons: LiteMap<Model, UndecidedReason>,
-    /// The witness for each model that was shown directly to hold.
+    /// For each model that was proved directly rather than through a stronger one, the order of transactions that proves it.
     witnesses: LiteMap<Model, WitnessOrder>,
     default_undecided_reason: UndecidedReason,
 }
 
 impl IsolationReport {
-    /// The witness for `model` and the model that it belongs to: `model` itself, or else the strongest one that
-    /// implies it.
+    /// Returns an order that proves that `model` holds, with the model that the order was found for: `model` itself if it has its
+    /// own witness, or else the strongest model with a witness that implies it. Returns `None` if there is no such witness.
     pub fn witness_for(&self, model: Model) -> Option<(Model, &WitnessOrder)> {
         if let Some(own) = self.witnesses.get(&model) {
             return Some((model, own));
@@ -151,7 +153,8 @@ impl IsolationReport {
     }
 }
 
-/// A dedicated check for one model.
+/// A task that decides one model which the cycle search left undecided, by either the weak-level check or a search for a version
+/// order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum DedicatedModelCheck {
     WeakLevelCheck(WeakIsolationLevel, ExtraOrderingEdges),
@@ -159,7 +162,7 @@ enum DedicatedModelCheck {
 }
 
 impl DedicatedModelCheck {
-    /// All tasks, strongest model first.
+    /// Every per-model check, strongest model first.
     const ALL: [DedicatedModelCheck; 16] = [
         DedicatedModelCheck::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
@@ -235,8 +238,9 @@ impl DedicatedModelCheck {
         }
     }
 
-    /// The models that hold if the task succeeds, beyond those that its own model implies. Those that allow internal
-    /// anomalies may hold even if its own model does not.
+    /// The models that a successful run of this check proves, in addition to [`Self::checked_model`] and what that implies. Some
+    /// of them allow a transaction's reads to contradict its own earlier steps, so they can hold even when the checked model is
+    /// violated.
     fn extra_models_proved_by_success(self) -> &'static [Model] {
         use Model::*;
         match self {
@@ -259,7 +263,7 @@ impl DedicatedModelCheck {
         }
     }
 
-    /// Whether this task can show that `model` holds.
+    /// Whether a successful run of this check would prove that `model` holds.
     fn can_prove_model_holds(self, model: Model) -> bool {
         let shown =
             [self.checked_model()].into_iter().chain(self.extra_models_proved_by_success().iter().copied());
@@ -285,7 +289,7 @@ pub struct IsolationCheck {
     models_to_decide: ModelsToDecide,
     /// The steps left for the whole check.
     total_steps_left: u64,
-    /// The steps left for the current task.
+    /// How many more steps the running per-model check may take before its model is left undecided.
     steps_left_in_current_task: u64,
     /// The memory limit of one task, in bytes.
     max_task_bytes: u64,
@@ -305,7 +309,7 @@ pub struct IsolationCheck {
 }
 
 impl IsolationCheck {
-    /// Starts an examination with a budget of about `step_budget` steps. A step is one visit to an edge, a read or a
+    /// Starts checking `history`, with a total budget of about `step_budget` steps. A step is one visit to an edge, a read or a
     /// write.
     pub fn new(history: Arc<TransactionHistory>, models_to_decide: ModelsToDecide, step_budget: u64) -> Self {
         let stage = IsolationCheckStage::IndexingHistory(Box::new(ReadWriteIndexBuilder::new(&history)));
@@ -341,7 +345,8 @@ impl IsolationCheck {
         self.has_exceeded_memory
     }
 
-    /// A provisional report with only the anomalies found so far. Those are final.
+    /// A partial report for a check that is still running. It lists the anomalies found so far, which later work cannot retract,
+    /// and shows no model as holding.
     pub(crate) fn report_so_far(&self) -> IsolationReport {
         let findings: Vec<AnomalyFinding> = self.findings.iter().cloned().collect();
         IsolationReport {
@@ -357,7 +362,7 @@ impl IsolationCheck {
         }
     }
 
-    /// Runs an examination to completion.
+    /// Checks `history` against the models in `goal` in a single call, within about `step_budget` steps, and returns the report.
     pub fn run_to_completion(
         history: Arc<TransactionHistory>,
         goal: ModelsToDecide,
@@ -372,7 +377,7 @@ impl IsolationCheck {
         }
     }
 
-    /// The history being examined.
+    /// The history being checked.
     pub fn history(&self) -> &Arc<TransactionHistory> {
         &self.history
     }
@@ -506,7 +511,8 @@ impl IsolationCheck {
         }
     }
 
-    /// Decides read uncommitted and read committed, which need only the cycle search.
+    /// Marks each variant of read uncommitted and read committed as undecided, or else as satisfied unless a recorded anomaly
+    /// rules it out. These levels follow from the results of the cycle search and need no check of their own.
     fn decide_read_uncommitted_and_committed(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
@@ -535,7 +541,8 @@ impl IsolationCheck {
         }
     }
 
-    /// Chooses the tasks and their order.
+    /// Fills `pending_tasks` with the per-model checks to run: all of them, strongest first, or, for a single requested model,
+    /// those that could prove it, weakest first.
     fn plan_tasks(&mut self) {
         let model = match self.models_to_decide {
             ModelsToDecide::All => {
@@ -554,7 +561,8 @@ impl IsolationCheck {
         ModelStatuses::from_results(self.findings.anomalies(), self.satisfied_models.iter().copied())
     }
 
-    /// Starts the next task that can still decide something.
+    /// Starts the next pending per-model check that could still decide a model, skipping the others. Returns the stage that runs
+    /// it, or `Done` if nothing is left to check.
     fn start_next_task(&mut self) -> IsolationCheckStage {
         let Some(read_write_index) = &self.read_write_index else { return IsolationCheckStage::Done };
         loop {
@@ -630,7 +638,7 @@ impl IsolationCheck {
         }
     }
 
-    /// Whether an anomaly that was already found means that the task must fail.
+    /// Whether an anomaly that was already found shows that the per-model check `task` would fail, so that it need not run.
     fn known_anomaly_refutes_task(&self, task: DedicatedModelCheck) -> bool {
         let order = task.additional_order_edges();
         let shows = |shape| self.findings.implies_anomaly(Anomaly::Graph(shape, order));
@@ -716,8 +724,9 @@ impl IsolationCheck {
         }
     }
 
-    /// A witness order for read committed or, if `for_read_committed` is false, for read uncommitted over the acknowledged
-    /// transactions.
+    /// Returns a topological order of transactions that proves read committed if `for_read_committed` is true, or else read
+    /// uncommitted. The former covers all transactions known to have committed; the latter only those whose commit was
+    /// acknowledged.
     fn read_committed_or_uncommitted_witness(
         &self,
         for_read_committed: bool,
@@ -752,7 +761,7 @@ impl IsolationCheck {
     }
 }
 
-/// The variants of read uncommitted and read committed for `order`.
+/// Returns (read uncommitted, read committed), in the plain, strong session or strong (real-time) variant that `order` selects.
 fn read_uncommitted_and_committed_models(order: ExtraOrderingEdges) -> (Model, Model) {
     match order {
         ExtraOrderingEdges::DataDependenciesOnly => (Model::ReadUncommitted, Model::ReadCommitted),

@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-/// The kind of an edge.
+/// The kind of dependency or ordering constraint that an edge between transactions represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub(crate) enum EdgeKind {
@@ -16,13 +16,15 @@ pub(crate) enum EdgeKind {
     WriteRead,
     /// The earlier transaction did not see the later one's write (rw, an anti-dependency).
     ReadWrite,
-    /// Session order.
+    /// The same process (session) ran the earlier transaction before the later one.
     SessionOrder,
-    /// Real-time order.
+    /// The earlier transaction completed before the later one began.
     RealTime,
-    /// Continues a path from an auxiliary node.
+    /// An edge out of an auxiliary node, which is a helper node that encodes many dependencies with few edges. It continues the
+    /// edge that entered that node and is not a dependency of its own.
     ContinuesFromAuxiliaryNode,
-    /// A commit-order constraint inferred from the isolation level's axiom.
+    /// The source must commit before the target. The history does not show this directly; it follows from the rules of the
+    /// isolation level being checked.
     InferredCommitOrder,
 }
 
@@ -56,7 +58,7 @@ impl EdgeKindSet {
 const EDGE_KIND_BIT_SHIFT: u32 = 29;
 const NODE_INDEX_MASK: u32 = (1 << EDGE_KIND_BIT_SHIFT) - 1;
 
-/// The most nodes in a graph. An edge's kind is packed into the same word as its target.
+/// The maximum number of nodes in a graph. Node numbers get only 29 bits, because an edge's kind and its target share one `u32`.
 pub(crate) const MAX_NODES: u32 = NODE_INDEX_MASK;
 
 /// An unsorted edge list for building a graph.
@@ -249,12 +251,13 @@ fn unpack_edge(packed_edge: u32) -> (EdgeKind, u32) {
     (ALL_EDGE_KINDS[(packed_edge >> EDGE_KIND_BIT_SHIFT) as usize], packed_edge & NODE_INDEX_MASK)
 }
 
-/// The strongly connected components over the edge kinds in a mask, by a resumable, iterative version of Tarjan 1972.
+/// The strongly connected components of a graph, following only edges of the allowed kinds. They are computed by a resumable,
+/// iterative version of Tarjan's algorithm (1972).
 #[derive(Clone, Debug)]
 pub(crate) struct StronglyConnectedComponents {
     allowed_kinds: EdgeKindSet,
-    /// Each node's component, numbered in reverse topological order. During the search, its visit number with
-    /// [`ON_STACK_BIT`] set.
+    /// Each node's component number, in reverse topological order of the components. While a node is on Tarjan's stack, its entry
+    /// instead holds its DFS visit number with [`ON_STACK_BIT`] set.
     component_by_node: Vec<u32>,
     component_count: u32,
     low_link: Vec<u32>,
@@ -269,7 +272,8 @@ pub(crate) struct StronglyConnectedComponents {
 
 /// Marks a node that has not been visited yet.
 const UNVISITED: u32 = u32::MAX;
-/// The bit that distinguishes visit numbers from component numbers.
+/// Set in a node's entry in `component_by_node` while the node is on Tarjan's stack. The other bits then hold its DFS visit
+/// number instead of a component number.
 const ON_STACK_BIT: u32 = 1 << 31;
 
 impl StronglyConnectedComponents {
@@ -288,7 +292,7 @@ impl StronglyConnectedComponents {
         }
     }
 
-    /// Computes the components to completion.
+    /// Computes all strongly connected components of `graph` in one call, following only edges in `allowed_kinds`.
     pub(crate) fn compute(graph: &Graph, allowed_kinds: EdgeKindSet) -> Self {
         let mut components = Self::new(graph, allowed_kinds);
         components.advance(graph, &mut u64::MAX.clone());
@@ -390,10 +394,11 @@ impl StronglyConnectedComponents {
     }
 }
 
-/// How many closing edges are tried when looking for a short cycle.
+/// The maximum number of candidate edges through which [`PathFinder::shortest_cycle`] looks for a cycle.
 pub(crate) const MAX_CYCLE_CLOSING_EDGES_TRIED: usize = 64;
 
-/// Reusable state for breadth-first shortest-path searches in one graph. Edges from auxiliary nodes have length zero.
+/// Reusable buffers for breadth-first shortest-path searches in one graph. [`EdgeKind::ContinuesFromAuxiliaryNode`] edges have
+/// length zero, so a dependency that is routed through helper nodes counts as one edge.
 #[derive(Clone, Debug)]
 pub(crate) struct PathFinder {
     /// For each node, the number of the last search that reached it.
@@ -461,8 +466,9 @@ impl PathFinder {
         None
     }
 
-    /// Finds the shortest cycle that starts with one of the first `closing_edges` edges and returns over the edge kinds in
-    /// `return_kinds`.
+    /// Finds a short cycle, as (kind, target) pairs, that consists of one of `closing_edges` and a path back to that edge's
+    /// source over the edge kinds in `return_kinds`. Tries at most [`MAX_CYCLE_CLOSING_EDGES_TRIED`] of them and keeps the
+    /// shortest. `steps_left` limits the search only after a first cycle is found.
     pub(crate) fn shortest_cycle(
         graph: &Graph,
         closing_edges: impl Iterator<Item = (u32, EdgeKind, u32)>,

@@ -12,7 +12,7 @@ use crate::english::{
 use crate::explanation::{ProofOperation, ViolationExplanation};
 use crate::history::Outcome;
 
-/// How many trailing elements of a list are shown.
+/// The maximum number of list elements that an explanation prints. A longer list is cut to its last elements.
 const MAX_ELEMENTS_SHOWN: usize = 8;
 
 /// Explains a finding from `history`. The sentences of each branch of a case analysis are indented by two spaces.
@@ -56,7 +56,7 @@ struct AnomalyNarrator<'a> {
     history: &'a TransactionHistory,
     mentioned_txns: Vec<u32>,
     sentences: Vec<String>,
-    /// The nesting depth within a case analysis.
+    /// How many "Suppose that" cases enclose the next sentence. Each indents it by two spaces.
     case_nesting_depth: usize,
 }
 
@@ -75,7 +75,7 @@ impl AnomalyNarrator<'_> {
         self.history.data_type() == KeyDataType::Lists
     }
 
-    /// `x=3`, or `3 in key x`.
+    /// Formats a version for use in a sentence: `x=3` for a register, or `3 in key x` for a list element.
     fn describe_version(&self, version: u32) -> String {
         let key = self.history.key_name(self.history.key_of_version(version));
         let value = self.history.version_value(version);
@@ -86,7 +86,7 @@ impl AnomalyNarrator<'_> {
         }
     }
 
-    /// `wrote x=3`, or `appended 3 to key x`.
+    /// Describes the write of `version` as a verb phrase: `wrote x=3` for a register, or `appended 3 to key x` for a list.
     fn describe_write_as_verb(&self, version: u32) -> String {
         let key = self.history.key_name(self.history.key_of_version(version));
         let value = self.history.version_value(version);
@@ -97,7 +97,7 @@ impl AnomalyNarrator<'_> {
         }
     }
 
-    /// `write of x=3`, or `append of 3 to key x`.
+    /// Describes the write of `version` as a noun phrase: `write of x=3` for a register, or `append of 3 to key x` for a list.
     fn describe_write_as_noun(&self, version: u32) -> String {
         let key = self.history.key_name(self.history.key_of_version(version));
         let value = self.history.version_value(version);
@@ -153,7 +153,8 @@ impl AnomalyNarrator<'_> {
             .collect()
     }
 
-    /// The headline for a two-transaction pattern with a well-known name, whichever model it violates.
+    /// Returns the "Lost update" or "Write skew" headline if `proof` shows that two-transaction pattern, whichever model it
+    /// violates. Otherwise returns `None`.
     fn well_known_anomaly_headline(&self, proof: &AnomalyProof) -> Option<&'static str> {
         match proof {
             AnomalyProof::Cycle(links) => {
@@ -182,7 +183,8 @@ impl AnomalyNarrator<'_> {
         }
     }
 
-    /// Whether, in a two-edge cycle, one transaction overwrote a key that the other had changed since it was read.
+    /// Whether `links` is a two-edge cycle that shows a lost update: one transaction read a key, missed the other's write to it,
+    /// and then overwrote that write.
     fn is_lost_update(&self, links: &[Dependency]) -> bool {
         let [one, other] = links else { return false };
         let (missed, written, second) = match (&one.because, &other.because) {

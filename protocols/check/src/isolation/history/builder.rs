@@ -13,7 +13,8 @@ pub struct TransactionHistoryBuilder {
     version_ids: InternMap<(u32, Value), u32>,
     /// The last transaction of each process.
     last_txn_by_process: InternMap<u64, u32>,
-    /// Scratch space for the elements of a list that are not on its spine.
+    /// A reusable buffer for the elements of a list read that follow the prefix it shares with
+    /// [`TransactionHistory::longest_read_list`].
     divergent_elements_scratch: Vec<u32>,
 }
 

@@ -23,7 +23,7 @@ pub enum InitialValue {
     #[default]
     #[serde(rename = "Nothing")]
     Empty,
-    /// This value, as if a transaction before all others had written it to every key.
+    /// Every key starts with this value, as if a transaction before all others had written it.
     Written(Value),
     /// The initial values are not given. A value that is read but never written is taken as its key's initial value.
     #[serde(rename = "Unstated")]
@@ -52,7 +52,8 @@ pub struct HistoryFormatAssumptions {
 }
 
 impl HistoryFormatAssumptions {
-    /// Jepsen and Elle: keys start empty, and session order applies only to the levels that name it.
+    /// The conventions of Jepsen and Elle histories: keys start empty, and only the strong session levels, and those that imply
+    /// them, must respect session order.
     pub fn jepsen() -> Self {
         Self::default()
     }
@@ -119,15 +120,15 @@ pub enum TransactionStepInput {
 pub struct TransactionDraft {
     /// The caller's identifier for the transaction, such as its index in a file. It does not affect checking.
     pub label: u64,
-    /// The process (session) that ran it.
+    /// The ID of the process (session) that ran the transaction.
     pub process: u64,
     /// When the transaction was invoked, if known.
     pub began: Option<EventPositionAndTimestamp>,
     /// When the transaction completed, if known.
     pub ended: Option<EventPositionAndTimestamp>,
-    /// Whether it committed, aborted or is indeterminate.
+    /// Whether the transaction committed, aborted or has an unknown outcome.
     pub outcome: Outcome,
-    /// Its reads and writes, in program order.
+    /// The transaction's reads and writes, in program order.
     pub steps: Vec<TransactionStepInput>,
 }
 
@@ -159,7 +160,8 @@ pub enum TransactionHistoryError {
          which they are added"
     )]
     Overlaps { label: u64, process: u64, began: u64, other: u64, ended: u64 },
-    /// A position is within two of `u64::MAX`, or the history is too large for its 32-bit indexes.
+    /// The transaction's start or end position is `u64::MAX - 1` or more, or adding it would make the history too large for its
+    /// 32-bit indexes.
     #[error(
         "transaction {label} exceeds a history's limit on positions or on the number of transactions, steps or values"
     )]

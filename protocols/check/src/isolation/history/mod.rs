@@ -5,9 +5,9 @@
 //! which methods such as [`TransactionHistory::version_value`] map back to their values.
 //!
 //! # Lists
-//! The reads of a list are mostly prefixes of one another. For each key the builder keeps one list, the *spine*,
-//! which grows whenever a read extends it. A read that is a prefix of the spine is stored as a length, in about
-//! twenty bytes. Only a read that diverges is stored element by element.
+//! The reads of a list are mostly prefixes of one another. For each key the builder keeps one reference list
+//! ([`TransactionHistory::longest_read_list`], also called the *spine*), which grows whenever a read extends it. A read that is a
+//! prefix of it is stored as a length, in about twenty bytes. Only a read that diverges is stored element by element.
 //!
 //! # Order and time
 //! Each process's transactions must be added in session order. Positions ([`EventPositionAndTimestamp::at`]) are any numbers that
@@ -34,21 +34,23 @@ pub use draft::{
     LevelsRequiringSessionOrder, TransactionDraft, TransactionHistoryError, TransactionStepInput,
 };
 
-/// The limit on every count. The rest of the 32 bits is reserved for edge kinds and auxiliary graph nodes.
+/// The limit on a history's numbers of transactions, micro-operations, versions and stored elements of divergent lists. It is
+/// well below `u32::MAX` to leave room for the dependency graph's extra nodes and edge-kind bits.
 const MAX_HISTORY_ITEM_COUNT: usize = 1 << 27;
 
 /// A handle to a list that a transaction read. [`TransactionHistory::list_elements`] returns its elements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ObservedListHandle {
     key_id: u32,
-    /// For a prefix of the spine, its length. Otherwise the offset in `divergent_list_elements` of its length, which its elements
-    /// follow.
+    /// The list's length if it is a prefix of [`TransactionHistory::longest_read_list`]. Otherwise an offset into
+    /// `divergent_list_elements`, where the list is stored as its length followed by its elements.
     prefix_len_or_storage_offset: u32,
     is_prefix_of_longest_read: bool,
 }
 
 impl ObservedListHandle {
-    /// The list's length, if it is a prefix of its key's spine.
+    /// The list's length if it is a prefix of its key's [`TransactionHistory::longest_read_list`], or `None` if it diverges from
+    /// that list.
     pub fn len_if_prefix_of_longest(self) -> Option<u32> {
         self.is_prefix_of_longest_read.then_some(self.prefix_len_or_storage_offset)
     }
@@ -59,7 +61,7 @@ impl ObservedListHandle {
 pub enum ReadResult {
     /// The result is unknown.
     Unknown,
-    /// A version of a register, which may be its [`TransactionHistory::initial_version`] version.
+    /// The version that a register read returned, which may be the key's [`TransactionHistory::initial_version`].
     Version(u32),
     /// The contents of a list.
     List(ObservedListHandle),
@@ -69,23 +71,23 @@ pub enum ReadResult {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum MicroOp {
-    /// Appends the value of a version to a list.
+    /// Appends an element to the list under `key`. `version` identifies the element: see [`TransactionHistory::version_value`].
     Append { key: u32, version: u32 },
-    /// Writes the value of a version to a register.
+    /// Writes to the register under `key`. `version` identifies the value: see [`TransactionHistory::version_value`].
     Write { key: u32, version: u32 },
     /// Reads a key.
     Read { key: u32, seen: ReadResult },
 }
 
 impl MicroOp {
-    /// The key that it accesses.
+    /// The number of the key that this micro-operation reads or writes.
     pub fn key(self) -> u32 {
         match self {
             MicroOp::Append { key, .. } | MicroOp::Write { key, .. } | MicroOp::Read { key, .. } => key,
         }
     }
 
-    /// The version that it installs, or `None` for a read.
+    /// The version that this micro-operation writes or appends, or `None` for a read.
     pub fn written_version(self) -> Option<u32> {
         match self {
             MicroOp::Append { version, .. } | MicroOp::Write { version, .. } => Some(version),
@@ -99,13 +101,14 @@ impl MicroOp {
 pub struct Transaction {
     /// The caller's identifier for the transaction, such as its index in a file.
     pub label: u64,
-    /// The number of the process that ran it: see [`TransactionHistory::original_process_id`].
+    /// The index of the process that ran the transaction. [`TransactionHistory::original_process_id`] maps it back to the
+    /// caller's ID.
     pub process: u32,
     /// When the transaction was invoked, if known.
     pub began: Option<EventPositionAndTimestamp>,
     /// When the transaction completed, if known.
     pub ended: Option<EventPositionAndTimestamp>,
-    /// Whether it committed, aborted or is indeterminate.
+    /// Whether the transaction committed, aborted or has an unknown outcome.
     pub outcome: Outcome,
 }
 
@@ -135,7 +138,7 @@ pub struct TransactionHistory {
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
-/// The first process ID that the reader assigns to processes that have no number in the file.
+/// The first of the IDs that are made up, when a history file is imported, for processes that have no usable number in the file.
 pub(crate) const FIRST_SYNTHETIC_PROCESS_ID: u64 = 1 << 62;
 
 impl TransactionHistory {
@@ -192,7 +195,7 @@ impl TransactionHistory {
         self.process_ids.len() as u32
     }
 
-    /// The total number of steps.
+    /// The number of micro-operations (reads, writes and appends) in all transactions together.
     pub fn total_micro_op_count(&self) -> u32 {
         self.micro_ops.len() as u32
     }
@@ -212,13 +215,14 @@ impl TransactionHistory {
         self.transactions[txn as usize].process
     }
 
-    /// The range of a transaction's step numbers: see [`Self::micro_op`].
+    /// The history-wide indexes of a transaction's micro-operations, for use with [`Self::micro_op`].
     pub fn micro_op_range(&self, txn: u32) -> std::ops::Range<u32> {
         let begin = txn.checked_sub(1).map_or(0, |before| self.micro_op_end_offsets[before as usize]);
         begin..self.micro_op_end_offsets[txn as usize]
     }
 
-    /// A transaction's steps, in program order. Its read results are unknown unless it was acknowledged.
+    /// A transaction's micro-operations, in program order. Its reads have [`ReadResult::Unknown`] unless its outcome is
+    /// [`Outcome::Ok`].
     pub fn micro_ops(
         &self,
         txn: u32,
@@ -227,7 +231,7 @@ impl TransactionHistory {
         self.micro_ops[range.start as usize..range.end as usize].iter().copied()
     }
 
-    /// Looks up a step by its number in the whole history.
+    /// Returns the micro-operation with this history-wide index. [`Self::micro_op_range`] gives the indexes of one transaction.
     pub fn micro_op(&self, step_index: u32) -> MicroOp {
         self.micro_ops[step_index as usize]
     }
@@ -243,8 +247,8 @@ impl TransactionHistory {
             [begin..begin + self.divergent_list_elements[list.prefix_len_or_storage_offset as usize] as usize]
     }
 
-    /// A key's *spine*: the list that the other reads of the key are compared with. Some committed transaction read
-    /// exactly this list, and every other read is a prefix of it or diverges from it.
+    /// The reference list that all reads of `key` are compared with, as version numbers. It grows whenever a read extends it, so
+    /// some committed transaction read exactly this list, and every other read is a prefix of it or diverges from it.
     pub fn longest_read_list(&self, key: u32) -> &[u32] {
         &self.longest_read_list_by_key[key as usize]
     }
@@ -254,7 +258,8 @@ impl TransactionHistory {
         &self.key_names[key as usize]
     }
 
-    /// The initial version of a key. Its value is `Nil` unless the conventions say otherwise.
+    /// The version that `key` holds before any write. Its value is `Nil`, unless the key is a register and the history's format
+    /// specifies [`InitialValue::Written`].
     pub fn initial_version(&self, key: u32) -> u32 {
         self.initial_version_by_key[key as usize]
     }
@@ -301,7 +306,8 @@ impl TransactionHistory {
         self.transactions.iter().all(is_timed)
     }
 
-    /// Stores a list that consists of the first `shared_prefix_len` elements of its key's spine, followed by `rest`.
+    /// Stores a list that was read, and returns its handle. The list consists of the first `shared_prefix_len` elements of the
+    /// key's [`Self::longest_read_list`], followed by `rest`. If it extends that list, it replaces it.
     fn store_list(&mut self, key_id: u32, shared_prefix_len: usize, rest: &[u32]) -> ObservedListHandle {
         let spine = &mut self.longest_read_list_by_key[key_id as usize];
         let length = shared_prefix_len + rest.len();

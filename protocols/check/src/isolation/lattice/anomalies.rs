@@ -63,18 +63,19 @@ described! {
 /// The ordering edges that a cycle uses in addition to data dependencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ExtraOrderingEdges {
-    /// Data dependencies only.
+    /// No extra edges: only write-write, write-read and read-write dependencies count.
     #[serde(rename = "Data")]
     DataDependenciesOnly,
-    /// Also session (process) order.
+    /// Session-order edges, between transactions of the same process, count as well as data dependencies.
     #[serde(rename = "Process")]
     SessionOrder,
-    /// Also real-time order.
+    /// Real-time edges, from a transaction to those that began after it completed, count as well as session order and data
+    /// dependencies.
     RealTime,
 }
 
 impl ExtraOrderingEdges {
-    /// All orders, weakest first.
+    /// All variants, from the fewest extra edges to the most.
     pub const ALL: [ExtraOrderingEdges; 3] = [
         ExtraOrderingEdges::DataDependenciesOnly,
         ExtraOrderingEdges::SessionOrder,
@@ -156,7 +157,8 @@ impl Anomaly {
         all
     }
 
-    /// The anomalies that it directly implies.
+    /// The anomalies that any history with this anomaly also has, one implication away. [`Anomaly::all_implied_anomalies`] gives
+    /// the transitive closure.
     pub fn directly_implied_anomalies(self) -> Vec<Anomaly> {
         match self {
             Graph(shape, order) => anomalies_implied_by_cycle(shape, order),
@@ -191,7 +193,8 @@ impl Anomaly {
         }
     }
 
-    /// Its name, which is Elle's if Elle has one.
+    /// This anomaly's identifier, such as `G1c` or `lost-update`. It matches the name that the Elle checker uses, if there is
+    /// one.
     pub fn name(self) -> String {
         let (name, order) = match self {
             Graph(shape, order) => (shape.described().0, order),

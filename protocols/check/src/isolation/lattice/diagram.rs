@@ -33,7 +33,7 @@ pub struct ImplicationEdge {
     pub through: Vec<(u32, u32)>,
 }
 
-/// The layout of a set of models.
+/// A layered drawing of a set of consistency models, with stronger models above the weaker ones that they imply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ModelHierarchyDiagram {
     /// The models, by layer and then from left to right.
@@ -44,7 +44,7 @@ pub struct ModelHierarchyDiagram {
     pub layers: u32,
 }
 
-/// The index of a model or a bend point.
+/// The index of a vertex in the layout. The models come first, followed by the bend points of edges that span several layers.
 type Vertex = usize;
 
 struct LayeredLayout {
@@ -106,7 +106,8 @@ impl ModelHierarchyDiagram {
     }
 }
 
-/// The covering relation: the pairs in which the first model implies the second with no model in between.
+/// The edges of the Hasse diagram of `members`, as (stronger, weaker) indexes into it: the pairs in which one model implies the
+/// other with no member in between.
 fn direct_implication_pairs(members: &[Model]) -> Vec<(Vertex, Vertex)> {
     let implied: Vec<ModelSet> = members.iter().map(|member| member.all_implied_models()).collect();
     let is_above = |a: Vertex, b: Vertex| a != b && implied[a].contains(members[b]);
@@ -121,8 +122,8 @@ fn direct_implication_pairs(members: &[Model]) -> Vec<(Vertex, Vertex)> {
     covers
 }
 
-/// Assigns each vertex the length of its longest path from the top. A vertex with nothing above it goes directly
-/// above its highest child instead.
+/// Returns each vertex's layer, 0 being the top, given the (upper, lower) edges in `covers`. A vertex's layer is the length of
+/// the longest path down to it, except that a vertex with no parent goes directly above its highest child.
 fn assign_layers(vertex_count: usize, covers: &[(Vertex, Vertex)]) -> Vec<u32> {
     let mut layer: Vec<u32> = vec![0; vertex_count];
     for _ in 0..vertex_count {
@@ -191,7 +192,8 @@ impl LayeredLayout {
         self.neighbours_above[below].push(above);
     }
 
-    /// Sweeps down and up, sorting each row by the mean position of its neighbours, and keeps the best arrangement.
+    /// Reorders each layer to reduce edge crossings (the barycentre heuristic). It sweeps down and up, sorting each layer by the
+    /// mean position of each vertex's neighbours, and keeps the arrangement with the fewest crossings.
     fn minimize_crossings(&mut self) {
         let mut best = (self.crossing_count(), self.vertices_by_layer.clone());
         for round in 0..24 {
@@ -246,7 +248,7 @@ impl LayeredLayout {
         crossings
     }
 
-    /// The coordinates of each vertex, in thousandths of the width and height.
+    /// The (x, y) position of each vertex, in thousandths of the drawing's width and height.
     fn coordinates(&self) -> Vec<(u32, u32)> {
         let mut coordinates = vec![(0, 0); self.layer_by_vertex.len()];
         let depth = self.vertices_by_layer.len() as u32;

@@ -80,7 +80,7 @@ impl FromIterator<Model> for ModelSet {
 }
 
 impl Model {
-    /// The model and all that it implies.
+    /// This model and every model that it implies, directly or transitively.
     pub fn all_implied_models(self) -> ModelSet {
         let mut reached = ModelSet::EMPTY.with(self);
         let mut open = vec![self];
@@ -100,8 +100,9 @@ impl Model {
         self.all_implied_models().contains(other)
     }
 
-    /// The model that a guarantee's name refers to under the given conventions. If session order always applies, that
-    /// is the model's strong session variant. *Causal* always includes session order.
+    /// Looks up the model that a guarantee's name means in a history format, or `None` if the name is unknown. If the format
+    /// requires session order at every level, the result is the strong session variant where there is one. `causal` always means
+    /// strong session causal consistency.
     pub fn from_guarantee_name(name: &str, conventions: &HistoryFormatAssumptions) -> Option<Model> {
         let model = Model::from_name(name)?;
         if model == Model::Causal {
@@ -126,7 +127,7 @@ impl Model {
 }
 
 impl Anomaly {
-    /// The anomaly and all that it implies, each once.
+    /// This anomaly and every anomaly that it implies, directly or transitively, without duplicates.
     pub fn all_implied_anomalies(self) -> Vec<Anomaly> {
         let mut reached = vec![self];
         let mut seen = 0;

@@ -200,7 +200,7 @@ pub enum PartitionAvailability {
     StickyAvailable,
     /// Unavailable: some nodes must stop serving requests.
     Unavailable,
-    /// The sources do not say.
+    /// The published literature does not say whether the model can stay available during a partition.
     #[serde(rename = "not-stated")]
     NotStatedInLiterature,
 }
@@ -211,28 +211,28 @@ pub enum PartitionAvailability {
 pub enum ModelHistoryKind {
     /// Multi-step transactions.
     Transactions,
-    /// Single operations on objects.
+    /// Histories of individual operations, each on one object and not grouped into transactions.
     #[serde(rename = "operations")]
     SingleObjectOperations,
 }
 
 impl Model {
-    /// Its index in [`Model::ALL`].
+    /// This model's index in [`Model::ALL`].
     pub fn index(self) -> u32 {
         self as u32
     }
 
-    /// Whether it is one of Elle's 36 models.
+    /// Whether this is one of the 36 models that Elle, Jepsen's transaction checker, defines.
     pub fn is_elle_model(self) -> bool {
         self.index() < 36
     }
 
-    /// Its name on the command line and in files.
+    /// This model's name on the command line and in files, such as `serializable`.
     pub fn name(self) -> &'static str {
         self.names().0
     }
 
-    /// Its short name, such as Adya's `PL-2`, if it has one.
+    /// This model's abbreviation, such as Adya's `PL-2`, if it has one.
     pub fn short_name(self) -> Option<&'static str> {
         Some(self.names().1).filter(|short| !short.is_empty())
     }
@@ -256,7 +256,7 @@ impl Model {
         })
     }
 
-    /// Whether it applies to transactions or to single operations.
+    /// Whether this model applies to histories of transactions or of single operations.
     pub fn history_kind(self) -> ModelHistoryKind {
         match self {
             Linearizable | Sequential | Causal | WritesFollowReads | Pram | MonotonicReads
@@ -266,7 +266,8 @@ impl Model {
         }
     }
 
-    /// The models that it directly implies: a history that satisfies it satisfies these.
+    /// The next weaker models in the hierarchy: any history that satisfies this model also satisfies them.
+    /// [`Model::all_implied_models`] gives the transitive closure.
     pub fn directly_implied_models(self) -> &'static [Model] {
         match self {
             ReadUncommitted | ViewSerializable | OneCopySerializable => &[],
@@ -430,7 +431,7 @@ impl Model {
         self.availability_stated_in_literature()
     }
 
-    /// The availability that the sources state directly.
+    /// This model's availability under a partition as the literature states it, without inferring anything from related models.
     fn availability_stated_in_literature(self) -> PartitionAvailability {
         match self {
             StrictSerializable | Serializable | RepeatableRead | CursorStability | SnapshotIsolation

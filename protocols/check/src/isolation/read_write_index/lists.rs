@@ -1,29 +1,33 @@
 //! Gathers facts and anomalies from list reads.
 //!
-//! Every list that was read is either a prefix of its key's spine or diverges from it. Elements are therefore
-//! analysed once per spine, and a prefix read needs only its length checked. Divergent lists are analysed element by
-//! element; each is evidence of [`Anomaly::IncompatibleOrder`] anyway.
+//! Every list that was read is either a prefix of its key's [`TransactionHistory::longest_read_list`] (the *spine*) or
+//! diverges from it. Elements are therefore analysed once per key, and a prefix read needs only its length checked. Divergent
+//! lists are analysed element by element; each is evidence of [`Anomaly::IncompatibleOrder`] anyway.
 
 use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
 use super::super::history::{MicroOp, ObservedListHandle, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
 use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
 
-/// A summary of each key's spine.
+/// What indexing has learned about each key's [`TransactionHistory::longest_read_list`]: where its first invalid elements are,
+/// who read the most of it, and which reads diverge from it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LongestReadListSummaries {
-    /// For each key, the index in its list of the first element whose writer aborted.
+    /// For each key, the index in its longest read list of the first element whose writer aborted, or [`NO_INDEX`].
     first_aborted_index_by_key: Vec<u32>,
-    /// For each key, the index in its list of the first element that no transaction wrote.
+    /// For each key, the index in its longest read list of the first element that no transaction wrote, or [`NO_INDEX`].
     first_unwritten_index_by_key: Vec<u32>,
-    /// For each key, the length of the longest prefix read, and its reader.
+    /// For each key, the longest read so far that is a prefix of [`TransactionHistory::longest_read_list`], as (length, reading
+    /// transaction). It is `(0, NO_INDEX)` until there is a non-empty one.
     longest_read_len_and_reader: Vec<(u32, u32)>,
-    /// The divergent reads, as (key, reader, index of the divergence).
+    /// The list reads that are not a prefix of [`TransactionHistory::longest_read_list`], as (key, reading transaction, index of
+    /// the first element that differs).
     divergences_as_key_reader_index: Vec<(u32, u32, u32)>,
 }
 
 impl ReadWriteIndexBuilder {
-    /// Analyses the elements on the current key's spine.
+    /// Scans [`TransactionHistory::longest_read_list`] of the key being indexed. Records each element's index, notes the first
+    /// aborted and the first unwritten element, and reports duplicates, out-of-order appends and dirty updates.
     pub(super) fn scan_longest_read_list(
         &mut self,
         history: &TransactionHistory,
@@ -107,12 +111,12 @@ impl ReadWriteIndexBuilder {
             .find(|index| is_bad(spine[*index as usize]))
             .unwrap_or(aborted_index);
         let (version, later_version) = (spine[index as usize], spine[later as usize]);
-        if let (Some(aborted_index), Some(by)) =
+        if let (Some(aborted_writer), Some(by)) =
             (self.index.unique_writer(version), self.index.unique_writer(later_version))
         {
             findings.record(Anomaly::DirtyUpdate, || AnomalyProof::DirtyUpdate {
                 reader: find_reader_beyond_list_index(history, key, later),
-                failed: aborted_index,
+                failed: aborted_writer,
                 version,
                 by,
                 later: later_version,
@@ -120,7 +124,8 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Processes a list read by the current transaction.
+    /// Checks one list read by the transaction being indexed for anomalies, and records the part that other transactions wrote as
+    /// an external read. `step` is the read's index within the transaction.
     pub(super) fn process_list_read(
         &mut self,
         history: &TransactionHistory,
@@ -172,7 +177,8 @@ impl ReadWriteIndexBuilder {
         );
     }
 
-    /// Checks the elements of a list for aborted, unwritten, duplicate and future values.
+    /// Reports any element of a list read that an aborted transaction wrote, that nobody wrote, that appears twice, or that the
+    /// reader itself appends only later.
     fn check_list_for_anomalous_elements(
         &mut self,
         history: &TransactionHistory,
@@ -246,7 +252,8 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Returns the expected list if the read contradicts the current transaction's earlier reads and appends.
+    /// Checks a list read against the same transaction's previous read of `key` (`earlier_read`) and its appends since then.
+    /// Returns `None` if they agree, and otherwise what the read should have returned. `elements` are the contents of `list`.
     fn expected_list_if_inconsistent(
         &mut self,
         history: &TransactionHistory,
@@ -276,7 +283,8 @@ impl ReadWriteIndexBuilder {
         (!fits).then(|| ReadExpectedWithinTransaction::List([base, &own].concat()))
     }
 
-    /// After all reads, reports each divergent list as incompatible with a longer read of the spine.
+    /// Reports an incompatible order for each list read that diverges from [`TransactionHistory::longest_read_list`], and clears
+    /// the length of every external read that extends past a divergence. Call it after all reads have been collected.
     pub(super) fn report_divergent_lists(&mut self, findings: &mut AnomalyFindings) {
         for (key, txn, index) in
             std::mem::take(&mut self.longest_read_list_summaries.divergences_as_key_reader_index)
@@ -303,7 +311,8 @@ impl ReadWriteIndexBuilder {
     }
 }
 
-/// Finds a transaction that read the spine of `key` beyond index `index`.
+/// Finds a transaction that read a prefix of [`TransactionHistory::longest_read_list`] of `key` long enough to include the
+/// element at `index`. Returns [`NO_INDEX`] if there is none.
 fn find_reader_beyond_list_index(history: &TransactionHistory, key: u32, index: u32) -> u32 {
     let saw = |txn: &u32| {
         history.micro_ops(*txn).any(|mop| match mop {
@@ -316,7 +325,8 @@ fn find_reader_beyond_list_index(history: &TransactionHistory, key: u32, index: 
     (0..history.len()).find(saw).unwrap_or(NO_INDEX)
 }
 
-/// The list that a step of a transaction read.
+/// The list that micro-operation `step` of `txn` read, counting from 0 within the transaction, or `None` if it is not a list read
+/// with a known result.
 fn list_read_at_step(history: &TransactionHistory, txn: u32, step: u32) -> Option<ObservedListHandle> {
     match history.micro_op(history.micro_op_range(txn).start + step) {
         MicroOp::Read { seen: ReadResult::List(list), .. } => Some(list),

@@ -25,9 +25,9 @@ use super::graph::JaggedArray;
 use super::history::{InitialValue, KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use super::lattice::Anomaly;
 
-/// The sentinel for no transaction, version or index.
+/// Stands for "none" in a `u32` that otherwise holds a transaction number, a version number or an index.
 pub(crate) const NO_INDEX: u32 = u32::MAX;
-/// The sentinel for a version with several writers.
+/// The value in `writer_by_version` for a version that more than one transaction may have written.
 const SEVERAL_WRITERS_SENTINEL: u32 = u32::MAX - 1;
 
 /// A transaction's outcome, refined by whether its writes were read.
@@ -49,7 +49,8 @@ pub(crate) struct ExternalRead {
     pub(crate) key_id: u32,
     /// The version read. For a list, its last element, or the initial version if it is empty.
     pub(crate) version_id: u32,
-    /// For a list within the agreed prefix, its length. Otherwise [`NO_INDEX`].
+    /// The length of the list that was read, not counting the reader's own appends. It is [`NO_INDEX`] for a register, or if the
+    /// list goes beyond the prefix that all reads of the key agree on.
     pub(crate) observed_list_len: u32,
 }
 
@@ -57,18 +58,19 @@ pub(crate) struct ExternalRead {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FinalWrite {
     pub(crate) key_id: u32,
-    /// The version that it installed.
+    /// The last version that the transaction wrote to the key.
     pub(crate) version_id: u32,
 }
 
-/// The origin of a version.
+/// Where a version of a key came from: the initial state, one committed transaction, or neither for certain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum VersionSource {
-    /// It is the initial version.
+    /// The version is the key's value before any transaction wrote it.
     Initial,
-    /// This committed transaction wrote it.
+    /// The version was written by the committed transaction with this number.
     WrittenBy(u32),
-    /// Its writer is ambiguous or did not commit.
+    /// The version has no single committed origin: it has several possible sources, or its writer is not known to have committed,
+    /// or nothing wrote it.
     Ambiguous,
 }
 
@@ -76,21 +78,24 @@ pub(crate) enum VersionSource {
 #[derive(Clone, Debug)]
 pub(crate) struct ReadWriteIndex {
     pub(crate) commit_status_by_txn: Vec<CommitStatus>,
-    /// The writer of each version.
+    /// The transaction that wrote each version: [`NO_INDEX`] if none did, or [`SEVERAL_WRITERS_SENTINEL`] if it could be one of
+    /// several.
     writer_by_version: Vec<u32>,
-    /// The versions that their own transaction overwrote.
+    /// The versions that were not their writer's final write to the key. Reading one is an intermediate read (G1b).
     intermediate_versions: BitSet,
     /// Versions that were written more than once.
     versions_written_repeatedly: BitSet,
-    /// The initial version of each key.
+    /// The initial version of each key, or [`NO_INDEX`] if it must be inferred from reads and none has revealed it yet.
     initial_version_by_key: Vec<u32>,
     read_offsets_by_txn: Vec<u32>,
     external_reads: Vec<ExternalRead>,
     write_offsets_by_txn: Vec<u32>,
     final_writes: Vec<FinalWrite>,
-    /// For lists, each version's index in its key's spine: the list that the other reads are compared with.
+    /// For list histories, each version's index in its key's [`TransactionHistory::longest_read_list`], or [`NO_INDEX`] if it is
+    /// not in that list.
     list_index_by_version: Vec<u32>,
-    /// For lists, the length of each spine's prefix that all reads agree on.
+    /// For each key of a list history, the length of the list prefix on which all reads of the key agree. Empty for register
+    /// histories.
     undisputed_list_prefix_lens: Vec<u32>,
     /// A version that was read and has several writers, if there is one.
     pub(crate) read_version_with_multiple_writers: Option<u32>,
@@ -144,7 +149,8 @@ impl ReadWriteIndex {
         self.commit_status_by_txn[txn as usize] == CommitStatus::Acknowledged
     }
 
-    /// The initial version of a key. It exists even if the initial value is unstated.
+    /// The initial version of `key`. If the history's format leaves initial values to be inferred and no read revealed this one,
+    /// it falls back to [`TransactionHistory::initial_version`].
     pub(crate) fn initial_version(&self, history: &TransactionHistory, key: u32) -> u32 {
         match self.initial_version_by_key[key as usize] {
             NO_INDEX => history.initial_version(key),
@@ -166,7 +172,7 @@ impl ReadWriteIndex {
             [self.write_offsets_by_txn[txn] as usize..self.write_offsets_by_txn[txn + 1] as usize]
     }
 
-    /// A committed transaction's final write to `key`, if any.
+    /// The last version that `txn` wrote to `key`, or `None` if it did not write the key or is not known to have committed.
     pub(crate) fn version_written_to(&self, txn: u32, key: u32) -> Option<u32> {
         let writes = self.final_writes(txn);
         let at = writes.binary_search_by_key(&key, |write| write.key_id).ok()?;
@@ -179,12 +185,12 @@ impl ReadWriteIndex {
         self.external_reads[start as usize..].iter().rev()
     }
 
-    /// The total number of external reads.
+    /// The number of external reads (reads of versions that the reader did not write itself) in the whole history.
     pub(crate) fn total_read_count(&self) -> usize {
         self.external_reads.len()
     }
 
-    /// The writers of each key.
+    /// A table with one row per key, listing the committed transactions that wrote the key.
     pub(crate) fn writers_by_key(&self, history: &TransactionHistory) -> JaggedArray {
         let of = |writer| self.final_writes(writer).iter().map(move |write| (write.key_id, writer));
         JaggedArray::from_pairs(history.key_count(), (0..history.len()).flat_map(of))
@@ -216,7 +222,8 @@ impl ReadWriteIndex {
         Some(self.writer_by_version[version as usize]).filter(|writer| *writer < SEVERAL_WRITERS_SENTINEL)
     }
 
-    /// A version's index in its list, if it is within the agreed prefix.
+    /// The index of element `version` in the list under `key`, or `None` if it is not in the prefix on which all reads of the key
+    /// agree.
     pub(crate) fn version_index_in_list(&self, key: u32, version: u32) -> Option<u32> {
         Some(self.list_index_by_version[version as usize])
             .filter(|index| *index < self.undisputed_list_prefix_lens[key as usize])
@@ -267,18 +274,19 @@ enum ReadWriteIndexingPass {
 /// What the current transaction has done to one key so far.
 #[derive(Clone, Copy, Debug)]
 struct TxnKeyState {
-    /// The transaction that this entry belongs to.
+    /// The transaction that this entry describes. Entries are reused, so one left by an earlier transaction is reset on access.
     txn: u32,
-    /// The version that the transaction last wrote to the key.
+    /// The version that the transaction last wrote to the key, or [`NO_INDEX`]. The pass that collects final writes reuses this
+    /// field for the write's index in `final_writes`.
     last_written_version: u32,
-    /// For lists, the index of that last write among the transaction's own writes.
+    /// For lists, the index in `current_txn_appends` of the transaction's latest append to this key.
     last_write_index: u32,
-    /// How many appends it has made since its last read.
+    /// How many times the transaction has appended to the key since it last read it, or since it began if it has not read it.
     appends_since_last_read: u32,
     has_written: bool,
-    /// The step that last read the key.
+    /// The index, within the transaction, of the micro-operation that last read the key, or [`NO_INDEX`].
     last_read_micro_op: u32,
-    /// The first version that it read externally.
+    /// The first version of the key that the transaction read and had not written itself, or [`NO_INDEX`].
     first_external_read_version: u32,
     /// The length of the longest prefix of the key's list that the transaction has read.
     longest_list_prefix_read: u32,
@@ -304,11 +312,15 @@ pub(crate) struct ReadWriteIndexBuilder {
     current_pass: ReadWriteIndexingPass,
     current_item_in_pass: u32,
     key_states: Vec<TxnKeyState>,
-    /// For lists, the current transaction's appends, each linked to its previous append to the same key.
+    /// The writes and appends of the transaction being indexed, in program order, as (version, previous). `previous` is the index
+    /// in this vector of its preceding write to the same key, or [`NO_INDEX`] if there has been none since it last read that
+    /// list.
     current_txn_appends: Vec<(u32, u32)>,
-    /// For lists, each version's predecessor among its writer's appends to the same key.
+    /// For list histories, maps each version to the one that the same transaction appended to the same key just before it, or to
+    /// [`NO_INDEX`].
     previous_append_by_version: Vec<u32>,
-    /// For each version, a transaction that read it and then wrote its key.
+    /// For each version, the first transaction found to have read it and then written the same key, or [`NO_INDEX`]. A second
+    /// such transaction is a lost update.
     overwriter_by_version: Vec<u32>,
     longest_read_list_summaries: lists::LongestReadListSummaries,
 }
@@ -331,12 +343,13 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// The facts, once [`Self::advance_and_check_complete`] has returned true.
+    /// Returns the finished index. Call it only after [`Self::advance_and_check_complete`] has returned true.
     pub(crate) fn into_index(self) -> ReadWriteIndex {
         self.index
     }
 
-    /// Runs for about `steps_left` steps. Returns true once the facts are complete.
+    /// Continues indexing for about `steps_left` steps, subtracting those it uses and adding any anomalies to `findings`. Returns
+    /// true once the index is complete.
     pub(crate) fn advance_and_check_complete(
         &mut self,
         history: &TransactionHistory,
@@ -466,7 +479,8 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Processes a write by the current transaction.
+    /// Records a write or append by the transaction being indexed, and reports a future read or a lost update if the write
+    /// reveals one.
     fn process_write_by_current_txn(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
         let txn = self.current_item_in_pass;
         let number = self.current_txn_appends.len() as u32;
@@ -509,7 +523,8 @@ impl ReadWriteIndexBuilder {
         self.index.external_reads.push(ExternalRead { key_id, version_id, observed_list_len });
     }
 
-    /// Marks an indeterminate writer as committed, because a committed transaction read its version.
+    /// If the only writer of `version` has an unknown outcome, marks it as committed. Call it when a committed transaction has
+    /// read that version.
     fn mark_writer_committed(&mut self, version: u32) {
         if let Some(writer) = self.index.unique_writer(version) {
             let status = &mut self.index.commit_status_by_txn[writer as usize];

@@ -6,7 +6,8 @@ use super::super::lattice::Anomaly;
 use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
 
 impl ReadWriteIndexBuilder {
-    /// Processes a register read by the current transaction.
+    /// Checks one register read by the transaction being indexed for anomalies, and records it if it is an external read. `step`
+    /// is the read's index within the transaction, and `version` is what it returned.
     pub(super) fn process_register_read(
         &mut self,
         history: &TransactionHistory,
@@ -64,7 +65,9 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Checks a version's origin for anomalies. Returns true if reading it counts as an external read.
+    /// Reports an anomaly if the transaction being indexed should not have been able to read `version`, for example because its
+    /// writer aborted. Returns true if the read counts as an external read: of the initial value or of another, non-aborted
+    /// transaction's write.
     fn validate_and_is_external_read(
         &mut self,
         history: &TransactionHistory,
@@ -117,7 +120,8 @@ impl ReadWriteIndexBuilder {
     }
 }
 
-/// The version that a step of a transaction read.
+/// The register version that micro-operation `step` of `txn` read, counting from 0 within the transaction, or `None` if it is not
+/// a register read with a known result.
 fn version_read_at_step(history: &TransactionHistory, txn: u32, step: u32) -> Option<u32> {
     match history.micro_op(history.micro_op_range(txn).start + step) {
         MicroOp::Read { seen: ReadResult::Version(version), .. } => Some(version),

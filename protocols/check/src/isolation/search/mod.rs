@@ -38,7 +38,7 @@ use solver::{AcyclicitySolver, SolverStatus};
 pub(crate) use order::DynamicTopologicalOrder;
 pub(crate) use refute::RefutationBuilder;
 
-/// The isolation level to search for.
+/// The isolation level that a [`VersionOrderSearch`] tries to satisfy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TargetIsolationLevel {
     Serializable,
@@ -48,7 +48,8 @@ pub(crate) enum TargetIsolationLevel {
 }
 
 impl TargetIsolationLevel {
-    /// The corresponding model for `order`.
+    /// The [`Model`] for this level, in the plain, strong session or real-time variant that `order` selects. Levels with no
+    /// real-time variant use the strong session one.
     pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (TargetIsolationLevel::Serializable, ExtraOrderingEdges::DataDependenciesOnly) => {
@@ -85,13 +86,15 @@ impl TargetIsolationLevel {
         matches!(self, TargetIsolationLevel::SnapshotIsolation | TargetIsolationLevel::PrefixConsistency)
     }
 
-    /// Whether anti-dependencies are edges of the event graph.
+    /// Whether anti-dependencies (rw edges) constrain the order of events at this level. They do at every level except parallel
+    /// snapshot isolation.
     fn has_anti_dependency_edges(self) -> bool {
         self != TargetIsolationLevel::ParallelSnapshotIsolation
     }
 }
 
-/// The numbering of the event graph's nodes: each transaction's events, followed by the auxiliary nodes.
+/// Maps transactions to the nodes of the graph that the search orders. Each transaction has one node, or a snapshot node and a
+/// commit node, depending on the level. The dependency graph's auxiliary nodes come after those.
 #[derive(Clone, Copy, Debug)]
 struct EventGraphNodeNumbering {
     target_level: TargetIsolationLevel,
@@ -99,12 +102,14 @@ struct EventGraphNodeNumbering {
 }
 
 impl EventGraphNodeNumbering {
-    /// A transaction's snapshot event.
+    /// The graph node for the moment at which `transaction` takes its snapshot. At levels without snapshots, this is the
+    /// transaction's only node.
     fn snapshot_event_of(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction } else { transaction }
     }
 
-    /// A transaction's commit event.
+    /// The graph node for the moment at which `transaction` commits. At levels without snapshots, this is the transaction's only
+    /// node.
     fn commit_event_index(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction + 1 } else { transaction }
     }
@@ -122,7 +127,8 @@ impl EventGraphNodeNumbering {
         })
     }
 
-    /// The two events that a dependency connects.
+    /// Maps a dependency between transactions `from` and `to` to the (source, target) events of its edge. For example, a
+    /// write-read dependency runs from the writer's commit to the reader's snapshot.
     fn dependency_endpoint_events(self, from: u32, kind: EdgeKind, to: u32) -> (u32, u32) {
         let leaves = if kind == EdgeKind::ReadWrite {
             self.snapshot_event_of(from)
@@ -141,8 +147,9 @@ impl EventGraphNodeNumbering {
         (leaves, enters)
     }
 
-    /// Builds the event graph from the dependency graph. Auxiliary nodes before `first_real_time_node` carry anti-dependencies,
-    /// and the rest carry real-time order.
+    /// Builds the graph of snapshot and commit events from the dependency graph, keeping only the edges that this level and
+    /// `order` use. Of the nodes in `dependencies` that are not transactions, those numbered below `first_real_time_node` encode
+    /// anti-dependencies and the rest encode real-time order.
     fn event_graph_from_dependencies(
         self,
         dependencies: &Graph,
@@ -192,11 +199,12 @@ impl EventGraphNodeNumbering {
 struct WriteOrderChoice {
     first_writer: u32,
     second_writer: u32,
-    /// A key that both wrote.
+    /// A key that both `first_writer` and `second_writer` wrote.
     key_written_by_both: u32,
 }
 
-/// A polygraph constraint: if writer `writer_of_version_read` precedes writer `other_writer`, then so must `reader`.
+/// A constraint that one read places on the order: if `writer_of_version_read` precedes `other_writer`, which wrote the same key,
+/// then `reader` must precede `other_writer` too, or it would have seen that write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct PolygraphConstraint {
     reader: u32,
@@ -211,38 +219,45 @@ struct PolygraphConstraint {
 pub(crate) struct VersionOrderSearch {
     event_numbering: EventGraphNodeNumbering,
     solver: AcyclicitySolver,
-    /// The solver's variables: pairs of writers, lower number first, each with a key that both wrote.
+    /// Maps each pair of writers whose order the solver must choose, lower transaction number first, to a key that both wrote. An
+    /// entry's index is the number of the pair's solver variable.
     shared_key_by_writer_pair: InternMap<(u32, u32), u32>,
     read_constraints: std::collections::BTreeSet<PolygraphConstraint>,
-    /// The writers of each key, in the candidate order.
+    /// One row per key, listing the transactions that wrote it. Each row is sorted by commit position when the solver's proposed
+    /// order is checked.
     writers_by_key: JaggedArray,
-    /// The result once decided: the witness order, in which transactions appear twice if they have snapshots, or
-    /// `None` if there is none.
+    /// `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order that was found. At
+    /// levels with snapshots, each transaction appears in it twice: at its snapshot and at its commit.
     witness_order_once_decided: Option<Option<Vec<u32>>>,
-    /// Progress in checking the candidate order: counts the keys checked so far, and then the readers.
+    /// How far the check of the candidate order has got. It checks each key's writers and then each transaction's reads, so a
+    /// value below the number of keys is the next key, and any excess over that number is the next transaction.
     checked_key_and_reader_count: u32,
     /// The conflicts between the candidate order and the history found so far.
     conflicts: Vec<VersionOrderConflict>,
 }
 
-/// The version-order choices along a path, as (key, earlier writer, later writer).
+/// Assumed orders between writers of the same key, each as (key, earlier writer, later writer). Together with the known
+/// dependencies, they form a path from one transaction to another.
 type ChosenWriteOrders = Vec<(u32, u32, u32)>;
 
-/// A conflict between the candidate order and the history.
+/// A reason why the order of events that the solver currently proposes cannot explain the history.
 #[derive(Clone, Debug)]
 enum VersionOrderConflict {
-    /// A read would have returned a different version.
+    /// In the order that the solver proposes, the reader would have seen the write of `other_writer` instead of the version that
+    /// it actually read.
     WrongVersionRead(PolygraphConstraint),
-    /// Two writers of a key overlap.
+    /// Under snapshot isolation, two transactions that wrote the same key are concurrent: `second_writer` takes its snapshot
+    /// before `first_writer` commits.
     OverlappingWriters { key_id: u32, first_writer: u32, second_writer: u32 },
-    /// For parallel snapshot isolation: a reader missed a writer that precedes it through these version-order
-    /// choices.
+    /// For parallel snapshot isolation: a reader did not see the write of a transaction that precedes it. The second field lists
+    /// the assumed write orders that put that transaction before the reader.
     ReaderMissedPrecedingWriter(PolygraphConstraint, ChosenWriteOrders),
 }
 
 impl VersionOrderSearch {
-    /// Starts the search for a history with no known forbidden cycle. If the level's event graph is already cyclic,
-    /// returns the cycle as the error.
+    /// Sets up the search for a history in which no forbidden cycle has been found yet. If the known dependencies already form a
+    /// cycle among the snapshot and commit events of `target_level`, returns that cycle as the error, as (edge kind, target
+    /// event) pairs.
     pub(crate) fn new(
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
@@ -270,17 +285,19 @@ impl VersionOrderSearch {
         })
     }
 
-    /// Roughly how many bytes the search has accumulated, besides its graph of the history.
+    /// Roughly how many bytes the solver and the pending conflicts use, not counting the graph that was built from the history.
     pub(crate) fn memory_bytes(&self) -> u64 {
         self.solver.memory_bytes() + size_of_val(self.conflicts.as_slice()) as u64
     }
 
-    /// `None` while the search is running, and then the order that it found, if any.
+    /// Returns `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order of transactions
+    /// that it found.
     pub(crate) fn result_if_finished(&self) -> Option<&Option<Vec<u32>>> {
         self.witness_order_once_decided.as_ref()
     }
 
-    /// Runs for about `steps_left` steps. Returns true once decided.
+    /// Continues the search for about `steps_left` steps, subtracting those it uses. Returns true once it has found a valid order
+    /// or shown that none exists.
     pub(crate) fn advance(
         &mut self,
         history: &TransactionHistory,
@@ -307,7 +324,8 @@ impl VersionOrderSearch {
         self.witness_order_once_decided.is_some()
     }
 
-    /// Sorts the next key's writers by the candidate order, and records any that overlap.
+    /// Sorts the next unchecked key's writers by their commit positions in the order that the solver proposes. Under snapshot
+    /// isolation, also records a conflict for each two consecutive writers that are concurrent.
     fn check_next_key_writers(&mut self, steps_left: &mut u64) {
         let Self { writers_by_key, solver, event_numbering, conflicts, checked_key_and_reader_count, .. } =
             self;
@@ -332,7 +350,8 @@ impl VersionOrderSearch {
         }
     }
 
-    /// Checks a transaction's reads against the candidate order.
+    /// Checks each external read of transaction `reader` against the order that the solver currently proposes, and records a
+    /// conflict for each read that this order cannot explain.
     fn check_reads_against_candidate_order(
         &mut self,
         facts: &ReadWriteIndex,
@@ -358,7 +377,8 @@ impl VersionOrderSearch {
         }
     }
 
-    /// Records a conflict if the read would have returned a different version in the candidate order.
+    /// Records a conflict if, in the order that the solver proposes, the last writer to commit before the reader's snapshot is
+    /// not the one whose version was read.
     fn detect_read_conflict(&mut self, read: PolygraphConstraint) {
         let position = |event| self.solver.topological_order.position(event);
         let snapshot = position(self.event_numbering.snapshot_event_of(read.reader));
@@ -372,7 +392,8 @@ impl VersionOrderSearch {
         }
     }
 
-    /// Records a conflict if the reader missed a writer that precedes it, given the candidate version order.
+    /// For parallel snapshot isolation: records a conflict if, given the write orders that the solver proposes, the reader
+    /// depends on a transaction that wrote a newer version of the key than the one it read.
     fn check_read_missed_preceding_writer(
         &mut self,
         facts: &ReadWriteIndex,
@@ -402,8 +423,9 @@ impl VersionOrderSearch {
         ));
     }
 
-    /// Searches backwards from the reader, down to position `min_position`, for a writer of its key. Returns that writer
-    /// and the version-order choices on the path.
+    /// Searches backwards from `read.reader`, over known dependencies and the proposed write orders, for another transaction that
+    /// wrote `read.key_id`. Nodes positioned before `min_position` are skipped. Returns that writer and the assumed write orders
+    /// on the path from it to the reader.
     fn find_preceding_writer(
         &self,
         facts: &ReadWriteIndex,
@@ -452,7 +474,8 @@ impl VersionOrderSearch {
         None
     }
 
-    /// Finishes checking a candidate order: accepts it, or turns its conflicts into constraints.
+    /// Finishes checking the order that the solver proposed. If it had no conflicts, it becomes the search's result. Otherwise
+    /// the solver restarts with constraints that rule those conflicts out.
     fn accept_order_or_add_constraints(&mut self, steps_left: &mut u64) {
         self.checked_key_and_reader_count = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
@@ -483,7 +506,8 @@ impl VersionOrderSearch {
         events.into_iter().filter_map(|event| self.event_numbering.transaction_of_event(event)).collect()
     }
 
-    /// Returns the literal for `first` preceding `second`, which both wrote `key`. Creates the variable if needed.
+    /// Returns the solver literal that means "transaction `first` precedes transaction `second`", where both wrote `key`. Creates
+    /// the pair's variable on first use.
     fn literal_for_write_order(&mut self, key: u32, first: u32, second: u32, steps_left: &mut u64) -> u32 {
         let (low, high) = (first.min(second), first.max(second));
         let Self { shared_key_by_writer_pair, solver, event_numbering, .. } = self;
@@ -505,7 +529,8 @@ impl VersionOrderSearch {
         2 * variable + u32::from(first != low)
     }
 
-    /// Adds a polygraph constraint to the solver.
+    /// Tells the solver that if the writer of the version read precedes `constraint.other_writer`, then the reader must precede
+    /// `other_writer` too.
     fn add_read_constraint(&mut self, constraint: PolygraphConstraint, steps_left: &mut u64) {
         // Readers of the initial version already have fixed edges to all writers, so they cannot conflict.
         debug_assert_ne!(constraint.writer_of_version_read, NO_INDEX);
@@ -528,7 +553,9 @@ impl VersionOrderSearch {
         }
     }
 
-    /// For parallel snapshot isolation: adds a clause that forbids this combination of choices.
+    /// For parallel snapshot isolation: adds a solver clause that rules out the write orders under which a reader missed a
+    /// preceding writer. Either one of the (key, earlier writer, later writer) choices in `path` must be reversed, or the missed
+    /// writer must precede the writer of the version that was read.
     fn add_clause_forbidding_choices(
         &mut self,
         constraint: PolygraphConstraint,
@@ -559,7 +586,8 @@ impl VersionOrderSearch {
     }
 }
 
-/// The sort key of each event for the first candidate order: its time, or else its index in its session.
+/// A sort key for each event, used to pick the first order to try. If the history has real-time information, a snapshot sorts by
+/// its transaction's start and a commit by its end. Otherwise events sort by their order within their session.
 fn initial_event_sort_keys(history: &TransactionHistory, events: EventGraphNodeNumbering) -> Vec<u64> {
     let by_time = history.has_real_time();
     let mut places = vec![0_u64; history.process_count() as usize];
@@ -595,7 +623,8 @@ fn find_short_cycle(graph: &Graph) -> Vec<(EdgeKind, u32)> {
 }
 
 impl EventGraphNodeNumbering {
-    /// Converts a cycle of events into a cycle of transactions and auxiliary nodes.
+    /// Converts a cycle over snapshot and commit events into the same cycle over the dependency graph's nodes. Edges from a
+    /// transaction's snapshot to its own commit are dropped.
     fn to_transaction_cycle(self, path: Vec<DependencyPathStep>) -> Vec<DependencyPathStep> {
         let node = |event: u32| {
             self.transaction_of_event(event)
@@ -615,7 +644,8 @@ impl EventGraphNodeNumbering {
     }
 }
 
-/// Explains a cycle of known dependencies that the level forbids.
+/// Turns a cycle of snapshot and commit events, as returned by [`VersionOrderSearch::new`] for `target_level`, into explained
+/// dependencies between transactions.
 pub(crate) fn explain_event_cycle(
     explainer: EdgeExplainer<'_>,
     target_level: TargetIsolationLevel,

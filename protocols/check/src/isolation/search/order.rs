@@ -7,7 +7,7 @@
 
 use super::super::graph::Graph;
 
-/// The pseudo-literal of a fixed edge.
+/// Stands in for the solver literal of an edge that is always present and therefore has none.
 pub(super) const UNCONDITIONAL_EDGE_PSEUDO_LITERAL: u32 = u32::MAX;
 const NO_CONDITIONAL_EDGES: u32 = u32::MAX;
 
@@ -18,10 +18,10 @@ pub(crate) struct DynamicTopologicalOrder {
     predecessors: Graph,
     /// The position of each node in the order.
     position_by_node: Vec<u32>,
-    /// The conditional edges in both directions, stored only for the nodes that have any.
+    /// For each node, its index in `conditional_edge_lists`, or [`NO_CONDITIONAL_EDGES`] if it has never had a conditional edge.
     conditional_edge_list_by_node: Vec<u32>,
     conditional_edge_lists: Vec<LiteralGuardedAdjacency>,
-    /// The conditional edges in insertion order.
+    /// The conditional edges as (source, target), in insertion order, so that the latest can be removed on backtracking.
     conditional_edge_stack: Vec<(u32, u32)>,
     // Scratch.
     last_visit_by_node: Vec<u32>,
@@ -74,12 +74,12 @@ impl DynamicTopologicalOrder {
         self.search_parent_by_node.resize(node_count as usize, (0, 0));
     }
 
-    /// The graph of fixed edges.
+    /// The graph of the edges that are always present, without the conditional edges that the solver adds and removes.
     pub(super) fn graph_of_fixed_edges(&self) -> &Graph {
         &self.successors
     }
 
-    /// A node's predecessors over fixed edges.
+    /// The nodes with a fixed edge to `node`. Conditional edges, which depend on the solver's choices, are ignored.
     pub(super) fn predecessors_over_unconditional_edges(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
         self.predecessors.outgoing_edges(node).map(|(_, from)| from)
     }
@@ -89,7 +89,7 @@ impl DynamicTopologicalOrder {
         self.position_by_node[node as usize]
     }
 
-    /// The number of conditional edges.
+    /// The number of conditional edges (those enabled by a solver literal) currently in the graph.
     pub(super) fn conditional_edge_count(&self) -> usize {
         self.conditional_edge_stack.len()
     }
@@ -144,7 +144,8 @@ impl DynamicTopologicalOrder {
         *slot as usize
     }
 
-    /// Collects the nodes reachable from `start` up to position `max_position`. Returns true if `goal` is among them.
+    /// Searches forward from `start`, skipping nodes positioned after `max_position` in the topological order, and collects the
+    /// visited nodes in `nodes_reached_by_forward_search`. Stops and returns true if it reaches `goal`.
     fn collect_reachable_and_find_goal(
         &mut self,
         start: u32,
@@ -182,7 +183,8 @@ impl DynamicTopologicalOrder {
         false
     }
 
-    /// Collects the nodes that reach `start`, down to position `min_position`.
+    /// Collects in `nodes_reached_by_backward_search` the nodes with a path to `start`, skipping those positioned before
+    /// `min_position` in the topological order.
     fn search_backward(&mut self, start: u32, min_position: u32, steps_left: &mut u64) {
         self.visit_generation += 1;
         self.nodes_reached_by_backward_search.clear();
@@ -208,7 +210,8 @@ impl DynamicTopologicalOrder {
         }
     }
 
-    /// Reassigns the affected positions so that the new edge's ancestors come before its descendants.
+    /// Restores the topological order for a new edge that points backwards. The nodes found by the backward search move before
+    /// those found by the forward search, reusing the same set of positions.
     fn reassign_positions(&mut self) {
         let Self {
             position_by_node,
@@ -236,7 +239,8 @@ impl DynamicTopologicalOrder {
         }
     }
 
-    /// The literals on the path that [`Self::collect_reachable_and_find_goal`] found, plus that of the edge that closes the cycle.
+    /// The solver literals of the cycle that a new edge from `goal` to `start` would close: that edge's `literal`, and those on
+    /// the path from `start` to `goal` that [`Self::collect_reachable_and_find_goal`] just found.
     fn edge_literals_on_cycle(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
         let mut literals = vec![literal];
         let mut node = goal;
