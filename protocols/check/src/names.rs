@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-/// The error for an unknown name.
+/// The error returned when a string is not the name of any known model, guarantee or similar item.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("unknown {what} “{name}”; choose from {known}")]
 pub struct UnknownNameError {
@@ -108,12 +108,12 @@ names! {
 }
 
 impl DataModelName {
-    /// Whether each object holds one value.
+    /// Whether the model stores a single value per key: a register, a compare-and-set register or a key-value store.
     pub fn is_register_like(self) -> bool {
         matches!(self, DataModelName::Register | DataModelName::CasRegister | DataModelName::Kv)
     }
 
-    /// Whether its histories consist of transactions.
+    /// Whether histories of this model consist of transactions, as for list-append and rw-register.
     pub fn is_transactional(self) -> bool {
         matches!(self, DataModelName::ListAppend | DataModelName::RwRegister)
     }

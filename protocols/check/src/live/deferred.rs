@@ -13,40 +13,44 @@ use crate::linearizability_monitor::LinearizabilityVerdict;
 use crate::names::{DataModelName, Guarantee};
 use crate::txn;
 
-/// A history with at most this many events is re-examined after every event.
+/// A history with at most this many events is rechecked whenever it has grown. A longer one is rechecked only when the run is
+/// idle or the history has doubled in length.
 const MAX_EVENTS_FOR_EAGER_RECHECKING: usize = 100;
-/// The step budget of one examination of isolation levels.
+/// The maximum number of search steps for checking an isolation level on one prefix of the history.
 const ISOLATION_STEP_BUDGET: u64 = 200_000_000;
 
-/// A running examination of a prefix of the history.
+/// An unfinished check of one guarantee on a prefix of the history, together with a copy of that prefix.
 enum HistoryPrefixCheckInProgress {
     /// Checks sequential consistency.
     Sequential(Box<consistency::ConsistencyCheck>, History),
     Isolation(Box<isolation::IsolationCheck>, Level, History),
 }
 
-/// The result of examining a prefix.
+/// The result of checking one guarantee on a prefix of the history.
 enum PrefixCheckResult {
     Holds,
     Violated(Option<ViolationExplanation>),
     Undecided(String),
 }
 
-/// The state of the deferred check of one guarantee.
+/// Checks a guarantee that is too expensive to check after every event, such as sequential consistency. It checks the whole
+/// history from time to time, and bisects over prefixes to locate a violation.
 pub(super) struct DeferredGuaranteeCheck {
     pub(super) guarantee: Guarantee,
     model: DataModelName,
-    /// The length of the longest prefix known to satisfy the guarantee.
+    /// The number of events in the longest prefix of the history that is known to satisfy the guarantee.
     longest_satisfying_prefix_len: usize,
-    /// The length of the shortest prefix known to violate it, and the explanation.
+    /// The number of events in the shortest prefix of the history known to violate the guarantee, and the explanation of that
+    /// violation, if there is one.
     violating_prefix_len_and_explanation: Option<(usize, Option<ViolationExplanation>)>,
-    /// The length of a prefix that could not be decided, and the reason.
+    /// The number of events in the last prefix of the history whose check was inconclusive, and the reason.
     undecided_prefix_len_and_reason: Option<(usize, String)>,
     running_prefix_check: Option<(usize, HistoryPrefixCheckInProgress)>,
 }
 
 impl DeferredGuaranteeCheck {
-    /// Creates the deferred check, or returns `None` if this guarantee is not checked this way for `model`.
+    /// Creates a deferred check of `guarantee`. Returns `None` unless it is one of the guarantees that are deferred for `model`:
+    /// an isolation level for transactions, sequential consistency for other models, and also serializability for a bank.
     pub(super) fn new(model: DataModelName, guarantee: Guarantee) -> Option<Self> {
         let is_known = match model {
             _ if model.is_transactional() => isolation_level_for(guarantee).is_some(),
@@ -74,8 +78,8 @@ impl DeferredGuaranteeCheck {
         })
     }
 
-    /// Runs for about `steps` steps. `event_positions` lists the positions of the history's events, and `is_idle` says
-    /// that none was added since the last call. Returns the unused steps, which is zero if work remains.
+    /// Runs the check for about `steps` steps. `event_positions` lists the positions of the history's events, and `is_idle` is
+    /// true if no event was added since the last call. Returns the number of unused steps, which is zero if work remains.
     pub(super) fn advance(
         &mut self,
         history: &History,
@@ -163,7 +167,8 @@ impl DeferredGuaranteeCheck {
         Ok(HistoryPrefixCheckInProgress::Sequential(Box::new(examination), then))
     }
 
-    /// The verdict just after the event at `position`.
+    /// Returns the verdict on the history up to and including the event at `position`. `event_positions` lists the positions of
+    /// all events, in order.
     pub(super) fn verdict_at(&self, event_positions: &[u64], position: u64) -> LinearizabilityVerdict {
         let events = event_positions.partition_point(|other| *other <= position);
         match &self.violating_prefix_len_and_explanation {
@@ -175,7 +180,7 @@ impl DeferredGuaranteeCheck {
         }
     }
 
-    /// The reason why the guarantee is undecided, if an examination gave up.
+    /// Why the guarantee is undecided, if a check gave up on a prefix of the history that is not yet known to satisfy it.
     pub(super) fn undecided_reason(&self) -> Option<&str> {
         self.undecided_prefix_len_and_reason
             .as_ref()

@@ -1,11 +1,12 @@
 //! Checks all guarantees of a run incrementally. Each event is reported once, in order, and the verdict for any
 //! requested guarantee can be looked up at any past position.
 //!
-//! Linearizability is checked by [`crate::linearizability_monitor`] and the weaker guarantees by a [`Watch`], both at a few
-//! microseconds per event. Sequential consistency and isolation levels are too expensive for that. [`LiveCheckers::advance`]
-//! decides them for the history so far when there is idle time, and they are undecided for later events.
+//! Linearizability is checked by [`crate::linearizability_monitor`] and the weaker guarantees by an
+//! [`IncrementalConsistencyChecker`], both at a few microseconds per event. Sequential consistency and isolation levels are
+//! too expensive for that. [`LiveCheckers::advance`] decides them for the history so far when there is idle time, and they are
+//! undecided for later events.
 //!
-//! Transactions are `txn` operations in the format of [`crate::models::Registers`], or bank operations. Their
+//! Transactions are `txn` operations in the format of [`crate::models::MultiRegisterModel`], or bank operations. Their
 //! isolation levels are checked by the same checker as for files. For a bank, strict serializability is
 //! linearizability with all accounts as one object.
 //!
@@ -44,8 +45,9 @@ use crate::proof::Explains;
 use crate::value::Values;
 use deferred::DeferredGuaranteeCheck;
 
-/// Whether a guarantee is decided by the linearizability search. List and register transactions use their dependency
-/// graph instead, because the search would slow down with every indeterminate transaction.
+/// Whether `guarantee` is decided by the linearizability search for `model`. For list and register transactions, strict
+/// serializability is decided from the dependency graph instead, because every transaction with an unknown outcome would slow the
+/// search down.
 fn uses_linearizability_search(model: DataModelName, guarantee: Guarantee) -> bool {
     guarantee == Guarantee::Linearizable
         || guarantee == Guarantee::StrictSerializable && !model.is_transactional()
@@ -67,9 +69,9 @@ pub struct LiveCheckers {
     linearizability_monitor: LinearizabilityMonitor,
     weak_consistency_checker: Option<IncrementalConsistencyChecker>,
     deferred_guarantee_checks: Vec<DeferredGuaranteeCheck>,
-    /// The positions of the events so far.
+    /// The position of each invocation and completion recorded so far, in order.
     history_event_positions: Vec<u64>,
-    /// The number of events at the last call to `work`.
+    /// The number of events at the last call to [`Self::advance`]. If it has not changed by the next call, the run is idle.
     event_count_at_last_advance: usize,
     uses_timestamps: bool,
 }
@@ -80,7 +82,8 @@ impl LiveCheckers {
         Self::with_options(model, requested, &ConsistencyOptions::default())
     }
 
-    /// Like [`Self::new`], with settings such as a staleness bound and a clock, which [`Self::record_timestamp`] extends.
+    /// Like [`Self::new`], but with `options` such as a staleness bound and event timestamps. Use [`Self::record_timestamp`] to
+    /// supply the timestamps of later events.
     pub fn with_options(
         model: DataModelName,
         requested: &[Guarantee],
@@ -122,12 +125,13 @@ impl LiveCheckers {
         self.requested_guarantees.contains(&guarantee)
     }
 
-    /// Whether the checkers use timestamps: see [`Self::record_timestamp`].
+    /// Whether the checkers were configured with timestamps, in which case the caller should call [`Self::record_timestamp`]
+    /// before each event.
     pub fn uses_timestamps(&self) -> bool {
         self.uses_timestamps
     }
 
-    /// Sets the timestamp of the next event, which will be at position `position`.
+    /// Records that the next event, which will be at `position`, happens at time `nanos`, in nanoseconds.
     pub fn record_timestamp(&mut self, position: u64, nanos: u64) {
         if let Some(watch) = &mut self.weak_consistency_checker {
             watch.record_timestamp(position, nanos);
@@ -170,7 +174,7 @@ impl LiveCheckers {
         Ok(())
     }
 
-    /// Advances the unfinished checks by about `steps` steps. Returns the number of unused steps.
+    /// Runs the unfinished checks for about `steps` units of search work. Returns how many of the steps were left unused.
     pub fn advance(&mut self, steps: u64) -> u64 {
         let left = self.linearizability_monitor.advance_searches(steps);
         let is_idle =
@@ -255,7 +259,7 @@ impl LiveCheckers {
 enum CounterexampleSource {
     Linearizability(Box<dyn Explains>),
     WeakerGuarantee(Box<consistency::CounterexampleSearch>),
-    /// The deferred check has already produced the explanation.
+    /// No search is needed, because the [`DeferredGuaranteeCheck`] for this guarantee already holds the explanation.
     DeferredCheck(Guarantee),
 }
 

@@ -146,8 +146,8 @@ any!(
 );
 
 impl Any {
-    /// Returns the named model, or `None` for register, key-value, Kafka and transactional models. `initial_balances` gives a
-    /// bank's initial balances, if known.
+    /// Returns the model called `name`, or `None` for the single-register, key-value, Kafka and transactional models.
+    /// `initial_balances` maps each account to its starting balance, if known, and is used only by the bank model.
     pub fn from_name(name: DataModelName, initial_balances: Option<Value>) -> Option<Self> {
         Some(match name {
             DataModelName::Counter => Any::Counter(CounterModel),
@@ -170,7 +170,7 @@ impl Any {
         })
     }
 
-    /// The name of the chosen model.
+    /// The [`DataModelName`] of the wrapped model.
     pub fn name(&self) -> DataModelName {
         match self {
             Any::Cell(cell) => cell.known_as().unwrap_or(DataModelName::Kv),

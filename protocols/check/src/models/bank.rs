@@ -32,7 +32,7 @@ type Balances = Arc<[(Value, i128)]>;
 /// The state of a [`BankModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BankState {
-    /// The net amount transferred to each account.
+    /// For each account, the amount transferred in minus the amount transferred out.
     net_transfers: Balances,
     /// The initial balance of each account, where known.
     initial_balances: Balances,

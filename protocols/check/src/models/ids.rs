@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::{Model, ModelError, WhatCallEnables};
 use crate::history::{Operation, Outcome};
 
-/// An ID generator with one function, `generate`. Each ID is a separate object, keyed by the ID, that may be issued
-/// at most once.
+/// An ID generator with one function, `generate`, which must never return the same ID twice. Operations are keyed by the ID that
+/// they returned, so each ID is checked separately.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UniqueIdsModel;
 

@@ -12,7 +12,8 @@ use crate::value::Value;
 /// protected resource reject a stale holder. A `release` may specify the token that it gives up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LockModel {
-    /// If true, the lock is a plain mutex: any process may release it, and tokens are ignored.
+    /// Whether any process may release the lock, not only its holder. If so, the lock is a plain mutex and fencing tokens are
+    /// ignored.
     pub anybody: bool,
 }
 
@@ -26,10 +27,10 @@ pub enum LockCall {
     Release { process: u64, token: Option<i64> },
 }
 
-/// The state of a [`LockModel`]: its holder and the largest token so far.
+/// The state of a [`LockModel`]: its current holder and the largest fencing token issued so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LockState {
-    /// Holder and, if known, its token.
+    /// The process that holds the lock, with its fencing token if known. `None` if the lock is free.
     holder_and_token: Option<(u64, Option<i64>)>,
     largest_fencing_token: Option<i64>,
 }

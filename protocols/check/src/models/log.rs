@@ -15,8 +15,8 @@ use crate::value::Value;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LogModel;
 
-/// The longest read that [`Model::feeds`] searches for a value. That hint is called very often and may give false
-/// positives.
+/// The maximum number of entries in a read's result that [`Model::feeds`] scans for an appended value. A longer result is assumed
+/// to contain the value, because that method is called very often and may return false positives.
 const MAX_ENTRIES_SCANNED_FOR_HINT: usize = 256;
 
 /// A call on a [`LogModel`].
@@ -28,21 +28,22 @@ pub enum LogCall {
     /// Reads the entry at an offset. `Some(Value::Nil)` means that there is no entry, and `None` that the result is
     /// unknown.
     ReadAt(i64, Option<Value>),
-    /// Reads all values.
+    /// Reads all values in log order. `None` if the result is unknown.
     ReadAll(Option<Arc<[Value]>>),
 }
 
 /// The state of a [`LogModel`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogState {
-    /// Each entry with its offset, if that is known.
+    /// The log's entries in append order, as `(offset, value)` pairs. The offset is `None` if it is unknown.
     entries: PersistentSeq<(Option<i64>, Value)>,
-    /// Offsets at which there will never be an entry.
+    /// The offsets known to be gaps in the log, sorted. No entry may ever have one of them.
     skipped_offsets: Vec<i64>,
 }
 
 impl LogState {
-    /// The index range of the entries that could be at `offset`, bounded by the nearest entries with known offsets.
+    /// Returns the half-open range `(start, end)` of the indexes of entries whose offset is unknown but could be `offset`. The
+    /// range lies between the nearest entries with known offsets.
     fn possible_index_range_at_offset(&self, offset: i64) -> (usize, usize) {
         let known = |(at, _): &(Option<i64>, Value), beyond: bool| {
             at.is_some_and(|at| if beyond { at > offset } else { at <= offset })
@@ -58,7 +59,8 @@ impl LogState {
         Some(value)
     }
 
-    /// Whether `entry_count` entries fit strictly between the offsets `previous_offset` and `offset`.
+    /// Whether there are at least `entry_count` offsets, not counting skipped ones, strictly between `previous_offset` and
+    /// `offset`. If `previous_offset` is `None`, there is no lower bound.
     fn entries_fit_between_offsets(
         &self,
         previous_offset: Option<i64>,
@@ -74,7 +76,8 @@ impl LogState {
         offset > previous_offset && offset - previous_offset > (entry_count + taken.count()) as i128
     }
 
-    /// Whether the known offsets leave room for the entries whose offsets are unknown.
+    /// Whether the known offsets are increasing and leave enough unused offsets between them for the entries whose offsets are
+    /// unknown.
     fn has_consistent_offsets(&self) -> bool {
         let (mut last, mut waiting) = (None, 0);
         self.entries.iter().all(|(offset, _)| {

@@ -101,13 +101,14 @@ use crate::value::{Value, Values};
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum ModelError {
-    /// The model has no such function.
+    /// Operation `id` calls `function`, which `model` does not support. `known` lists the functions that it does support.
     #[error("operation {id}: a {model} does not support `{function}`; it supports {known}")]
     NoSuchFunction { id: u64, model: &'static str, function: String, known: &'static str },
-    /// Too few or too many arguments.
+    /// Operation `id` passed `given` arguments to `function`, which takes `expected`.
     #[error("operation {id}: `{function}` takes {}, but got {given}", count_with_noun(u64::from(*.expected), "argument"))]
     Arguments { id: u64, function: String, expected: u32, given: u32 },
-    /// An argument or result has the wrong type.
+    /// An argument or result of operation `id` has the wrong type. `value` is its text, and `expected` describes the type that
+    /// `function` needs.
     #[error("operation {id}: `{function}` expects {expected}, but got {value}")]
     Kind { id: u64, function: String, value: String, expected: &'static str },
 }
@@ -135,14 +136,15 @@ impl ModelError {
     }
 }
 
-/// What a call provides that other calls may need: see [`Model::needs`].
+/// Which other calls a call may help make legal, as a write does for the reads of its value. Returned by [`Model::offers`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WhatCallEnables {
-    /// The call enables no other call.
+    /// The call never helps make another call legal, as is the case for a read.
     EnablesNoCall,
-    /// The call may enable those that need this token. A token collision only slows checkers down.
+    /// The call may help make legal the calls that [need](Model::needs) this token, which is typically the hash of the written
+    /// value. A hash collision only slows checking down.
     Token(u64),
-    /// The call may enable any other call.
+    /// The call may help make any other call legal.
     MayEnableAnyCall,
 }
 
@@ -185,25 +187,26 @@ pub trait Model: Clone + Send + 'static {
         false
     }
 
-    /// The token that the call depends on. If the call is illegal, it stays so until some call [offers](Self::offers)
-    /// this token.
+    /// Returns a token for what the call requires of the state, such as the hash of the value that a read returned, or `None` if
+    /// no single token describes it. If the call is illegal, it stays so until some call [offers](Self::offers) this token.
     fn needs(&self, _call: &Self::Call) -> Option<u64> {
         None
     }
 
-    /// Whether the call consumes its token, so that calls needing the same token are illegal until it is offered
-    /// again.
+    /// Whether the call invalidates the token that it [needs](Self::needs), as a compare-and-set does by replacing the value that
+    /// it expected. Calls that need the same token are then illegal until it is offered again.
     fn uses_up(&self, _call: &Self::Call) -> bool {
         false
     }
 
-    /// The token that the call provides. A pending call must offer at least what it will offer once its outcome is
-    /// known.
+    /// Returns which other calls this call may help make legal. For example, a write offers its value's token to the reads that
+    /// [need](Self::needs) it. A pending call must offer at least what it will offer once its outcome is known.
     fn offers(&self, call: &Self::Call) -> WhatCallEnables {
         if self.is_pure(call) { WhatCallEnables::EnablesNoCall } else { WhatCallEnables::MayEnableAnyCall }
     }
 
-    /// For FIFO objects, the element that the call dequeues, as the token that its enqueue [offers](Self::offers).
+    /// For a FIFO queue, identifies the element that the call dequeues by the token that its enqueue [offers](Self::offers).
+    /// Returns `MayEnableAnyCall` if the element is unknown, and `EnablesNoCall` if the call dequeues nothing.
     fn takes(&self, _call: &Self::Call) -> WhatCallEnables {
         WhatCallEnables::EnablesNoCall
     }
@@ -218,13 +221,14 @@ pub trait Model: Clone + Send + 'static {
         }
     }
 
-    /// Whether the call only adds to the state or leaves it unchanged. [`Self::leads_to`] relies on this.
+    /// Whether the call never removes or overwrites anything in the state, as with a read or an append. [`Self::leads_to`]
+    /// considers only such calls.
     fn only_adds(&self, _call: &Self::Call) -> bool {
         false
     }
 
-    /// Whether add-only calls could lead from `state` to a state in which `goal` is legal. False positives are
-    /// allowed, but false negatives are not.
+    /// Whether some sequence of calls that [only add](Self::only_adds) to `state` could make the call `goal` legal. False
+    /// positives are allowed, but false negatives are not.
     fn leads_to(&self, _state: &Self::State, _goal: &Self::Call) -> bool {
         true
     }
@@ -238,18 +242,19 @@ pub trait Model: Clone + Send + 'static {
         }
     }
 
-    /// The state after the call, if it does not depend on the previous state.
+    /// Returns the state after the call if it is the same wherever the call is legal, as for a write. Returns `None` if it
+    /// depends on the previous state.
     fn left_by(&self, _call: &Self::Call) -> Option<Self::State> {
         None
     }
 
-    /// The equivalent [`SingleValueModel`] call, if the object is a register. This lets [zones](crate::linearizable::zones)
-    /// decide most histories without a search.
+    /// Returns the call as a [`RegisterCall`] if the object is a register. The [zone checker](crate::linearizable::zones) can
+    /// then decide most histories without a search.
     fn as_cell<'c>(&self, _call: &'c Self::Call) -> Option<&'c RegisterCall> {
         None
     }
 
-    /// The name of a built-in model, which selects the wording of explanations.
+    /// Returns the model's name if it is a built-in model. Explanations of violations use it to choose their wording.
     fn known_as(&self) -> Option<DataModelName> {
         None
     }

@@ -14,7 +14,7 @@ use crate::value::Value;
 /// the same form with the read values filled in. A read without a value has an unknown result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MultiRegisterModel {
-    /// The initial value of every register. If it is unstated, each register's first read determines it.
+    /// The initial value of every register. With [`InitialValue::InferredFromReads`], each register's first read determines it.
     pub initial: InitialValue,
 }
 

@@ -19,7 +19,7 @@ use crate::value::Value;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct MultiValueRegisterModel;
 
-/// The context of a write: the values that it replaces.
+/// The causal context of a write: the values that its client knew about, which the write replaces.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct WriteCausalContext {
     /// The values that the client has read, from any writer, sorted.
@@ -45,7 +45,7 @@ impl WriteCausalContext {
             || *writer == writing_process && self.written.binary_search(value).is_ok()
     }
 
-    /// Whether the write replaces any value that is not in `read_values`.
+    /// Whether this context lists a value that is not in the sorted `read_values`, so that the write could remove that value.
     fn replaces_unread_value(&self, read_values: &[Value]) -> bool {
         self.read.iter().chain(&*self.written).any(|value| read_values.binary_search(value).is_err())
     }

@@ -1,6 +1,6 @@
-//! [`Row`]: a persistent (immutable, structurally shared) sequence.
+//! [`PersistentSeq`]: a persistent (immutable, structurally shared) sequence.
 //!
-//! A search stores the states of thousands of configurations, each differing from its parent by one value. A row is
+//! A search stores the states of thousands of configurations, each differing from its parent by one value. The sequence is
 //! therefore a weight-balanced tree (Hirai and Yamamoto 2011), and a new version shares all but one path with the old
 //! one. Hashing takes constant time, and comparison skips shared subtrees.
 
@@ -19,18 +19,19 @@ struct TreeNode<T> {
     value: T,
     left: PersistentSeq<T>,
     right: PersistentSeq<T>,
-    length: usize,
+    subtree_len: usize,
     /// The polynomial hash of the subtree's values.
     subtree_hash: u64,
-    /// The factor by which the subtree multiplies the hash of the values after it.
+    /// [`POLYNOMIAL_HASH_BASE`] raised to the number of values in the subtree. The hash of the values that follow the subtree is
+    /// multiplied by this when the two hashes are combined.
     subtree_hash_multiplier: u64,
 }
 
 /// The base of the polynomial hash. Any large odd number works.
 const POLYNOMIAL_HASH_BASE: u64 = 0x9E37_79B9_7F4A_7C15;
-/// A subtree's weight (size + 1) is at most `MAX_SUBTREE_WEIGHT_RATIO` times its sibling's. A double rotation is used if the inner
-/// grandchild weighs at least `DOUBLE_ROTATION_RATIO` times the outer one.
+/// The balance limit of the tree: a subtree's weight (its size plus one) is at most this many times its sibling's.
 const MAX_SUBTREE_WEIGHT_RATIO: usize = 3;
+/// Rebalancing uses a double rotation if the inner grandchild weighs at least this many times as much as the outer one.
 const DOUBLE_ROTATION_RATIO: usize = 2;
 
 impl<T> Clone for PersistentSeq<T> {
@@ -48,15 +49,16 @@ impl<T> Default for PersistentSeq<T> {
 impl<T: Clone + Ord + Hash> PersistentSeq<T> {
     /// How many values there are.
     pub fn len(&self) -> usize {
-        self.0.as_ref().map_or(0, |node| node.length)
+        self.0.as_ref().map_or(0, |node| node.subtree_len)
     }
 
-    /// The bytes that one more version needs: one path of the tree.
+    /// Estimates the extra memory, in bytes, that a copy with one value inserted or removed needs. The copy shares all nodes
+    /// except those on one path from the root.
     pub fn bytes_per_additional_version(&self) -> u64 {
         (size_of::<TreeNode<T>>() as u64 + 16) * u64::from(1 + self.len().checked_ilog2().unwrap_or(0))
     }
 
-    /// Whether the row has no values.
+    /// Whether the sequence has no values.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
@@ -70,20 +72,21 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
         let subtree_hash = first
             .wrapping_add(own)
             .wrapping_add(last.wrapping_mul(subtree_hash_multiplier).wrapping_mul(POLYNOMIAL_HASH_BASE));
-        let length = left.len() + right.len() + 1;
+        let subtree_len = left.len() + right.len() + 1;
         let subtree_hash_multiplier =
             subtree_hash_multiplier.wrapping_mul(end).wrapping_mul(POLYNOMIAL_HASH_BASE);
         PersistentSeq(Some(Arc::new(TreeNode {
             value,
             left,
             right,
-            length,
+            subtree_len,
             subtree_hash,
             subtree_hash_multiplier,
         })))
     }
 
-    /// Builds a node, rotating if one side is slightly too heavy.
+    /// Builds a tree from two subtrees and the value between them, rotating to restore the weight balance after a single
+    /// insertion or removal.
     fn from_parts_rebalanced(left: Self, value: T, right: Self) -> Self {
         let (one, other) = (left.len() + 1, right.len() + 1);
         match (&left.0, &right.0) {
@@ -187,7 +190,7 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
         }
     }
 
-    /// Binary-searches a sorted row and returns the value's index.
+    /// Binary-searches the sequence, which must be sorted, and returns the index of `value`.
     ///
     /// # Errors
     /// If the value is absent, returns the index at which it would be inserted.
@@ -203,7 +206,7 @@ impl<T: Clone + Ord + Hash> PersistentSeq<T> {
         }
     }
 
-    /// The values in their order.
+    /// Iterates over the values from first to last.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         let mut waiting: Vec<&TreeNode<T>> = Vec::new();
         let mut next = self;
@@ -227,7 +230,7 @@ impl<T: Clone + Ord + Hash> FromIterator<T> for PersistentSeq<T> {
 
 impl<T: Clone + Ord + Hash> PartialEq for PersistentSeq<T> {
     fn eq(&self, other: &Self) -> bool {
-        let known = |row: &Self| row.0.as_ref().map(|node| (node.length, node.subtree_hash));
+        let known = |row: &Self| row.0.as_ref().map(|node| (node.subtree_len, node.subtree_hash));
         if known(self) != known(other) {
             return false;
         }

@@ -29,10 +29,10 @@ pub enum QueueCall {
     Enqueue(Value),
     /// Removes a value. `None` if the result is unknown.
     Dequeue(Option<Value>),
-    /// Finds the queue empty.
+    /// A dequeue that found the queue empty.
     DequeueEmpty,
-    /// One step of a drain that has already removed `taken` values. It removes `seen`, or finds the queue empty
-    /// ([`Value::Nil`]).
+    /// One dequeue within the drain whose ID is `drain`, which has already removed `taken` values. `seen` is the value removed,
+    /// [`Value::Nil`] if the queue was empty, or `None` if the result is unknown.
     Drain { drain: i64, taken: i64, seen: Option<Value> },
 }
 
@@ -41,9 +41,10 @@ pub enum QueueCall {
 pub struct QueueState {
     /// The values, oldest first, or sorted if the queue is unordered.
     pub values: PersistentSeq,
-    /// How many of `values` were removed by dequeues with unknown results. Used only for unordered queues.
+    /// The number of dequeues whose result is unknown. That many elements of `values` are already gone, but it is not known
+    /// which. Used only for unordered queues.
     unknown_element_dequeue_count: u32,
-    /// The ID of each drain in progress, and how many values it has removed.
+    /// A `(drain ID, number of values removed so far)` pair for each `drain` operation in progress, sorted by ID.
     removed_counts_by_open_drain: Arc<[(i64, i64)]>,
 }
 

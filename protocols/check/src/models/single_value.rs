@@ -14,11 +14,11 @@ use crate::value::Value;
 /// A model with one value per key, initially [`Value::Nil`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum SingleValueModel {
-    /// `read`, `write`.
+    /// A register that supports only `read` and `write`.
     Register,
-    /// `read`, `write`, `cas`.
+    /// A register that supports `read`, `write` and `cas` (compare-and-set).
     CasRegister,
-    /// `read` or `get`, `write` or `put`, `cas`, `value_after_append`, `delete`.
+    /// A key-value store that supports `read` (or `get`), `write` (or `put`), `cas`, `append` and `delete`.
     #[default]
     KeyValue,
 }
@@ -35,7 +35,7 @@ pub enum RegisterCall {
     Cas { from: Value, to: Value },
     /// A compare-and-set that failed: it expected `expected` and saw `seen`.
     Mismatch { expected: Value, seen: Value },
-    /// A compare-and-set that failed because it found an unreported value other than `expected`.
+    /// A compare-and-set that failed because the register did not hold `expected`. The value that it did hold was not reported.
     Refused { expected: Value },
     /// Concatenates a string to a string, or appends any value to a list. [`Value::Nil`] counts as empty.
     Append(Value),
@@ -52,7 +52,8 @@ impl RegisterCall {
         }
     }
 
-    /// The value after the call, if it does not depend on the previous value.
+    /// The value that a write or a successful compare-and-set stores. `None` for other calls, including an append, whose result
+    /// depends on the previous value.
     pub fn written_value(&self) -> Option<&Value> {
         match self {
             RegisterCall::Write(value) | RegisterCall::Cas { to: value, .. } => Some(value),
@@ -65,7 +66,7 @@ impl RegisterCall {
 }
 
 impl SingleValueModel {
-    /// The model's name in a sentence.
+    /// The model's name as it appears in messages, such as "key-value store".
     pub fn name(self) -> &'static str {
         match self {
             SingleValueModel::Register => "register",

@@ -19,17 +19,19 @@ use crate::linearizable::search::{LinearizabilitySearch, LinearizabilitySearchSt
 use crate::models::{Model, WhatCallEnables};
 use crate::names::Guarantee;
 
-/// A proof with at most this many operations is simple enough.
+/// A counterexample with at most this many operations is accepted without retrying on a longer suffix of the history.
 const PROOF_SHRINK_TARGET_OPS: usize = 3;
 
-/// A history with at most this many operations is shrunk without first looking for a suffix.
+/// A history with at most this many operations is shrunk directly. For a longer one, the search may first look for the shortest
+/// suffix that is not linearizable.
 const MAX_OPS_WITHOUT_SUFFIX_SEARCH: usize = 32;
 
-/// The candidate budget for all trials together; candidates cost more in larger histories. A trial that uses an
-/// eighth of the remainder is abandoned, so that hard trials neither keep the user waiting nor starve the easy ones.
+/// The total number of search steps that may be spent on shrinking one counterexample. Steps count for more in larger histories.
+/// A trial is abandoned once it has used an eighth of the remaining budget, so that hard trials neither keep the user waiting nor
+/// starve the easy ones.
 const SHRINK_STEP_BUDGET: u64 = 2_400_000;
 
-/// The default memory limit of one trial, in bytes.
+/// The default and maximum memory limit, in bytes, of each linearizability check that is run while shrinking a counterexample.
 const MAX_SHRINK_TRIAL_BYTES: u64 = 500_000_000;
 
 /// A resumable search for a counterexample to linearizability.
@@ -39,18 +41,20 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     key: Option<Arc<str>>,
     has_several_keys: bool,
     total_operation_count: u64,
-    /// The suspects and the operations that could enable them.
+    /// The operations suspected of causing the violation, plus those that could help make them legal, such as the writes of
+    /// values that they read.
     candidate_operations: ProofCandidateOperations<M>,
     shrinker: ProofShrinker,
-    /// While the shortest violating suffix is being sought: a start index that gives a violation, a start index that
-    /// does not, and how far the next trial steps back.
+    /// The state of the search for the shortest non-linearizable suffix, or `None` if that search is not running. It holds the
+    /// start index of a suffix known to violate linearizability, the start index of one not found to, and the most by which the
+    /// next trial starts before the latter.
     violating_start_passing_start_stride: Option<(usize, usize, usize)>,
     running_shrink_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
-    /// The remaining candidate budget.
+    /// The number of search steps that remain of [`SHRINK_STEP_BUDGET`].
     steps_left: u64,
-    /// The memory limit of one trial, in bytes.
+    /// The memory limit, in bytes, of each linearizability check that is run while shrinking the counterexample.
     max_trial_memory_bytes: u64,
-    /// The first proof found, kept while a longer suffix is tried.
+    /// The first counterexample found, kept in case the retry with a longer suffix of the history does not find a smaller one.
     fallback_proof: Option<ViolationProof>,
     has_retried_longer_history_suffix: bool,
     final_proof: Option<ViolationProof>,
@@ -162,13 +166,15 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         explain
     }
 
-    /// Limits each trial to `bytes` of memory.
+    /// Limits the memory of each trial (a linearizability check of a subset of the operations) to `bytes`, or to
+    /// [`MAX_SHRINK_TRIAL_BYTES`] if that is lower.
     pub(crate) fn with_memory_limit(self, bytes: u64) -> Self {
         Self { max_trial_memory_bytes: bytes.min(MAX_SHRINK_TRIAL_BYTES), ..self }
     }
 
-    /// The states that the register could be in when operation `op_index` is invoked, or `None` if they cannot be
-    /// enumerated. One representative stands for all values that no later operation needs.
+    /// Returns the states that the register could be in when the operation at `op_index` is invoked, or `None` if an earlier
+    /// update's result depends on the previous state. Of the written values that no later operation observes, only one is
+    /// included, because they are interchangeable.
     fn possible_states_before(&self, op_index: usize) -> Option<Vec<M::State>> {
         let ProofCandidateOperations { model, operations, calls_as_completed, calls_as_invoked, .. } =
             &self.candidate_operations;
@@ -191,7 +197,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         Some(states)
     }
 
-    /// Restricts the suspects to the operations from index `start_index` onwards.
+    /// Restarts shrinking with only the operations from index `start_index` onwards.
     fn restrict_to_suffix(&mut self, start_index: usize) {
         let begun =
             self.candidate_operations.operations.get(start_index).map_or(u64::MAX, |first| first.invoked);
@@ -200,7 +206,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         self.shrinker = ProofShrinker::new(keep, |at| self.candidate_operations.is_read_only(at));
     }
 
-    /// Starts the next trial of the suffix search, or moves on to shrinking once the suffix is known.
+    /// Takes the next step in the search for the shortest suffix of the history that is not linearizable. It starts checking a
+    /// suffix that begins between the operation indexes `violating_start` and `linearizable_start`, at most `step` before the
+    /// latter. Once the two are adjacent, it moves on to shrinking instead.
     fn start_suffix_trial(&mut self, (violating_start, linearizable_start, step): (usize, usize, usize)) {
         if linearizable_start - violating_start <= 1 {
             self.violating_start_passing_start_stride = None;
@@ -213,7 +221,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         self.running_shrink_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
     }
 
-    /// Records the result of a suffix trial.
+    /// Narrows the search for the shortest non-linearizable suffix after one suffix has been checked. If `is_violated`, that
+    /// suffix's start index becomes the new `violating_start`. Otherwise it becomes the new `linearizable_start`, and `step`
+    /// doubles.
     fn record_suffix_trial_result(
         &mut self,
         (violating_start, linearizable_start, step): (usize, usize, usize),
@@ -227,7 +237,8 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         });
     }
 
-    /// Creates a search in which all operations outside `is_kept` are forgotten.
+    /// Creates a linearizability check in which only the operations marked in `is_kept` keep their timing and results. The others
+    /// may take effect at any time or never, and are omitted if they cannot help make a kept operation legal.
     fn build_trial_search(&self, is_kept: &[bool]) -> LinearizabilitySearch<M> {
         let ProofCandidateOperations { operations, calls_as_completed, calls_as_invoked, .. } =
             &self.candidate_operations;
@@ -262,8 +273,8 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         search
     }
 
-    /// Finishes shrinking. If the proof is large, retries once with a slightly longer suffix, which may give a
-    /// simpler one.
+    /// Builds the counterexample from the operations that shrinking kept. If it is large and came from a suffix of the history,
+    /// shrinking is retried once on a slightly longer suffix, and the smaller result is used.
     fn finish_shrinking(&mut self) {
         let proof = self.proof_from_kept_operations();
         let shorter =
@@ -325,7 +336,9 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         whys
     }
 
-    /// Explains where the value that an operation observed came from.
+    /// Explains the result of the operation at index `reader`: it observed a write among `op_indexes`, the initial value or a
+    /// value that was never written, or it failed. Returns `None` if it depends on no particular value, or if none of these
+    /// applies.
     fn explain_source_of_observed_value(
         &self,
         op_indexes: &[usize],

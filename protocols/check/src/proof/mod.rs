@@ -14,7 +14,7 @@
 //! The writers of the values that the needed operations observed are added as *sources*. Their timing is irrelevant,
 //! but a reader will want to know where each value came from.
 //!
-//! [`order`] finds counterexamples to linearizability, and [`crate::consistency::LinearizabilityProofSearch`] finds those to weaker
+//! `LinearizabilityProofSearch` finds counterexamples to linearizability, and [`crate::consistency`] finds those to weaker
 //! guarantees. Both run in bounded steps. If a trial takes too long, its operation is kept and [`ViolationProof::minimal`] is
 //! false.
 
@@ -40,20 +40,22 @@ pub enum OrderingConstraintReason {
     ReadsFrom,
     /// The later operation is a compare-and-set that replaced the earlier one's write.
     CasReplacedValue,
-    /// The later operation read the initial value.
+    /// The operation read the object's initial value. There is no earlier operation.
     LaterOpReadInitialValue,
-    /// The later operation read a value that was never written.
+    /// The operation read a value that was never written. There is no earlier operation.
     ValueNeverWritten,
-    /// The later operation failed, so it had no effect.
+    /// The operation failed, so it had no effect. There is no earlier operation.
     OperationFailed,
 }
 
-/// One step in a proof's argument.
+/// One step in the explanation of a counterexample: why one operation must follow another, or a fact about a single operation,
+/// such as that it read the initial value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProofOrderingConstraint {
     /// The ID of the operation that must come first, if any.
     pub earlier: Option<u64>,
-    /// The ID of the operation that this step is about.
+    /// The ID of the operation that must come after `earlier`. If `earlier` is `None`, it is the only operation that the
+    /// constraint concerns.
     pub later: u64,
     /// The reason for the constraint.
     pub because: OrderingConstraintReason,
@@ -64,30 +66,36 @@ pub struct ProofOrderingConstraint {
 pub struct ViolationProof {
     /// The violated guarantee.
     pub guarantee: Guarantee,
-    /// Position of the violating event, or of the last event if only the whole history can be checked.
+    /// The history position of the event at which the guarantee was violated. If only the history as a whole can be checked, it
+    /// is the position of the last event.
     pub at: u64,
     /// The key with the violation, if keys are checked separately.
     pub key: Option<Arc<str>>,
     /// Whether the history has several keys, so that the explanation must name them.
     pub several_keys: bool,
-    /// The needed operations and the sources, in invocation order, as they were at the violation.
+    /// The operations that make up the counterexample, plus the writes listed in [`Self::sources`], in invocation order. Each has
+    /// the outcome that it had at the time of the violation.
     pub operations: Vec<Operation>,
-    /// IDs of the operations that are included only because a needed operation read their value.
+    /// The IDs of the writes in [`Self::operations`] that do not cause the violation, but are included to show where a value that
+    /// was read came from.
     pub sources: Vec<u64>,
-    /// The size of the history that the proof was taken from: how many operations had been invoked by the violation
-    /// (on this key, if keys are checked separately).
+    /// The size of the history that the counterexample was taken from: the number of operations invoked up to the time of the
+    /// violation (on this key, if keys are checked separately).
     pub of: u64,
-    /// Whether every needed operation was shown to be necessary. If false, some may be superfluous.
+    /// Whether the counterexample is known to be minimal: each of its operations, apart from the [`Self::sources`], was shown to
+    /// be necessary. If false, some may be superfluous.
     pub minimal: bool,
     /// The ordering constraints between the operations, for guarantees that require a total order.
     pub whys: Vec<ProofOrderingConstraint>,
-    /// The expected totals that the explanation of a counter or bank violation quotes.
+    /// For a counter or bank violation, the allowed range of the read or the expected total balance, which the explanation
+    /// quotes.
     pub(crate) expected_counter_or_bank_totals: CounterBoundsAndBankTotal,
-    /// The model, if it is a built-in one.
+    /// The data model that the history was checked against, or `None` if it is not a built-in one.
     pub model: Option<DataModelName>,
 }
 
-/// Numbers for an explanation: the range that a counter read was allowed to return, or a bank's total balance.
+/// The expected figures quoted when a violation is explained: the lowest and highest values that a counter read was allowed to
+/// return, or the total that a bank's balances must add up to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CounterBoundsAndBankTotal {
     pub counter_read_bounds: Option<(i128, i128)>,
@@ -95,13 +103,14 @@ pub(crate) struct CounterBoundsAndBankTotal {
 }
 
 impl ViolationProof {
-    /// The operations that are necessary for the violation, excluding the sources.
+    /// Iterates over the operations that cause the violation, skipping the writes in [`Self::sources`], which only show where a
+    /// value came from.
     pub fn necessary_operations(&self) -> impl Iterator<Item = &Operation> {
         self.operations.iter().filter(|operation| !self.sources.contains(&operation.id))
     }
 }
 
-/// A resumable search for a proof.
+/// A search for a counterexample ([`ViolationProof`]) that runs a bounded number of steps at a time.
 pub trait Explains: Send {
     /// Runs for about `steps` steps. Returns true once the proof has been found.
     fn advance(&mut self, steps: u64) -> bool;
@@ -110,33 +119,39 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// How many pairs of operations [`ProofCandidateOperations::mark_ops_enabling_kept_ops`] compares at most, so that one step stays short on a long history.
+/// The maximum number of operation pairs that [`ProofCandidateOperations::mark_ops_enabling_kept_ops`] compares, so that it stays
+/// fast on a long history. Past this limit, it assumes that an operation is enabling unless the model rules that out for every
+/// call.
 const MAX_OPERATION_PAIRS_COMPARED: usize = 10_000_000;
 
-/// The largest number of suspects for which a second pass is made.
+/// The shrinker makes a second pass, in a different order, only if it started with at most this many operations.
 const MAX_SUSPECTS_FOR_SECOND_PASS: usize = 200;
 
-/// Shrinks a counterexample by trying to forget its operations in chunks, whose size adapts to success (as in delta
-/// debugging).
+/// Minimizes a counterexample, as in delta debugging. It proposes trials that each remove a chunk of operations, by ignoring
+/// their timing and results. The chunk size doubles if the violation remains, and halves otherwise.
 #[derive(Clone, Debug)]
 pub(crate) struct ProofShrinker {
     pub(crate) is_operation_kept: Vec<bool>,
-    /// The order in which the shrinker tries to remove operations.
+    /// The indexes of the operations that may still be part of the counterexample, in the order in which the shrinker tries to
+    /// remove them.
     removal_order: Vec<u32>,
-    /// The index in that order at which the current chunk starts.
+    /// The index in `removal_order` of the first operation that the next trial removes.
     chunk_start: usize,
     ops_removed_per_trial: usize,
-    /// Whether every trial was conclusive.
+    /// Whether every kept operation tried so far was shown to be necessary. It becomes false when an attempt to remove a single
+    /// operation is inconclusive.
     pub(crate) is_minimal: bool,
-    /// The original suspects, saved for the second pass.
+    /// A mask of the operations that shrinking started with, saved so that a second pass can start over. `None` if no second pass
+    /// is planned or it has already begun.
     suspect_mask_for_second_pass: Option<Vec<bool>>,
-    /// The operations that the first pass kept, and whether that set is minimal.
+    /// The result of the first shrinking pass, saved while the second runs: for each operation whether it was kept, and whether
+    /// the kept set is known to be minimal.
     first_pass_mask_and_minimality: Option<(Vec<bool>, bool)>,
 }
 
 impl ProofShrinker {
-    /// Starts from the suspects in `is_kept`. Reads are tried before writes, oldest first, so writes near the violation
-    /// tend to remain.
+    /// Creates a shrinker that starts from the operations marked in `is_kept`. It tries to remove reads before writes, oldest
+    /// first, so that the writes near the violation tend to remain. `is_read_only` takes an operation's index.
     pub(crate) fn new(is_kept: Vec<bool>, is_read_only: impl Fn(usize) -> bool) -> Self {
         let mut removal_order: Vec<u32> =
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
@@ -159,8 +174,8 @@ impl ProofShrinker {
         self.chunk_start..(self.chunk_start + self.ops_removed_per_trial).min(self.removal_order.len())
     }
 
-    /// Returns the operations to keep in the next trial, or `None` when shrinking is finished. `proof_size` gives the
-    /// number of operations that a proof would show for a given set.
+    /// Returns a mask of the operations to keep in the next attempt to reproduce the violation, or `None` when shrinking is
+    /// finished. `proof_size` returns the number of operations that the counterexample would show for a given mask.
     pub(crate) fn next_subset_to_try(&mut self, proof_size: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
         if self.chunk_start >= self.removal_order.len() {
             let again = self
@@ -191,7 +206,8 @@ impl ProofShrinker {
         Some(is_kept)
     }
 
-    /// Records a trial's result: whether the violation remained, or `None` if the trial was inconclusive.
+    /// Records the result of the trial that [`Self::next_subset_to_try`] proposed. `is_violated` says whether the violation
+    /// remained without the removed operations, and is `None` if the trial was inconclusive.
     pub(crate) fn record_removal_trial_result(&mut self, is_violated: Option<bool>) {
         if is_violated == Some(true) {
             for op_index in self.removal_order.drain(self.current_chunk()) {
@@ -208,19 +224,22 @@ impl ProofShrinker {
     }
 }
 
-/// The candidate operations for a proof, each with its call as completed (`calls_as_completed`) and as invoked (`calls_as_invoked`).
+/// The operations from which a counterexample may be built. Each has two model calls at the same index: one that includes its
+/// result (`calls_as_completed`) and one that ignores its outcome (`calls_as_invoked`).
 #[derive(Clone, Debug)]
 pub(crate) struct ProofCandidateOperations<M: Model> {
     pub(crate) model: M,
     pub(crate) operations: Vec<Operation>,
     pub(crate) calls_as_completed: Vec<Option<M::Call>>,
     pub(crate) calls_as_invoked: Vec<Option<M::Call>>,
-    /// Marks failed operations whose value another operation could have written. They are never assumed to have taken
-    /// effect.
+    /// For each operation, whether it is a failed write of a value that another, non-failed operation also writes to the same
+    /// key. Such a write is never assumed to have taken effect.
     is_definitely_failed: Vec<bool>,
-    /// How many operations were invoked before the proof's starting position.
+    /// The number of operations invoked before the suffix of the history that the counterexample is restricted to. Zero if it is
+    /// not restricted.
     operations_invoked_before_proof: usize,
-    /// For each operation, whether it had completed before the proof's starting position.
+    /// For each operation, whether it had succeeded or failed before the start of the suffix that the counterexample is
+    /// restricted to.
     completed_before_proof_start: Vec<bool>,
 }
 
@@ -252,7 +271,8 @@ impl<M: Model> ProofCandidateOperations<M> {
         }
     }
 
-    /// Starts the proof at position `start_position`, discarding the details of the operations that had completed by then.
+    /// Restricts the counterexample to the suffix of the history that begins at event position `start_position`. Operations that
+    /// had succeeded or failed before then are marked, so that they are left out of later checks.
     fn start_proof_at_position(&mut self, start_position: u64) {
         self.operations_invoked_before_proof =
             self.operations.partition_point(|operation| operation.invoked < start_position);
@@ -263,7 +283,8 @@ impl<M: Model> ProofCandidateOperations<M> {
         self.completed_before_proof_start = self.operations.iter().map(over).collect();
     }
 
-    /// How many operations were invoked before the proof's starting position, or `None` if there were none.
+    /// The index of the first operation in the suffix of the history that the counterexample is restricted to, or `None` if the
+    /// suffix is the whole history.
     fn invocation_count_before_proof(&self) -> Option<usize> {
         (self.operations_invoked_before_proof > 0).then_some(self.operations_invoked_before_proof)
     }
@@ -286,8 +307,9 @@ impl<M: Model> ProofCandidateOperations<M> {
         self.calls_as_invoked[op_index].as_ref().is_none_or(|call| self.model.is_pure(call))
     }
 
-    /// Marks the operations outside `is_kept` that could enable one in `is_kept`, directly or transitively. With `include_after_forgetting`,
-    /// also marks those that could do so once some in `is_kept` are forgotten.
+    /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively,
+    /// such as the writes of a value that a kept read returned. With `include_after_forgetting`, it also covers those that could
+    /// help if a kept operation's result were ignored.
     pub(crate) fn mark_ops_enabling_kept_ops(
         &self,
         is_kept: &[bool],
@@ -353,14 +375,15 @@ impl<M: Model> ProofCandidateOperations<M> {
             && calls.is_some_and(|(writer, reader)| self.model.wrote(writer, reader))
     }
 
-    /// How many operations a proof would show if those in `is_kept` were needed, including sources.
+    /// Returns the size of the counterexample formed by the operations marked in `is_kept`: their number, plus the writes added
+    /// to show where their observed values came from.
     pub(crate) fn proof_size(&self, is_kept: &[bool]) -> usize {
         let needed: Vec<usize> = (0..is_kept.len()).filter(|op_index| is_kept[*op_index]).collect();
         needed.len() + self.writers_of_observed_values(&needed).len()
     }
 
-    /// The writers of the values that the needed operations observed, except where a needed operation wrote the
-    /// value.
+    /// Returns the indexes of the writes to add to a counterexample so that it shows where each observed value came from.
+    /// `needed` holds the indexes of the operations already in it; a value that one of them wrote needs no further write.
     pub(crate) fn writers_of_observed_values(&self, needed: &[usize]) -> BTreeSet<usize> {
         let mut sources: BTreeSet<usize> = BTreeSet::new();
         for reader in needed {

@@ -21,7 +21,7 @@ use super::{HistoryReadOptions, MAX_OPERATIONS};
 /// The maximum length of a header string, in bytes.
 const MAX_STRING_BYTES: u64 = 1 << 16;
 
-/// Whether the start of a binary file looks like this format.
+/// Whether `head`, the first bytes of a file, looks like the header of a dbcop bincode history.
 pub(super) fn is_bincode_header(head: &[u8]) -> bool {
     let number = |at: usize| {
         let bytes: Option<[u8; 8]> = head.get(at..at + 8).and_then(|bytes| bytes.try_into().ok());
@@ -39,7 +39,7 @@ pub(super) fn is_bincode_header(head: &[u8]) -> bool {
     number(at).is_some_and(|sessions| sessions < 1 << 32)
 }
 
-/// The input and the current location in it, for error messages.
+/// Reads the values of a dbcop bincode file, tracking the current byte, session and transaction for error messages.
 struct BincodeReader<'a, 'b> {
     source: &'a mut ByteSource<'b>,
     /// The number of bytes read so far.
@@ -99,7 +99,7 @@ impl BincodeReader<'_, '_> {
         (0..length).try_for_each(|_| self.read_byte().map(drop))
     }
 
-    /// Reads one transaction, omitting its unsuccessful events.
+    /// Reads one transaction, omitting the reads and writes that the file marks as unsuccessful.
     fn read_transaction(&mut self) -> Result<TransactionDraft, ReadError> {
         let mut draft = TransactionDraft { process: self.session_index, ..TransactionDraft::default() };
         for _ in 0..self.read_u64()? {
@@ -118,7 +118,7 @@ impl BincodeReader<'_, '_> {
     }
 }
 
-/// Reads a whole bincode history.
+/// Reads a whole history in dbcop's binary (bincode) format.
 pub(super) fn read_bincode_history(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,

@@ -115,7 +115,8 @@ impl DbcopJsonParser {
         Ok(())
     }
 
-    /// Parses an event. Returns `Some(None)` if it had no effect, and `None` if it is malformed.
+    /// Parses one read or write of a dbcop transaction. Returns `None` if it is malformed, and `Some(None)` if it is valid but
+    /// had no effect.
     fn parse_micro_op(&mut self, event: ParsedValueRef<'_>) -> Option<Option<TransactionStepInput>> {
         if let Some([name, key, value]) = event.as_fixed_list::<3>() {
             let is_write = match name.as_text()? {

@@ -83,7 +83,8 @@ fn detect_text_format(text_start: &[u8]) -> Option<Format> {
     }
 }
 
-/// Detects the format of a file from its first map, which starts at `map`.
+/// Detects a file's format from the syntax and field names of its first EDN map or JSON object. `map` is the file's text from
+/// that opening brace onwards.
 fn detect_format_from_map(map: &[u8]) -> Format {
     let line = &map[..map.len().min(2000)];
     let has = |word: &[u8]| line.windows(word.len()).any(|window| window == word);

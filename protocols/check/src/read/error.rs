@@ -71,12 +71,13 @@ pub enum ReadErrorCause {
     /// The file has no operations.
     #[error("this file contains no operations")]
     NoOperations,
-    /// The format could not be detected.
+    /// The file's format could not be detected. `found` describes what the file contains, and `known` lists the supported
+    /// formats.
     #[error(
         "cannot recognise the format of this history ({found}); specify it with --format, choosing from {known}"
     )]
     Unrecognised { found: String, known: String },
-    /// The format was recognised but is not supported.
+    /// The file's format was recognised but is not supported. `what` says what the file is, and `instead` advises what to use.
     #[error("{what}; {instead}")]
     Refused { what: &'static str, instead: &'static str },
     /// The file is binary.
@@ -85,18 +86,20 @@ pub enum ReadErrorCause {
     /// The file is not valid UTF-8.
     #[error("invalid UTF-8; a history must be UTF-8 text")]
     InvalidUtf8,
-    /// A line exceeds the length limit.
+    /// A line is longer than the given limit, in bytes.
     #[error("this line is longer than the limit of {0} bytes; check that the file is a history")]
     LineTooLong(u64),
 
     // EDN and JSON syntax errors
-    /// The file ends inside a list, map, set or string.
+    /// The file ends inside a list, map, set or string. `what` says which; it begins at `line` and `column`, and lacks its
+    /// closing character `close`.
     #[error(
         "the file ends inside the {what} that begins at line {line}, column {column}; the file is truncated or a \
          closing {close} is missing"
     )]
     Unclosed { what: &'static str, close: char, line: u64, column: u64 },
-    /// A closing bracket does not match the opening one.
+    /// The closing bracket `found` does not match the open collection. `what` names that collection, which begins at `line` and
+    /// `column` and must end with `close`.
     #[error(
         "unexpected `{found}`; first close the {what} that begins at line {line}, column {column} with {close}"
     )]
@@ -116,13 +119,13 @@ pub enum ReadErrorCause {
     /// A `\u` escape is an unpaired surrogate.
     #[error("`\\u{0:04x}` is an unpaired surrogate, which is not a valid character")]
     LoneSurrogate(u32),
-    /// Values are nested too deeply.
+    /// Values are nested more levels deep than the given limit.
     #[error("values are nested deeper than the limit of {0} levels")]
     TooDeep(u32),
-    /// A string or token exceeds the length limit.
+    /// A string or token is longer than the given limit, in bytes.
     #[error("this string is longer than the limit of {0} bytes")]
     TokenTooLong(u64),
-    /// An event has too many values.
+    /// An event contains more values than the given limit.
     #[error("this event contains more than the limit of {0} values")]
     EventTooLong(u64),
 
@@ -144,42 +147,45 @@ pub enum ReadErrorCause {
     /// A process is neither a number nor a name.
     #[error("{0} is not a valid process; use a number or a name")]
     BadProcess(String),
-    /// A function is not a name.
+    /// An event's `:f` field, whose text is given, is not a function name such as `:read`.
     #[error("{0} is not a valid function; use a name such as :read")]
     BadFunction(String),
-    /// Neither event of an operation names its function.
+    /// Neither the invocation nor the completion of an operation has an `:f` field that names its function.
     #[error("this operation has no function; add :f to its invocation or its completion")]
     MissingFunction,
-    /// A process has two operations in flight at once.
+    /// `process` invokes an operation while its operation from line `since` is still in flight.
     #[error(
         "process {process} invokes an operation here while its operation from line {since} is still in flight; \
          the lines may be out of order, or two histories may be mixed"
     )]
     Busy { process: String, since: u64 },
-    /// A process completes an operation but has none in flight.
+    /// `process` completes an operation but has none in flight. Its previous operation completed at line `since`.
     #[error(
         "process {process} completes an operation here, but has none in flight; its last operation completed at \
          line {since}"
     )]
     CompletedTwice { process: String, since: u64 },
-    /// A process invokes an operation after a completion that had no invocation.
+    /// `process` invokes an operation, although its completion at line `since` had no invocation. A history must record all of a
+    /// process's invocations or none.
     #[error(
         "process {process} invokes an operation here, but its completion at line {since} had no invocation; a \
          history must record all of a process's invocations or none, so check the order of the lines"
     )]
     CompletedBefore { process: String, since: u64 },
-    /// A completion names a different function than its invocation.
+    /// `process` completes the function `found`, but its invocation at line `since` named a different one, `began`.
     #[error("process {process} completes `{found}` here, but it invoked `{began}` at line {since}")]
     OtherFunction { process: String, found: String, began: String, since: u64 },
-    /// A response does not match its request.
+    /// A completion contradicts its invocation at line `since`, for example by naming a different key. `because` describes the
+    /// mismatch.
     #[error("this response does not match its request at line {since}: {because}")]
     OtherAnswer { since: u64, because: String },
-    /// The history has too many operations.
+    /// The history has more operations than the given limit.
     #[error("the history has more than {0} operations; split it, for example by key")]
     TooMany(u64),
 
     // Errors in the meaning of operations
-    /// The arguments do not suit the function.
+    /// An operation's arguments have the wrong number or shape. `takes` describes what `function` expects, and `found` is what it
+    /// got.
     #[error("{function} expects {takes}, but got {found}")]
     BadArguments { function: String, takes: &'static str, found: String },
     /// A transaction step is not a valid micro-operation.
@@ -188,7 +194,7 @@ pub enum ReadErrorCause {
     /// A transaction is inconsistent with the earlier ones.
     #[error("{0}")]
     BadTransaction(String),
-    /// The file mixes transactions with other operations.
+    /// The file mixes transactions with other operations. `found` describes this operation, and `before` the earlier ones.
     #[error(
         "this operation is {found}, but the earlier operations are {before}; a history must use a single model, \
          which you can specify with --model"
@@ -200,10 +206,12 @@ pub enum ReadErrorCause {
          {found}; use --model to choose another model"
     )]
     NoTransaction { model: &'static str, found: String },
-    /// The requested model does not support the history's operations.
+    /// The requested `model` does not support the history's operations. `found` describes those operations, and `known` describes
+    /// what the model supports.
     #[error("the {model} model does not support {found}; it supports {known}")]
     NotOfModel { model: &'static str, found: String, known: &'static str },
-    /// The model cannot be inferred. `known` lists the models that have all of these functions, and may be empty.
+    /// The model cannot be inferred from the history's `functions`. `known` lists the models that support all of them, and may be
+    /// empty.
     #[error("{}", cannot_infer_model_message(functions, known))]
     NoModel { functions: String, known: String },
 
@@ -216,7 +224,8 @@ pub enum ReadErrorCause {
     BadDocument(String),
 }
 
-/// Advises `--model` only if some model would fit.
+/// Builds the error message for a history whose model cannot be inferred from its `functions`. It suggests `--model` only if
+/// `fitting_models`, the list of models that support all of them, is not empty.
 fn cannot_infer_model_message(functions: &str, fitting_models: &str) -> String {
     if !fitting_models.is_empty() {
         return format!(

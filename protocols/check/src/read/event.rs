@@ -6,7 +6,8 @@ use super::error::{ReadError, ReadErrorCause};
 use super::source::LineColumn;
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 
-/// An event's `:type`.
+/// The `:type` field of a Jepsen event: an invocation, or a completion that succeeded (`Ok`), failed (`Fail`) or has an unknown
+/// outcome (`Info`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum EventType {
     Invoke,
@@ -38,7 +39,7 @@ impl EventType {
     }
 }
 
-/// An event's `:process`.
+/// The `:process` field of a Jepsen event, which says who performed the operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ProcessField<'t> {
     /// The event names no process.
@@ -56,17 +57,19 @@ pub(crate) struct RawEvent<'t> {
     pub line: u64,
     pub kind: EventType,
     pub process: ProcessField<'t>,
-    /// The client's lane name (a Potholes extension).
+    /// The event's `client` field: the name under which the client appears on the timeline (a Potholes extension).
     pub client: Option<ParsedValueRef<'t>>,
     pub function: Option<&'t str>,
     /// The object's key (Porcupine and Potholes formats).
     pub key: Option<ParsedValueRef<'t>>,
     pub value: Option<ParsedValueRef<'t>>,
-    /// The exact arguments, if `value` is not enough (a Potholes extension).
+    /// The event's `input` field: the operation's full argument list, for when `value` cannot express it (a Potholes extension).
     pub explicit_arguments: Option<ParsedValueRef<'t>>,
-    /// The exact results (a Potholes extension).
+    /// The event's `output` field: the operation's full list of results, which takes precedence over `value` (a Potholes
+    /// extension).
     pub explicit_results: Option<ParsedValueRef<'t>>,
-    /// The extra field of a Kafka consumer's event: `:rebalance-log` or `:seek-to-beginning?`.
+    /// The `:rebalance-log` or `:seek-to-beginning?` field, one of which a Kafka consumer's event may have in addition to
+    /// `:value`.
     pub kafka_rebalance_or_seek: Option<ParsedValueRef<'t>>,
     /// Whether Jepsen marked the operation as final: it ran after the faults had healed and the cluster had settled.
     pub ran_after_faults_healed: bool,
@@ -76,7 +79,7 @@ pub(crate) struct RawEvent<'t> {
     pub timestamp_nanos: Option<i64>,
 }
 
-/// The fields that an event may contain at most once.
+/// The event fields for which a duplicate is reported as an error.
 const AT_MOST_ONCE_EVENT_FIELDS: [&str; 10] =
     ["type", "process", "f", "client", "key", "value", "input", "output", "index", "time"];
 

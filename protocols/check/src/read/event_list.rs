@@ -24,14 +24,15 @@ use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 use super::{HistoryReadOptions, IndependentKeysMode, NilReadMeaning};
 
-/// The operations read so far. The first event decides whether they are transactions.
+/// Accumulates the operations read so far, either as transactions or as single-object operations. The kind is chosen when the
+/// first client event is read.
 enum CollectorByHistoryKind {
     KindNotYetKnown,
     SingleObjectOps(OperationCollector),
     Transactions(Box<TransactionCollector>),
 }
 
-/// The state of reading an event list.
+/// Builds a history from a file that is a list of events, such as Jepsen's EDN or JSON, by consuming one event at a time.
 pub(super) struct EventListReader<'o> {
     format: Format,
     options: &'o HistoryReadOptions,
@@ -39,24 +40,26 @@ pub(super) struct EventListReader<'o> {
     header_model: Option<DataModelName>,
     /// The guarantees that the file expects to hold.
     expected_guarantees: Vec<Guarantee>,
-    /// The transaction conventions, which the header may override.
+    /// What to assume about transactions: the initial value of keys, and which isolation levels require session order. The file's
+    /// header may override the defaults.
     transaction_conventions: HistoryFormatAssumptions,
     interner: ValueInterner,
     event_matcher: InvocationMatcher,
     collected_operations: CollectorByHistoryKind,
     nemesis_events: Vec<NemesisEvent>,
     network_messages: Vec<NetworkMessage>,
-    /// The timestamp of the last event that had one.
+    /// The most recent event timestamp read so far, in nanoseconds.
     last_timestamp: Option<i64>,
     /// The first line at which the timestamps went backwards.
     first_decreasing_timestamp_line: Option<u64>,
-    /// The number of events so far.
+    /// The position that the next event will get, which equals the number of events read so far.
     next_event_position: u64,
     /// Whether any event has a key field, as in the Porcupine and Potholes formats.
     has_key_fields: bool,
-    /// Whether any event has no process.
+    /// Whether at least one event read so far lacks a `:process` field.
     has_events_without_process: bool,
-    /// Whether the file is one of the 2014 etcd logs: see [`super::log_name`].
+    /// Whether the file is one of Jepsen's 2014 etcd logs, in which a nil read found no value and a failed compare-and-set found
+    /// a different value. See [`super::jepsen_log`].
     pub(super) is_legacy_etcd_log: bool,
 }
 
@@ -122,7 +125,8 @@ impl<'o> EventListReader<'o> {
         self.process_event(RawEvent::parse(root, location)?, location)
     }
 
-    /// Processes one event.
+    /// Adds one parsed event to the history being read, as an invocation, a completion or a nemesis (fault injection) event.
+    /// `location` is used in error messages.
     pub(super) fn process_event(
         &mut self,
         event: RawEvent<'_>,
@@ -265,7 +269,8 @@ impl<'o> EventListReader<'o> {
         Ok(())
     }
 
-    /// Decides from the first event whether the history consists of transactions.
+    /// Creates the collector for the history's operations: one for transactions or one for single-object operations. The model
+    /// decides if the options or the header name one. Otherwise `event`, the first client event, does.
     fn choose_transaction_or_operation_collector(&self, event: &RawEvent<'_>) -> CollectorByHistoryKind {
         let named = self.options.model.or(self.header_model);
         let transactional = match named {
@@ -298,7 +303,8 @@ impl<'o> EventListReader<'o> {
         )))
     }
 
-    /// Interns the key and values of a single-object event.
+    /// Converts a non-transactional event into an [`InternedEvent`], interning its key, client name and values. `position` is the
+    /// event's index in the history.
     fn intern_event<'t>(
         &mut self,
         event: &RawEvent<'t>,
@@ -453,7 +459,8 @@ impl<'o> EventListReader<'o> {
     }
 }
 
-/// The notes about timestamps that go backwards at line `backwards_time_line`, and about events without a process.
+/// Returns the warnings to show the user after reading a file: one if timestamps first go backwards at line
+/// `backwards_time_line`, and one if some events name no process.
 fn import_warning_notes(backwards_time_line: Option<u64>, has_anonymous_events: bool) -> Vec<String> {
     let backwards_time_line = backwards_time_line.map(|line| {
         format!(

@@ -12,18 +12,18 @@ use super::format::Format;
 use super::model_inference;
 use super::origin::OperationSourceInfo;
 
-/// A nemesis event, such as the start or end of a fault.
+/// An event of Jepsen's fault injector (the nemesis), such as the start or end of a network partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NemesisEvent {
-    /// Its position among the history's events.
+    /// The event's index among all events of the history, including invocations and completions.
     pub position: u64,
-    /// Its line in the file.
+    /// The line of the file on which the event appears.
     pub line: u64,
-    /// Its timestamp in nanoseconds, if the file has one.
+    /// The event's timestamp in nanoseconds, if the file has one.
     pub time: Option<i64>,
     /// The nemesis function, such as `start-partition` or `kill`.
     pub name: Arc<str>,
-    /// Its details, such as the affected nodes.
+    /// The event's `:value`, which gives details such as the affected nodes.
     pub value: Value,
 }
 
@@ -38,7 +38,7 @@ pub struct NetworkMessage {
     pub name: Arc<str>,
     /// When the message was sent, in nanoseconds.
     pub sent: i64,
-    /// When it arrived or was lost. `None` if it was still in flight at the end.
+    /// When the message arrived or was lost, in nanoseconds. `None` if it was still in flight at the end of the history.
     pub ended: Option<i64>,
     /// Why the message was lost, if it was: `cut` (a network partition), `down` (a crashed node) or `lost` (dropped).
     pub lost: Option<Arc<str>>,
@@ -55,9 +55,9 @@ pub struct ImportedHistory {
     pub guessed: bool,
     /// The operations or transactions.
     pub subject: HistoryContents,
-    /// The source location of each operation, in history order.
+    /// Each operation's line numbers and timestamps in the file, in the same order as the history's operations.
     pub origins: Vec<OperationSourceInfo>,
-    /// The name of each lane, such as `process 3` or `c1`.
+    /// The display name of each client's row (lane) on the timeline, such as `process 3` or `c1`, indexed by [`Operation::lane`].
     pub lanes: Vec<Arc<str>>,
     /// The nemesis events, which record the faults that were injected.
     pub marks: Vec<NemesisEvent>,
@@ -65,9 +65,9 @@ pub struct ImportedHistory {
     pub messages: Vec<NetworkMessage>,
     /// Notes for the user about the assumptions made while reading.
     pub notes: Vec<String>,
-    /// The number of synthetic operations at the start that set initial values and are not in the file.
+    /// The number of synthetic operations that were prepended to the history to set initial values. They are not in the file.
     pub made_up: u32,
-    /// Whether any event has no process. Each such operation counts as its own process.
+    /// Whether at least one event lacks a `:process` field. Each such operation is treated as having a process of its own.
     pub nameless: bool,
     /// The guarantees that the file expects to hold, if it lists any. The others are still checked, but are not
     /// required.
@@ -99,7 +99,8 @@ impl HistoryContents {
 }
 
 impl ImportedHistory {
-    /// Creates a history without further metadata. `requested_model` is the model that the user or file specified, if any.
+    /// Creates an imported history with no notes, nemesis events, network messages or expected guarantees. `requested_model` is
+    /// the model that the user or the file specified; if it is `None`, `model` is marked as inferred.
     fn without_metadata(
         format: Format,
         requested_model: Option<DataModelName>,
@@ -127,8 +128,9 @@ impl ImportedHistory {
         }
     }
 
-    /// Wraps an in-memory history so that it can be checked or written. The model is inferred if it is not given.
-    /// `lane_names` names the lanes, and `timestamp_at` gives the timestamp of a position in nanoseconds, if known.
+    /// Wraps an in-memory history so that it can be checked or written to a file. The model is inferred if it is not given.
+    /// `lane_names` holds each client's display name, indexed by [`Operation::lane`], and `timestamp_at` maps an event position
+    /// to its time in nanoseconds, if known.
     pub fn from_history(
         model: Option<DataModelName>,
         history: History,
@@ -154,7 +156,7 @@ impl ImportedHistory {
         )
     }
 
-    /// Whether `guarantee` is expected to hold. All are if the file lists none.
+    /// Whether the file lists `guarantee` as expected to hold. If the file lists none, every guarantee is expected to hold.
     pub fn is_expected_to_hold(&self, guarantee: Guarantee) -> bool {
         self.asked.is_empty() || self.asked.contains(&guarantee)
     }

@@ -18,7 +18,8 @@ use super::error::{ReadError, ReadErrorCause};
 use super::imported::{HistoryContents, ImportedHistory};
 use super::origin::OperationSourceInfo;
 
-/// Applies the initial value that the user gave. Without one, adds a hint to the notes if the history seems to need it.
+/// Applies `initial`, the value that the user gave with `--initial`, to every key of the history. If there is none, adds a note
+/// that suggests the option when the reads seem to call for it.
 ///
 /// # Errors
 /// If the model cannot take an initial value.
@@ -37,18 +38,20 @@ pub(super) fn apply_initial_value(
     }
 }
 
-/// One access to one object.
+/// One read or update of a single key by an operation. A compare-and-set is both.
 struct KeyReadOrWrite {
     key: Option<Arc<str>>,
-    /// The value that was observed.
+    /// The value that the access found in the key, if it read one and the result is known.
     observed_value: Option<Value>,
-    /// Whether the object may have changed.
+    /// Whether the access may have changed the key's value.
     may_modify: bool,
-    /// The value that was stored, where the operation alone determines it.
+    /// The value that the access stored. `None` for a read, and for an update such as an append whose result depends on the
+    /// previous value.
     stored_value: Option<Value>,
 }
 
-/// The accesses that an operation makes, in order. Models that cannot take an initial value have none.
+/// Returns the reads and writes of individual keys that `operation` performs, in order. The list is empty for models that do not
+/// support an initial value.
 fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWrite> {
     let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
     let of_cell = |key: Option<Arc<str>>, call: &RegisterCall| KeyReadOrWrite {
@@ -87,8 +90,8 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWri
     }
 }
 
-/// Prepends synthetic writes of `value` to every object, on a lane of their own. Transaction readers apply the
-/// initial value themselves.
+/// Prepends to the history one synthetic operation per key that sets it to `value`, attributed to an extra client called
+/// `initially`. A history of transactions is returned unchanged, because its parser has already applied the initial value.
 fn prepend_initial_value_writes(
     mut imported: ImportedHistory,
     value: &Value,
@@ -147,7 +150,7 @@ fn prepend_initial_value_writes(
     Ok(imported)
 }
 
-/// How a value is typed on the command line. Lists and maps cannot be.
+/// Returns `value` as the user would type it after `--initial`, without shell quoting. Returns `None` for nil, lists and maps.
 fn format_as_cli_argument(value: &Value) -> Option<String> {
     match value {
         Value::Int(number) => Some(number.to_string()),
@@ -156,7 +159,8 @@ fn format_as_cli_argument(value: &Value) -> Option<String> {
     }
 }
 
-/// A note that suggests `--initial`, if one value explains all the reads that no write explains.
+/// Returns a note for the user that suggests `--initial VALUE`, if some reads returned a value that no write accounts for and
+/// they all returned the same one.
 fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
         HistoryContents::Objects(history) => reads_proving_initial_value(imported.model, history),
@@ -178,8 +182,8 @@ fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
     ))
 }
 
-/// The reads that can only have observed an initial value, each with the index of its operation: no write to the object
-/// had been acknowledged when the read began, and no write that had begun when it ended explains the value.
+/// Finds the reads that can only have returned a non-nil initial value, as `(value, operation index)` pairs. A read qualifies if
+/// no write to its key had been acknowledged when it began, and no write invoked before it ended could have produced its value.
 fn reads_proving_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
@@ -214,7 +218,8 @@ fn reads_proving_initial_value(model: DataModelName, history: &History) -> Vec<(
     reads.into_iter().map(|(_, value, op_index, _)| (value, op_index)).collect()
 }
 
-/// The reads of register values that no transaction writes, each with the index of its transaction.
+/// Finds the reads of non-nil register values that no transaction writes, as `(value, transaction index)` pairs. Returns none for
+/// list histories, or if keys are not assumed to start empty.
 fn reads_without_writer(history: &TransactionHistory) -> Vec<(Value, u32)> {
     if history.data_type() != KeyDataType::Registers || history.conventions().initial != InitialValue::Empty {
         return Vec::new();

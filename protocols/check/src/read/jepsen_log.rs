@@ -29,10 +29,11 @@ use super::value_arena::ParsedValueArena;
 const EXPECTED_LINE_SHAPE: &str =
     "a process, an event type (:invoke, :ok, :fail or :info), a function and a value";
 
-/// The marker that identifies a line of the 2014 etcd logs.
+/// The text that identifies a line of Jepsen's 2014 etcd logs, in which nil reads and failed compare-and-sets have a different
+/// meaning.
 const LEGACY_ETCD_LINE_MARKER: &str = "jepsen.util - ";
 
-/// Reads a whole text log.
+/// Reads a whole history from one of Jepsen's text logs, such as `history.txt` or `jepsen.log`.
 pub(super) fn read_text_log(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,

@@ -1,6 +1,6 @@
 //! Reads histories from the files of Jepsen, Porcupine, several isolation checkers and Potholes itself.
 //!
-//! [`read`] streams a file and holds only one event's text besides the history. [`read_history_from_bytes`] does the same for bytes in
+//! [`read_history`] streams a file and holds only one event's text besides the history. [`read_history_from_bytes`] does the same for bytes in
 //! memory, such as a file dropped onto the window.
 //!
 //! ```
@@ -26,7 +26,7 @@
 //! | extract an event's fields | `event` |
 //! | match completions with invocations | `pairing`, then `operation_collector` or `transactions` |
 //! | infer the model and interpret values | `model_inference`, `results` |
-//! | apply initial values | `initial` |
+//! | apply initial values | `initial_value` |
 //! | formats that are not EDN or JSON event lists | `jepsen_log`, `porcupine`, `transaction_text`, `dbcop`, `bincode` |
 //!
 //! Each format's quirks are documented where they are handled.
@@ -91,7 +91,7 @@ pub struct HistoryReadOptions {
     pub format: Option<Format>,
     /// The type of object under test.
     pub model: Option<DataModelName>,
-    /// Whether each value is `[key value]`.
+    /// Whether to split each event's value as a `[key value]` pair, so that every key is checked as an independent object.
     pub independent: IndependentKeysMode,
     /// How to interpret a register read that returns nil.
     pub nil_reads: Option<NilReadMeaning>,
@@ -105,18 +105,19 @@ pub enum IndependentKeysMode {
     /// Assume independent keys if the values are pairs and reads are invoked with `[key nil]`.
     #[default]
     AutoDetect,
-    /// Values are `[key value]` pairs.
+    /// Always treat each value as a `[key value]` pair, and check every key as an independent object.
     AlwaysSplitKeys,
-    /// Values are taken as they are.
+    /// Never treat a value as a `[key value]` pair, even if it looks like one.
     NeverSplitKeys,
 }
 
 /// The meaning of a register read that returns nil.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NilReadMeaning {
-    /// The register was empty.
+    /// Nil means that the register held no value.
     Absent,
-    /// The result is unknown, as in Knossos.
+    /// Nil means that the read's result is unknown, so it matches any state. This is the convention of Knossos, Jepsen's
+    /// linearizability checker.
     UnknownResult,
 }
 
@@ -156,10 +157,10 @@ pub fn read_history(
     initial_value::apply_initial_value(imported?, options.initial.as_ref())
 }
 
-/// Like [`read`], but from bytes in memory.
+/// Like [`read_history`], but reads from bytes in memory.
 ///
 /// # Errors
-/// The same as [`read`].
+/// The same as [`read_history`].
 pub fn read_history_from_bytes(
     file_name: &str,
     mut bytes: &[u8],

@@ -35,15 +35,18 @@ use super::values::ValueInterner;
 pub(crate) struct ValueEncodingConventions {
     /// A read of nil means that the key was absent, not that the result is unknown.
     pub nil_means_key_absent: bool,
-    /// A failed compare-and-set found a value other than the expected one.
+    /// Whether a failed compare-and-set implies that the register did not hold the expected value. If false, the failure alone
+    /// says nothing about the register.
     pub failed_cas_means_value_mismatch: bool,
-    /// If the value of a failed compare-and-set is not a pair, it is the value that was found.
+    /// Whether the completion of a failed compare-and-set reports the value that the register held. This applies only if its
+    /// `:value` is not an `[expected new]` pair.
     pub failed_cas_reports_found_value: bool,
     /// An empty string means that the key is absent.
     pub empty_string_is_absent: bool,
 }
 
-/// For one function, how many results had each type, and how many operations had a key.
+/// The statistics about one function, such as `read`, that are used to infer the model: how many of its successful operations
+/// returned each type of value, and how many of its operations had a key.
 #[derive(Clone, Debug, Default)]
 struct FunctionResultTypeCounts {
     number_result_count: u64,
@@ -53,7 +56,7 @@ struct FunctionResultTypeCounts {
     keyed_operation_count: u64,
 }
 
-/// Collects statistics for each function in `operations`.
+/// Groups `operations` by function name, and counts the result types and keyed operations in each group.
 fn result_type_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionResultTypeCounts> {
     let mut functions: BTreeMap<&str, FunctionResultTypeCounts> = BTreeMap::new();
     for operation in operations {
@@ -166,20 +169,22 @@ fn functions_of_model(model: DataModelName) -> &'static [&'static str] {
     }
 }
 
-/// Whether all appends are of strings. A key-value store would concatenate those, so list reads indicate a log.
+/// Whether every `append` has a string argument. A key-value store would concatenate strings, so if reads return lists instead,
+/// the object must be a log.
 fn are_all_appends_strings(operations: &[Operation]) -> bool {
     let mut appends = operations.iter().filter(|operation| operation.function == "append");
     appends.all(|append| matches!(append.input.first(), Some(Value::Text(_))))
 }
 
-/// Whether there are writes and none writes a list, so that list reads must be collections of written elements.
+/// Whether there is at least one write and no write stores a list. If so, a read that returns a list must be returning a
+/// collection of written elements.
 fn has_only_non_list_writes(operations: &[Operation]) -> bool {
     let mut writes = operations.iter().filter(|operation| operation.function == "write").peekable();
     writes.peek().is_some() && writes.all(|write| !matches!(write.input.first(), Some(Value::List(_))))
 }
 
-/// Whether the additions look like a counter's: all are numbers, and one is negative or repeats. Tests of sets add
-/// each element once.
+/// Whether the `add` operations suggest a counter rather than a set: all arguments are integers, and at least one is negative or
+/// is repeated on the same key. A set workload adds each element only once.
 fn has_counter_like_additions(operations: &[Operation]) -> bool {
     let (mut seen, mut is_delta) = (BTreeSet::new(), false);
     for operation in operations.iter().filter(|operation| operation.function == "add") {
@@ -191,8 +196,8 @@ fn has_counter_like_additions(operations: &[Operation]) -> bool {
     is_delta
 }
 
-/// Whether the values look like `[key value]` pairs. The majority of invocations decides, so that one odd event does
-/// not change the meaning of the others.
+/// Whether the operations' values look like the `[key value]` pairs of `jepsen.independent`. The decision is made by a majority
+/// of the invocations, so that one odd event does not change the meaning of the others.
 pub(crate) fn has_independent_keys(operations: &[Operation], origins: &[OperationSourceInfo]) -> bool {
     let (mut with, mut without) = (0_u64, 0_u64);
     // Count the read results that are pairs. If most are not, the requests were not keyed either.
@@ -300,7 +305,8 @@ pub(crate) fn split_independent_keys(
     Ok(unknown.into_iter().chain(known).collect())
 }
 
-/// Normalises each operation for the model, with its arguments in `input` and its results in `output`.
+/// Converts each operation's values from the file's representation to the one that `model` expects, with the arguments in `input`
+/// and the results in `output`. `origins` has one entry per operation.
 ///
 /// # Errors
 /// If the values do not suit their function.
@@ -341,7 +347,8 @@ pub(crate) fn has_reads_with_unknown_result(operations: &[Operation], model: Dat
         })
 }
 
-/// Replaces the function aliases that the model does not recognise itself.
+/// Renames the operation's function if it is an alias that `model` does not accept itself. For example, `insert` on a set becomes
+/// `add`.
 fn resolve_function_alias(operation: &mut Operation, model: DataModelName) {
     let name: &'static str = match (model, &*operation.function) {
         (DataModelName::Set, "write" | "insert" | "broadcast") => "add",
@@ -413,7 +420,8 @@ fn normalize_operation(
     Ok(())
 }
 
-/// Normalises a read's result.
+/// Rewrites a read's result according to the file format's `conventions`: nil is dropped if it means "unknown", and an empty
+/// string becomes nil if it means "absent". A dequeue always keeps its nil, which means that the queue was empty.
 fn normalize_read_result(operation: &mut Operation, conventions: ValueEncodingConventions) {
     match operation.output.first() {
         None => {}
@@ -427,8 +435,9 @@ fn normalize_read_result(operation: &mut Operation, conventions: ValueEncodingCo
     }
 }
 
-/// Sets the argument of an operation that returns nothing, from its completion if possible and otherwise from its
-/// invocation.
+/// Sets the argument of an operation that returns nothing, such as a write. Jepsen repeats the argument in the completion, and
+/// that copy is used if it is a non-nil value of a successful operation, or if the invocation had none. Explicit `input` and
+/// `output` fields are left alone.
 fn normalize_argument(operation: &mut Operation, origin: &OperationSourceInfo) {
     if !origin.has_explicit_results {
         let output = std::mem::take(&mut operation.output);

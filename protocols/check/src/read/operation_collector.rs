@@ -26,7 +26,8 @@ pub(crate) enum EventPayload {
     NoPayload,
     /// A single Jepsen `:value`, whose meaning depends on the function.
     JepsenValue(Value),
-    /// The exact list of values, as in the Potholes format.
+    /// An explicit list of arguments or results, such as an `input` or `output` field of the Potholes format, which is used as it
+    /// is.
     VerbatimValueList(Values),
 }
 
@@ -61,20 +62,22 @@ impl InternedEvent<'_> {
     }
 }
 
-/// The operations read so far.
+/// Assembles single-object operations from the invocation and completion events of a file.
 #[derive(Debug, Default)]
 pub(crate) struct OperationCollector {
     pub operations: Vec<Operation>,
     pub source_locations: Vec<OperationSourceInfo>,
-    /// The operations that have no invocation, each with the position of its process's previous completion.
+    /// The operations for which the file has a completion but no invocation. Each entry holds the operation's index and the
+    /// position of its process's previous completion, if any.
     completions_without_invocation: Vec<(u32, Option<u64>)>,
 }
 
 impl OperationCollector {
-    /// Adds an event.
+    /// Adds an invocation as a new operation, or applies a completion to the operation that `matcher` pairs it with. A completion
+    /// without an invocation creates its own operation.
     ///
     /// # Errors
-    /// If it contradicts an earlier event.
+    /// If the event contradicts an earlier one, or the history has too many operations.
     pub(crate) fn add_event(
         &mut self,
         matcher: &mut InvocationMatcher,
@@ -184,7 +187,9 @@ impl OperationCollector {
         })
     }
 
-    /// Inserts the missing invocations, renumbers all positions, and sorts the operations by invocation.
+    /// Gives an invocation to each operation for which the file has only a completion, placing it right after its process's
+    /// previous completion. Then renumbers all event positions, including those of `nemesis_events`, and sorts the operations by
+    /// invocation.
     pub(crate) fn insert_missing_invocations(&mut self, nemesis_events: &mut [NemesisEvent]) {
         if self.completions_without_invocation.is_empty() {
             return;
@@ -229,7 +234,8 @@ impl OperationCollector {
     }
 }
 
-/// Converts a function name, without allocating for the common ones.
+/// Returns an operation's function name as a static string if it is a common one such as `read`, and as an allocated copy
+/// otherwise.
 fn intern_function_name(name: &str) -> Cow<'static, str> {
     const COMMON_FUNCTION_NAMES: [&str; 20] = [
         "read", "write", "cas", "add", "get", "put", "append", "delete", "enqueue", "dequeue", "drain",
