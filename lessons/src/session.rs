@@ -477,12 +477,12 @@ impl LessonSession {
         }
         let prediction = self.step().predict.as_ref()?;
         let scope = self.events_visible_to_step_conditions();
-        let is_right = |index: usize| self.is_choice_correct(&prediction.choices[index], playback);
         let truth = self.correct_choice(playback);
         let truth_text = truth.map(|index| prediction.choices[index].text.clone()).unwrap_or_default();
         let (right, chosen, explained_index) = match self.answers[self.step_index]? {
             LearnerAnswer::Choice(index) => {
-                (Some(is_right(index)), prediction.choices.get(index)?.text.clone(), index)
+                let choice = prediction.choices.get(index)?;
+                (Some(self.is_choice_correct(choice, playback)), choice.text.clone(), index)
             }
             LearnerAnswer::NotSure => (None, String::new(), truth?),
         };
