@@ -39,7 +39,7 @@ pub enum LinearizabilityVerdict {
         /// The key with the violation, if the history has keys.
         key: Option<Arc<str>>,
     },
-    /// The general search has not caught up yet.
+    /// No violation has been found, but some events have not been checked yet: see [`LinearizabilityMonitor::advance_searches`].
     NotDecided,
 }
 
@@ -54,8 +54,8 @@ pub enum RejectedEventError {
     Model(#[from] ModelError),
 }
 
-/// An incremental linearizability checker. Use [`Self::verdict_at`] for earlier prefixes. To explore a different
-/// continuation, create a new checker.
+/// Records a history event by event and checks its linearizability as it grows. [`Self::verdict_at`] gives the verdict on any
+/// earlier prefix. Events cannot be undone, so a different continuation needs a new monitor.
 pub struct LinearizabilityMonitor {
     history: History,
     checker: Box<dyn LinearizabilityChecker>,
@@ -117,7 +117,8 @@ impl LinearizabilityMonitor {
         Ok(index)
     }
 
-    /// Advances the unfinished searches by at most `steps` candidates. Returns the number of unused steps.
+    /// Continues the unfinished searches for up to `steps` steps, each roughly one attempt to linearize an operation. Returns the
+    /// number of unused steps.
     pub fn advance_searches(&mut self, steps: u64) -> u64 {
         self.checker.work(steps)
     }
@@ -156,7 +157,8 @@ pub(crate) trait LinearizabilityChecker: Send {
     fn invoke(&mut self, history: &History, index: u32);
     /// Updates the checker for the completion of the operation at this index of the history.
     fn complete(&mut self, history: &History, index: u32);
-    /// Advances the unfinished searches by at most `steps` candidates. Returns the number of unused steps.
+    /// Continues the unfinished searches for up to `steps` steps, each roughly one attempt to linearize an operation. Returns the
+    /// number of unused steps.
     fn work(&mut self, steps: u64) -> u64;
     /// Whether the searches have reached their memory limit and can make no more progress.
     fn is_full(&self) -> bool;
@@ -214,14 +216,15 @@ enum KeyCheckAlgorithm<M: Model> {
 
 /// The operations on one key.
 struct KeyPartition<M: Model> {
-    /// Indexes into the history. The zone checker and the search number each operation by its index in this list.
+    /// The history indexes of the operations on this key. The zone checker and the search number each operation by its index in
+    /// this list.
     op_indexes: Vec<u32>,
     algorithm: KeyCheckAlgorithm<M>,
-    /// Bytes that its search was using when last measured.
+    /// The memory that this key's search was using when last measured, in bytes.
     used_bytes: u64,
 }
 
-/// How many candidates one key's search may try before the next key gets a turn.
+/// How many steps one key's search may take before the next key gets a turn.
 const SEARCH_STEPS_PER_KEY: u64 = 20_000;
 
 struct PerKeyLinearizabilityChecker<M: Model> {
@@ -230,13 +233,13 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     partitions_by_key: InternMap<Option<Arc<str>>, KeyPartition<M>>,
     /// For each operation of the history, its partition and its number within that partition.
     partition_and_local_index_by_op: Vec<(u32, u32)>,
-    /// Partitions whose search has not caught up.
+    /// The indexes of the key partitions whose search still has events to check.
     unfinished_partitions: BTreeSet<u32>,
     /// The next partition to work on, in round-robin order.
     next_partition_to_advance: u32,
     earliest_violation: Option<(u64, u32)>,
-    /// Set when checking offline. The violation is then located with hindsight, using all final outcomes, which is
-    /// faster than finding the exact event.
+    /// The options for checking a complete history, or `None` when checking events as they happen. An offline check locates a
+    /// violation using every operation's final outcome, which is faster than finding the exact event.
     options_if_checking_offline: Option<OfflineCheckOptions>,
     /// Bytes used by all searches together.
     used_bytes: u64,
@@ -458,15 +461,16 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
     }
 }
 
-/// Creates a search and replays the events of `operations` into it, up to position `until_position`.
+/// Creates a search and replays the events of `operations` into it, up to and including `until_position`. `is_offline` selects
+/// [`LinearizabilitySearch::new_offline`].
 fn replay_into_search<M: Model>(
     model: &M,
     operations: &[&Operation],
     until_position: u64,
-    is_complete: bool,
+    is_offline: bool,
 ) -> LinearizabilitySearch<M> {
     let model_of = model.clone();
-    let mut search = if is_complete {
+    let mut search = if is_offline {
         LinearizabilitySearch::new_offline(model_of)
     } else {
         LinearizabilitySearch::new(model_of)

@@ -12,7 +12,7 @@
 //!
 //! Each level is therefore decided by adding the edges that its axiom requires and looking for a cycle. Causal
 //! consistency uses vector clocks, because only each session's last visible writer of x matters. Clocks are computed
-//! for one block of sessions at a time, so they never take more than [`MAX_TOTAL_VECTOR_CLOCK_WORDS`] words.
+//! for one block of sessions at a time, so they never take more than [`MAX_TOTAL_VECTOR_CLOCK_WORDS`] entries.
 //!
 //! If the version order is known (for lists), the commit order must extend it too.
 
@@ -25,10 +25,10 @@ use super::history::TransactionHistory;
 use super::lattice::{Anomaly, ExtraOrderingEdges, Model};
 use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
-/// The most 32-bit words that the vector clocks may use at once.
+/// The maximum number of 32-bit entries in all vector clocks together (256 MiB).
 const MAX_TOTAL_VECTOR_CLOCK_WORDS: usize = 1 << 26;
 
-/// Monotonic atomic view, read atomic or causal consistency.
+/// An isolation level that can be checked in polynomial time, by inferring commit order edges and looking for a cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WeakIsolationLevel {
     MonotonicAtomicView,
@@ -37,7 +37,8 @@ pub(crate) enum WeakIsolationLevel {
 }
 
 impl WeakIsolationLevel {
-    /// The corresponding model, with or without session order.
+    /// The consistency model that this level corresponds to: its strong-session variant, unless `order` has only data
+    /// dependencies.
     pub(crate) fn to_lattice_model(self, order: ExtraOrderingEdges) -> Model {
         match (self, order) {
             (WeakIsolationLevel::MonotonicAtomicView, ExtraOrderingEdges::DataDependenciesOnly) => {
@@ -60,7 +61,8 @@ impl WeakIsolationLevel {
     }
 }
 
-/// A partition of the transactions into totally ordered chains (normally sessions), with each key's writers.
+/// A partition of the committed transactions into chains, each of which is totally ordered and is normally one client's session.
+/// It also indexes each key's writers by chain.
 #[derive(Clone, Debug)]
 struct SessionChains {
     /// The chain that each transaction belongs to.
@@ -68,7 +70,7 @@ struct SessionChains {
     /// Each transaction's index within its chain.
     chain_index_by_txn: Vec<u32>,
     chain_count: u32,
-    /// The writers of each key, sorted by chain and index.
+    /// For each key, the transactions that write it, sorted by chain and then by index within the chain.
     writers_by_key: JaggedArray,
 }
 
@@ -116,7 +118,8 @@ impl SessionChains {
         (self.chain_by_txn[transaction as usize], self.chain_index_by_txn[transaction as usize])
     }
 
-    /// The last of `writers` that is in `chain` before index `index`.
+    /// Returns the last transaction among `writers` that is in `chain` at an index below `index`. `writers` must be sorted by
+    /// chain and index.
     fn last_chain_writer_before_index(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
         let count = writers.partition_point(|writer| self.chain_position(*writer) < (chain, index));
         let last = *writers[..count].last()?;
@@ -131,17 +134,19 @@ enum WeakIsolationCheckPass {
     Done,
 }
 
-/// A resumable check of one level.
+/// A check of a history against one [`WeakIsolationLevel`], which runs a bounded number of steps at a time.
 #[derive(Clone, Debug)]
 pub(crate) struct WeakIsolationCheck {
     level: WeakIsolationLevel,
     additional_order_edges: ExtraOrderingEdges,
     chains: SessionChains,
-    /// The known edges, which the commit order must extend.
+    /// The edges known before any inference, which the commit order must respect: reads-from, version order and, if it applies,
+    /// session order.
     known_commit_order_edges: Graph,
-    /// The edges inferred from the level's axiom so far.
+    /// The commit order edges that the isolation level has been found to require so far.
     inferred_edges: EdgeList,
-    /// A read of an initial version despite a visible write, as (reader, key, writer).
+    /// A violation, if one was found: a transaction read a key's initial version although another's write of that key was visible
+    /// to it. Holds (reader, key, writer).
     initial_read_despite_visible_write: Option<(u32, u32, u32)>,
     pass: WeakIsolationCheckPass,
     next_txn_index: u32,
@@ -150,20 +155,23 @@ pub(crate) struct WeakIsolationCheck {
     txns_in_causal_order: Vec<u32>,
     /// The direct causal predecessors of each transaction.
     causal_predecessors: Graph,
-    /// The first chain of the block for which vector clocks are being computed.
+    /// Vector clocks are computed for a block of consecutive chains at a time, to limit memory. This is the first chain of the
+    /// current block.
     first_chain_in_current_block: u32,
-    /// How many chains one block covers.
+    /// How many chains the vector clocks cover at a time. With more chains than this, the check makes several passes.
     chains_per_clock_block: u32,
-    /// Each transaction's vector clock over the chains of the current block.
+    /// Each transaction's vector clock, as one row of `chains_per_clock_block` entries. An entry counts the transactions of one
+    /// chain that causally precede it.
     vector_clocks_by_txn: Vec<u32>,
-    /// For read atomic: the last reader of each key and the version that it read.
+    /// For each key, the transaction processed most recently that read it, and the version that it read. Only read atomic uses
+    /// this.
     last_reader_and_version_by_key: Vec<(u32, u32)>,
     combined_graph_and_components: Option<(Graph, StronglyConnectedComponents)>,
 }
 
 impl WeakIsolationCheck {
-    /// Starts the check. The base graph of reads-from, version order and, if it applies, session order must be
-    /// acyclic.
+    /// Starts checking `history` for `level`. The reads-from, version order and (if it applies) session order edges of `graph`
+    /// must not form a cycle. `max_bytes` limits the memory for vector clocks.
     pub(crate) fn new(
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
@@ -224,7 +232,7 @@ impl WeakIsolationCheck {
         }
     }
 
-    /// The approximate number of steps needed.
+    /// Estimates the number of steps that [`Self::advance`] needs for the whole check.
     pub(crate) fn estimated_steps(&self, facts: &ReadWriteIndex) -> u64 {
         let size = self.txns_in_causal_order.len() as u64 + facts.total_read_count() as u64;
         match self.level {
@@ -233,7 +241,7 @@ impl WeakIsolationCheck {
         }
     }
 
-    /// Runs for about `steps_left` steps. Returns true once decided.
+    /// Continues the check until it is decided or `steps_left`, which it decrements, runs out. Returns true once it is decided.
     pub(crate) fn advance(&mut self, facts: &ReadWriteIndex, steps_left: &mut u64) -> bool {
         while *steps_left > 0 && self.pass == WeakIsolationCheckPass::InferEdges {
             if self.initial_read_despite_visible_write.is_some() {
@@ -279,7 +287,8 @@ impl WeakIsolationCheck {
         self.pass == WeakIsolationCheckPass::Done
     }
 
-    /// Applies the axiom to a read of `version`, given that `visible_writer` also wrote `key` and is visible to `reader`.
+    /// Records that `visible_writer` must commit before the writer of `version`, because it also wrote `key` and was visible when
+    /// `reader` read that version. If `version` is the initial one, this records a violation instead.
     fn apply_commit_order_axiom(
         &mut self,
         facts: &ReadWriteIndex,
@@ -299,7 +308,8 @@ impl WeakIsolationCheck {
         }
     }
 
-    /// Infers the edges of monotonic atomic view: a writer is visible to all reads after the first read from it.
+    /// Adds the commit order edges that monotonic atomic view requires for the reads of transaction `reader`. Once it has read
+    /// from a writer, that writer is visible to all its later reads. Returns the cost in steps.
     fn infer_monotonic_view_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let reads = facts.external_reads(reader);
         let mut by_key: Vec<(u32, u32)> = reads.iter().zip(0..).map(|(read, at)| (read.key_id, at)).collect();
@@ -343,8 +353,8 @@ impl WeakIsolationCheck {
         cost
     }
 
-    /// Infers the edges of read atomic, for all writers that were read from and the session's last writer of each
-    /// key.
+    /// Adds the commit order edges that read atomic requires for the reads of transaction `reader`. The visible writers are those
+    /// that it reads from, and its session's last writer of each key. Returns the cost in steps.
     fn infer_read_atomic_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let reads = facts.external_reads(reader);
         let mut cost = 0;
@@ -382,7 +392,8 @@ impl WeakIsolationCheck {
         cost
     }
 
-    /// Infers the edges of causal consistency, for the last visible writer in each session of the current block.
+    /// Adds the commit order edges that causal consistency requires for the reads of transaction `reader`. Only the last visible
+    /// writer in each chain counts, and only the chains that the vector clocks currently cover. Returns the cost in steps.
     fn infer_causal_edges(&mut self, facts: &ReadWriteIndex, reader: u32) -> u64 {
         let width = self.chains_per_clock_block as usize;
         let block = self.first_chain_in_current_block
@@ -440,7 +451,8 @@ impl WeakIsolationCheck {
         self.level.violation_anomaly(self.additional_order_edges)
     }
 
-    /// The result once [`Self::advance`] has returned true: a commit order, or a cycle.
+    /// Returns a valid commit order of the committed transactions, or else a dependency cycle that rules one out. Call it only
+    /// after [`Self::advance`] has returned true.
     pub(crate) fn commit_order_or_cycle(
         &self,
         explainer: EdgeExplainer<'_>,
@@ -466,7 +478,8 @@ impl WeakIsolationCheck {
         Err(self.find_short_cycle(explainer, graph, components, scc))
     }
 
-    /// Finds a short cycle through an inferred edge in a strongly connected component.
+    /// Finds a short cycle within the strongly connected component `scc` that uses at least one edge inferred from the isolation
+    /// level's axiom.
     fn find_short_cycle(
         &self,
         explainer: EdgeExplainer<'_>,
@@ -493,7 +506,8 @@ impl WeakIsolationCheck {
         links
     }
 
-    /// Explains an inferred edge by finding a read from `to` to which `from` was visible.
+    /// Explains why transaction `from` must commit before `to`, by finding a read that returned `to`'s write although `from`'s
+    /// write of the same key was visible to it.
     fn explain_inferred_edge(&self, explainer: EdgeExplainer<'_>, from: u32, to: u32) -> Dependency {
         let facts = explainer.read_write_index;
         let mut found = None;
@@ -521,7 +535,8 @@ impl WeakIsolationCheck {
         Dependency { from, to, because }
     }
 
-    /// Whether `writer` is visible at this level to read number `read_index` of `reader`.
+    /// Whether the isolation level makes transaction `writer` visible to the external read at `read_index` in transaction
+    /// `reader`.
     fn is_writer_visible_to_read(
         &self,
         explainer: EdgeExplainer<'_>,
@@ -548,7 +563,8 @@ impl WeakIsolationCheck {
             && !self.causal_path_to_reader(explainer, writer, reader).is_empty()
     }
 
-    /// The path from `earlier` to `reader` over reads-from and, if it applies, session order.
+    /// Returns a path of dependencies from transaction `earlier` to transaction `reader` along reads-from edges and, if it
+    /// applies, session order. The path is empty if there is none.
     fn causal_path_to_reader(
         &self,
         explainer: EdgeExplainer<'_>,

@@ -42,8 +42,9 @@ use crate::names::Guarantee as G;
 use crate::read::origin::OperationSourceInfo;
 use crate::value::Value;
 
-/// The guarantees that apply to a Kafka history. Without `include_optional`, only those that Jepsen would check: subscribing
-/// consumers may change position between polls, and per-key histories need not poll every message by the end.
+/// Returns the guarantees to check on a Kafka history. Unless `include_optional` is set, it omits those that Jepsen would not
+/// check. These are the guarantees between polls if any consumer subscribes, since its position may then change, and that every
+/// message is polled if the history has per-key operations.
 pub(crate) fn applicable_guarantees(history: &History, include_optional: bool) -> Vec<G> {
     let any = |is: &dyn Fn(&Operation) -> bool| !include_optional && history.operations().iter().any(is);
     let (subscribes, singly) = (any(&|one| one.function == "subscribe"), any(&|one| one.key.is_some()));
@@ -57,7 +58,7 @@ pub(crate) fn applicable_guarantees(history: &History, include_optional: bool) -
     G::ALL.iter().copied().filter(of_logs).filter(|one| !moves(one)).collect()
 }
 
-/// One instance of an anomaly.
+/// The first instance of one kind of Kafka anomaly, with a count of all its instances.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct KafkaAnomaly {
     /// The guarantee that it violates.
@@ -66,7 +67,7 @@ pub(crate) struct KafkaAnomaly {
     pub description: String,
     /// The indexes of the operations involved.
     pub op_indexes: Vec<u32>,
-    /// The dependencies between them, as sentences.
+    /// One sentence for each dependency between the operations involved. It is empty unless the anomaly is a cycle (G1c).
     pub dependency_explanations: Vec<String>,
     /// How many times this kind of anomaly occurred.
     pub occurrence_count: u64,
@@ -79,7 +80,7 @@ pub(crate) struct KafkaReport {
     pub anomalies: Vec<KafkaAnomaly>,
     /// Whether any poll returned a message.
     pub has_polled_message: bool,
-    /// Whether any offset is known.
+    /// Whether the history gives the offset of at least one message.
     pub history_records_any_offset: bool,
     /// How many acknowledged messages no poll returned, because nobody polled their log afterwards.
     pub unpolled_message_count: u64,
@@ -89,13 +90,13 @@ pub(crate) struct KafkaReport {
 struct LogMessage {
     log_index: usize,
     value: Value,
-    /// The operations that tried to send it.
+    /// The history indexes of the operations that tried to send this message, whatever their outcome.
     attempted_send_ops: Vec<u32>,
-    /// The first operation that definitely sent it.
+    /// The history index of the first operation that is known to have sent this message.
     first_definite_send_op: Option<u32>,
-    /// The offsets at which it was observed.
+    /// The log offsets at which operations reported this message.
     offsets: BTreeSet<i64>,
-    /// The first successful operation that polled it.
+    /// The history index of the first successful operation that polled this message.
     first_poll_op: Option<u32>,
 }
 
@@ -126,9 +127,10 @@ struct KafkaChecker<'a> {
     messages_by_log_and_offset: Vec<BTreeMap<i64, Vec<usize>>>,
     /// For each log, its known offsets in order.
     known_offsets_by_log: Vec<Vec<i64>>,
-    /// For each log, the poll of it that began last, as an index into the history.
+    /// For each log name, the history index of the most recently invoked successful poll that names that log.
     last_poll_op_by_log: BTreeMap<Arc<str>, u32>,
-    /// The last poll that is marked as final. It counts for every log.
+    /// The history index of the last successful poll that is marked `:final? true`. Such a poll is treated as having polled every
+    /// log.
     final_poll_op_index: Option<u32>,
     report: KafkaReport,
 }
@@ -223,7 +225,8 @@ pub(crate) fn check_kafka_history(
 /// One action in a client's session.
 enum KafkaSessionAction {
     SendOrPoll(usize),
-    /// A new assignment. The consumer keeps its position only in these logs.
+    /// The client was assigned a new set of logs. Holds the indexes of the logs in which it keeps its position; in all others the
+    /// position is forgotten.
     AssignLogs(BTreeSet<usize>),
 }
 
@@ -331,7 +334,8 @@ impl KafkaChecker<'_> {
         occurrence.offset.or_else(|| self.messages[occurrence.message_index].offsets.first().copied())
     }
 
-    /// How far `to` is after `from` in their log, counting only offsets that are known to hold a message.
+    /// Returns the signed distance from `from` to `to` in their log, counting only offsets that are known to hold a message: 1 if
+    /// `to` is the next message. Returns `None` if either offset is unknown.
     fn count_known_offsets_between(&self, from: ReportedLogMessage, to: ReportedLogMessage) -> Option<i64> {
         let order = &self.known_offsets_by_log[self.messages[from.message_index].log_index];
         let rank = |occurrence: ReportedLogMessage| {
@@ -444,7 +448,8 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// A poll of the log that began after the send at index `sender` was acknowledged.
+    /// Returns the history index of a poll of `log` that began after the send at history index `sender` was acknowledged, if
+    /// there is one.
     fn find_poll_after_send(&self, log: usize, sender: u32) -> Option<u32> {
         let poll =
             self.last_poll_op_by_log.get(&self.log_names[log]).copied().max(self.final_poll_op_index)?;
@@ -452,14 +457,15 @@ impl KafkaChecker<'_> {
         operations[sender as usize].precedes_in_real_time(&operations[poll as usize]).then_some(poll)
     }
 
-    /// The operations that show a message's offsets: its first sender and its first reader.
+    /// The history indexes of the first operation that tried to send `message` and the first that polled it, where they exist.
     fn first_send_and_poll_ops(&self, message: usize) -> Vec<u32> {
         let LogMessage { attempted_send_ops, first_poll_op, .. } = &self.messages[message];
         attempted_send_ops.first().copied().into_iter().chain(*first_poll_op).collect()
     }
 
-    /// Reports the message as lost if it was never polled, this is its last offset, and a later offset was polled.
-    /// `highest_polled` is the highest polled offset and its reader. Returns whether the message is lost.
+    /// Reports a sent message as lost if no poll returned it, `offset` is the highest offset at which it appears, and a later
+    /// offset was polled. `highest_polled` is the highest polled offset and the history index of that poll. Returns whether the
+    /// message is lost.
     fn report_if_lost(
         &mut self,
         message_index: usize,
@@ -485,7 +491,7 @@ impl KafkaChecker<'_> {
     }
 }
 
-/// What a violation of a guarantee is called. Jepsen's name for the anomaly follows in brackets where it differs.
+/// The title of the anomaly that violates `guarantee`, followed by Jepsen's name in parentheses where that differs.
 fn anomaly_title(guarantee: G) -> &'static str {
     match guarantee {
         G::NoLostWrite => "Lost write",

@@ -31,7 +31,7 @@ pub(super) struct LogEntry {
 /// The effect of an operation on the logs.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum KafkaOperation {
-    /// It sends or polls messages.
+    /// The operation sends messages, polls them, or both.
     SendsAndPolls {
         /// The messages sent, in order.
         sends: Vec<LogEntry>,
@@ -42,14 +42,14 @@ pub(super) enum KafkaOperation {
         /// The logs that were assigned to or revoked from the client during the operation (a rebalance).
         rebalanced_logs: Vec<Arc<str>>,
     },
-    /// It changes which logs the client polls.
+    /// The operation changes which logs the client polls (`assign` or `subscribe`).
     AssignLogs {
         /// The newly assigned logs.
         newly_assigned_logs: Vec<Arc<str>>,
         /// Whether the client seeks to the beginning of each log.
         from_beginning: bool,
     },
-    /// It has no observable effect.
+    /// The operation has no effect that the checker can observe, such as `commit_offsets`.
     NoObservableEffect,
 }
 
@@ -73,7 +73,7 @@ pub(crate) fn is_kafka_history(operations: &[Operation]) -> bool {
         && operations.iter().any(sends)
 }
 
-/// Whether a micro-operation's name marks its transaction as a Kafka one.
+/// Whether `name` is `send` or `poll`, the micro-operations that only Kafka transactions contain.
 pub(crate) fn is_kafka_micro_op(name: &str) -> bool {
     matches!(name, "send" | "poll")
 }
@@ -221,7 +221,8 @@ pub(super) fn logs_named_in_poll(operation: &Operation) -> Vec<Arc<str>> {
     logs
 }
 
-/// Parses an operation that has a single log as its key.
+/// Parses a `send` or `poll` that names its one log in the operation's key instead of in its arguments. Returns `None` if it is
+/// malformed.
 fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<KafkaOperation> {
     let (mut sends, mut polls) = (Vec::new(), Vec::new());
     let (request, response) = (operation.input.first(), &operation.output[..]);
@@ -246,7 +247,8 @@ fn parse_single_log_operation(operation: &Operation, log: &Arc<str>) -> Option<K
     Some(KafkaOperation::SendsAndPolls { sends, polls, requested_start_offsets, rebalanced_logs: Vec::new() })
 }
 
-/// Parses `value` and appends the messages that it reports as sent and polled.
+/// Parses `value`, the request or response of `operation`, and appends the messages in it to `sends` and `polls`. Returns `None`
+/// if it is malformed.
 fn parse_micro_ops(
     operation: &Operation,
     value: &Value,
@@ -336,7 +338,8 @@ fn parse_log_names(value: &Value) -> Option<Vec<Arc<str>>> {
     }
 }
 
-/// Normalises a name to a string. `7` and `"7"` are the same log, because JSON map keys are strings.
+/// Converts a log, field or function name to a string, dropping a keyword's leading colon. `7` and `"7"` give the same name,
+/// because JSON map keys are always strings.
 fn normalized_log_name(value: &Value) -> Arc<str> {
     match value {
         Value::Text(text) => Arc::clone(text),
@@ -345,7 +348,8 @@ fn normalized_log_name(value: &Value) -> Arc<str> {
     }
 }
 
-/// Looks up a map entry by its normalised name.
+/// Returns the value of the field `field_name` if `map` is a map. The key may be a string or a keyword, such as `"msg"` or
+/// `:msg`.
 fn get_map_field<'v>(map: &'v Value, field_name: &str) -> Option<&'v Value> {
     let Value::Map(pairs) = map else { return None };
     pairs.iter().find(|(key, _)| *normalized_log_name(key) == *field_name).map(|(_, value)| value)

@@ -8,7 +8,8 @@ use crate::history::Outcome;
 use crate::names::Guarantee as G;
 
 impl KafkaChecker<'_> {
-    /// Finds the anomalies within a single operation.
+    /// Reports the anomalies within one operation: a poll of its own uncommitted message, polls that skip messages or go
+    /// backwards, and sends whose offsets do not increase.
     pub(super) fn check_order_within_operation(&mut self, step: &SendOrPollOperation) {
         let SendOrPollOperation { op_index, sends, polls, rebalanced_logs, .. } = step;
         let log = |judge: &Self, occurrence: &ReportedLogMessage| {
@@ -41,7 +42,9 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// Checks that a client's message directly follows its previous one, or merely comes later if `skip_guarantee` is `None`.
+    /// Checks two messages of one log that a client sent or polled in succession, each given with its operation's index. Reports
+    /// `monotonic_guarantee` as violated unless `to` has a higher offset than `from`, and `skip_guarantee`, if given, if a known
+    /// message lies between them.
     fn check_successive_offsets(
         &mut self,
         skip_guarantee: Option<G>,
@@ -81,7 +84,8 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// Finds the anomalies between the successive operations of one client.
+    /// Reports polls that skip messages or go backwards, and sends whose offsets do not increase, from one of a client's
+    /// operations to the next. `actions` is that client's session and holds indexes into `steps`.
     pub(super) fn check_client_session_order(
         &mut self,
         steps: &[SendOrPollOperation],
@@ -140,7 +144,8 @@ impl KafkaChecker<'_> {
         }
     }
 
-    /// Checks that a poll from a given offset starts with the first message at or after that offset.
+    /// Checks that a poll from `requested_offset` starts with `expected`, the first known message at or after that offset.
+    /// `first` is the message that the poll returned first.
     fn check_poll_start_offset(
         &mut self,
         op_index: u32,

@@ -19,10 +19,10 @@ pub struct ZoneCheckUnsupported;
 /// A linearizability violation: where it occurred and which operations are involved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinearizabilityViolation {
-    /// Position of the violating event.
+    /// The position in the history of the first event that violates linearizability.
     pub at: u64,
-    /// Operations (numbered in invocation order) that cannot be linearized, even if every other operation may take
-    /// effect at any time or not at all.
+    /// The operations to blame, numbered in invocation order. They cannot be linearized even if every other operation is free to
+    /// take effect at any time or not at all.
     pub suspects: SmallVec<[u32; 4]>,
 }
 

@@ -1,11 +1,12 @@
 //! An append-only array of numbers that can only increase, with range-maximum queries in logarithmic time.
 
-/// A segment tree of maxima.
+/// A growable array of `u64` values that can only increase, with range-maximum queries in logarithmic time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MaxSegmentTree {
-    /// Node 1 is the root; the leaves begin at half the length.
+    /// The tree in heap layout: node 1 is the root, node `i` has children `2 * i` and `2 * i + 1`, and the second half holds the
+    /// leaves.
     nodes: Vec<u64>,
-    length: u32,
+    value_count: u32,
 }
 
 impl MaxSegmentTree {
@@ -16,7 +17,7 @@ impl MaxSegmentTree {
     /// Adds a number at the end.
     pub(crate) fn push(&mut self, value: u64) {
         let leaves = self.leaf_capacity();
-        if self.length as usize == leaves {
+        if self.value_count as usize == leaves {
             let mut nodes = vec![0; (leaves * 4).max(8)];
             let start = nodes.len() / 2;
             nodes[start..start + leaves].copy_from_slice(&self.nodes[leaves..]);
@@ -25,8 +26,8 @@ impl MaxSegmentTree {
             }
             self.nodes = nodes;
         }
-        self.length += 1;
-        self.raise_to_at_least(self.length - 1, value);
+        self.value_count += 1;
+        self.raise_to_at_least(self.value_count - 1, value);
     }
 
     /// Raises the number at `index` to `value`. Does nothing if it is already at least that large.
@@ -38,7 +39,7 @@ impl MaxSegmentTree {
         }
     }
 
-    /// The largest number in `from..to`, 0 if there is none.
+    /// Returns the largest value at the indexes `from..to`, or 0 if the range is empty.
     pub(crate) fn range_max(&self, from: u32, to: u32) -> u64 {
         let leaves = self.leaf_capacity();
         let (mut low, mut high) = (from as usize + leaves, to as usize + leaves);
@@ -58,7 +59,7 @@ impl MaxSegmentTree {
         largest
     }
 
-    /// The first index in `from..to` whose number is larger than `bound`.
+    /// Returns the first index in `from..to` whose value is larger than `bound`. It scans the range in linear time.
     pub(crate) fn first_index_above(&self, from: u32, to: u32, bound: u64) -> Option<u32> {
         (from..to).find(|index| self.nodes[self.leaf_capacity() + *index as usize] > bound)
     }

@@ -1,31 +1,31 @@
 //! Incremental linearizability checking with zones, for registers in which each value is written at most once
 //! (Gibbons and Korach 1997, § 4.2).
 //!
-//! # Blocks
+//! # Zones
 //! If every value is written once, the operations on a value (its *cluster*) are contiguous in any linearization: the
 //! write, then its reads. A successful compare-and-set from `a` to `b` ends the cluster of `a` and starts that of
-//! `b`, so it chains the two together. A maximal chain of clusters is a *block*. Blocks do not interleave in a
-//! linearization, and the order within a block is fixed: value by value along the chain, with the write first in each
+//! `b`, so it chains the two together. A maximal chain of clusters is a *zone*. Zones do not interleave in a
+//! linearization, and the order within a zone is fixed: value by value along the chain, with the write first in each
 //! cluster.
 //!
-//! For a block, let `earliest_completion` be its earliest completion (infinity if there is none) and `latest_invocation` its latest invocation.
-//! Block `u` must come before `v` if and only if an operation of `u` precedes one of `v`, that is, if `u.first <
-//! v.last`. If two blocks must each come before the other, no linearization exists. Otherwise one does: in a longer
-//! cycle `u1 → u2 → … → u1` without such a pair, `u(i).first < u(i+1).last <= u(i+2).first`, and going around the
-//! cycle (twice, if its length is odd) gives `u1.first < u1.first`. A block with `first < last` is a forward zone in
-//! the paper, and any other is a backward zone. Sorting by the smaller of the two gives a linearization. Within a
-//! block, the chain must respect real time: no operation on a later value may precede one on an earlier value.
+//! Let a zone's `first` be its `earliest_completion` (infinity if there is none) and its `last` be its `latest_invocation`.
+//! Zone `u` must come before `v` if and only if an operation of `u` precedes one of `v`, that is, if `u.first < v.last`. If
+//! two zones must each come before the other, no linearization exists. Otherwise one does: in a longer cycle `u1 → u2 → … →
+//! u1` without such a pair, `u(i).first < u(i+1).last <= u(i+2).first`, and going around the cycle (twice, if its length is
+//! odd) gives `u1.first < u1.first`. The paper calls a zone with `first < last` a forward zone, and any other a backward
+//! zone. Sorting by the smaller of the two gives a linearization. Within a zone, the chain must respect real time: no
+//! operation on a later value may precede one on an earlier value.
 //!
 //! # Indeterminate operations
-//! A pending or indeterminate write or compare-and-set joins a block only once it is *certain*: it was acknowledged,
-//! its value was read, or another certain operation consumed its value. The block then includes its invocation, with
+//! A pending or indeterminate write or compare-and-set joins a zone only once it is *certain*: it was acknowledged,
+//! its value was read, or another certain operation consumed its value. The zone then includes its invocation, with
 //! a completion at infinity. Until then it need not have taken effect and constrains nothing. A chain of
 //! indeterminate compare-and-sets becomes certain all at once, from the observed value back to the first certain one.
 //!
 //! # Incremental checking
 //! Events arrive in order, so each completion is the latest time so far. Hence `earliest_completion` is set once, `latest_invocation` only
-//! grows, and only that growth can cause a violation. Blocks are sorted by `earliest_completion`, with the maxima of `latest_invocation` in a
-//! segment tree, so one query finds a block that must come both before and after another. A non-linearizable history
+//! grows, and only that growth can cause a violation. Zones are sorted by `earliest_completion`, with the maxima of `latest_invocation` in a
+//! segment tree, so one query finds a zone that must come both before and after another. A non-linearizable history
 //! never becomes linearizable when events are added, so the event being handled at the first violation is the exact
 //! violating event.
 //!
@@ -49,24 +49,24 @@ const NEVER_COMPLETED: u64 = u64::MAX;
 struct ZoneCheckedOperation {
     invoked_at: u64,
     completed_at: u64,
-    /// The cluster of the value it writes, or `NO_INDEX`.
+    /// The index of the cluster for the value that this operation writes, or `NO_INDEX` if it writes none.
     written_value_cluster: u32,
-    /// The cluster of the value it read, or `NO_INDEX`.
+    /// The index of the cluster for the value that this operation read, or `NO_INDEX` if it read none.
     cluster_of_value_read: u32,
 }
 
-/// The operations on one value: its write and a summary of its reads.
+/// A cluster: the write of one value and a summary of the reads that returned it.
 #[derive(Clone, Debug)]
 struct SameValueOpCluster {
     /// The writing operation. `NO_INDEX` for the initial value, or after the write failed.
     writer_op: u32,
     /// The expected value, if the writer is a compare-and-set.
     cas_expected_value: Option<Value>,
-    /// The cluster's block once its write is known to have taken effect, otherwise `NO_INDEX`.
+    /// The index of the zone that contains this cluster, or `NO_INDEX` until its write is known to have taken effect.
     cas_chain_zone_index: u32,
-    /// Its index in the block's chain.
+    /// This cluster's index in its zone's chain of compare-and-sets.
     index_in_cas_chain: u32,
-    /// The cluster of the value that a compare-and-set is known to have replaced this one with, or `NO_INDEX`.
+    /// The cluster of the value that replaced this one through a compare-and-set, or `NO_INDEX` if none is known to have done so.
     cas_successor_cluster: u32,
     earliest_completion: u64,
     earliest_completed_op: u32,
@@ -80,22 +80,23 @@ struct CasChainZone {
     earliest_completed_op: u32,
     latest_invocation: u64,
     latest_invoked_op: u32,
-    /// The block's rank by earliest completion, or `NO_INDEX` while none of its operations has completed.
+    /// This zone's index in `zones_by_earliest_completion`, or `NO_INDEX` while none of its operations has completed.
     rank_by_earliest_completion: u32,
-    /// Its clusters, in chain order.
+    /// The indexes of this zone's clusters, in the order in which compare-and-sets replaced their values.
     cluster_ids_in_chain_order: SmallVec<[u32; 1]>,
-    /// The clusters at which the suffix minima of the earliest completions lie, in chain order. The earliest
-    /// completion after a cluster is in the first entry beyond that cluster.
+    /// The clusters whose earliest completion precedes that of every later cluster in the chain (the suffix minima), in chain
+    /// order. The first entry after a given cluster therefore has the earliest completion in the rest of the chain.
     clusters_with_earliest_remaining_completion: SmallVec<[u32; 1]>,
 }
 
-/// The incremental zone checker for one register. Operations are numbered from 0 in invocation order.
+/// An incremental linearizability checker for one register in which each value is written at most once. It uses the zone
+/// algorithm of Gibbons and Korach. Operations are numbered from 0 in invocation order.
 #[derive(Clone, Debug)]
 pub struct RegisterZoneChecker {
     ops: Vec<ZoneCheckedOperation>,
     clusters_by_value: InternMap<Value, SameValueOpCluster>,
     cas_chain_zones: Vec<CasChainZone>,
-    /// Each block with its earliest completion, as (time, block), sorted by time.
+    /// The zones in which some operation has completed, as (earliest completion time, zone index), sorted by time.
     zones_by_earliest_completion: Vec<(u64, u32)>,
     latest_invocation_by_zone_rank: MaxSegmentTree,
     violation: Option<LinearizabilityViolation>,
@@ -229,17 +230,18 @@ impl RegisterZoneChecker {
         if self.has_uncheckable_result { Err(ZoneCheckUnsupported) } else { Ok(()) }
     }
 
-    /// A linearization of the certain operations, as operation numbers. Valid only if there is no violation.
+    /// Returns a linearization of the operations that are known to have taken effect, as operation numbers. It is valid only if
+    /// there is no violation.
     pub fn linearization(&self) -> Vec<u32> {
-        let mut blocks: Vec<u32> = (0..self.cas_chain_zones.len() as u32).collect();
-        blocks.sort_by_key(|block| {
+        let mut zones: Vec<u32> = (0..self.cas_chain_zones.len() as u32).collect();
+        zones.sort_by_key(|zone| {
             let CasChainZone { earliest_completion, latest_invocation, .. } =
-                &self.cas_chain_zones[*block as usize];
-            ((*earliest_completion).min(*latest_invocation), *block)
+                &self.cas_chain_zones[*zone as usize];
+            ((*earliest_completion).min(*latest_invocation), *zone)
         });
         let mut chain_position = vec![NO_INDEX; self.clusters_by_value.len()];
         let chains =
-            blocks.iter().flat_map(|block| &self.cas_chain_zones[*block as usize].cluster_ids_in_chain_order);
+            zones.iter().flat_map(|zone| &self.cas_chain_zones[*zone as usize].cluster_ids_in_chain_order);
         for (chain_index, cluster) in chains.enumerate() {
             chain_position[*cluster as usize] = chain_index as u32;
         }
@@ -287,7 +289,8 @@ impl RegisterZoneChecker {
         self.clusters_by_value.insert_full(value.clone(), cluster).0 as u32
     }
 
-    /// Handles a failed write. This is a violation if its value is known to have been in the register.
+    /// Forgets the write `op_number`, which failed. If its value is known to have been in the register, that is a violation, and
+    /// the error lists the operations involved.
     fn withdraw_failed_write(
         &mut self,
         written_cluster: u32,
@@ -305,8 +308,8 @@ impl RegisterZoneChecker {
         Ok(())
     }
 
-    /// An operation that proves the value was in the register: its acknowledged write, a read of it, or one on a
-    /// later value of the chain.
+    /// Returns a completed operation that proves that the value of `cluster` was in the register: its acknowledged write, a read
+    /// of it, or an operation on a value that replaced it through compare-and-sets.
     fn op_proving_value_written(&self, cluster: u32) -> u32 {
         let mut at = &self.clusters_by_value[cluster as usize];
         while at.earliest_completed_op == NO_INDEX && at.cas_successor_cluster != NO_INDEX {
@@ -315,7 +318,8 @@ impl RegisterZoneChecker {
         at.earliest_completed_op
     }
 
-    /// Handles the completion of operation `op_number`, which read `value`.
+    /// Records that operation `op_number` read `value` and completed at time `now`. If that violates linearizability, the error
+    /// lists the operations involved.
     fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
         let Some(cluster) = self.find_cluster(value) else {
             return Err(sorted_present_op_numbers([op_number, NO_INDEX]));
@@ -324,7 +328,8 @@ impl RegisterZoneChecker {
         self.add_to_cluster(cluster, op_number, now)
     }
 
-    /// Adds the completed operation `op_number` to a cluster and checks for a violation.
+    /// Adds the operation `op_number`, which completed at time `now`, to the operations on one value. If that violates
+    /// linearizability, the error lists the operations involved.
     fn add_to_cluster(&mut self, cluster: u32, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
         let mut grown = self.mark_value_and_sources_written(cluster, op_number)?;
         let invoked = self.ops[op_number as usize].invoked_at;
@@ -363,8 +368,8 @@ impl RegisterZoneChecker {
         self.check_cas_chain_order(cluster)
     }
 
-    /// Marks a value as certain, along with all the values it was derived from. Returns true if its block's `latest_invocation`
-    /// grew.
+    /// Records that the write of `cluster`'s value took effect, as did the chain of writes and compare-and-sets that led to it.
+    /// Returns true if the zone's `latest_invocation` grew. If that chain is impossible, the error lists the operations involved.
     fn mark_value_and_sources_written(
         &mut self,
         cluster: u32,
@@ -405,7 +410,8 @@ impl RegisterZoneChecker {
         Ok(grown)
     }
 
-    /// Starts a new block with a single cluster.
+    /// Starts a new zone that contains only `cluster`. `writer` is the operation that wrote the cluster's value, and `invoked` is
+    /// its invocation time.
     fn start_cas_chain_zone(&mut self, cluster: u32, writer: u32, invoked: u64) {
         let at = &mut self.clusters_by_value[cluster as usize];
         at.cas_chain_zone_index = self.cas_chain_zones.len() as u32;
@@ -422,7 +428,9 @@ impl RegisterZoneChecker {
         });
     }
 
-    /// Appends the newly certain `cluster` to the chain that ends in `from`. Returns true if the block's `latest_invocation` grew.
+    /// Appends `cluster`, whose compare-and-set is now known to have taken effect, to the chain that ends in cluster `from`.
+    /// Returns true if the zone's `latest_invocation` grew. If `from` already has a successor, the error lists the conflicting
+    /// operations.
     fn extend_cas_chain(
         &mut self,
         from: u32,
@@ -449,8 +457,8 @@ impl RegisterZoneChecker {
         Ok(self.extend_zone_to_invocation(cas_chain_zone_index, writer, invoked))
     }
 
-    fn extend_zone_to_invocation(&mut self, block: u32, op_number: u32, invoked: u64) -> bool {
-        let at = &mut self.cas_chain_zones[block as usize];
+    fn extend_zone_to_invocation(&mut self, zone: u32, op_number: u32, invoked: u64) -> bool {
+        let at = &mut self.cas_chain_zones[zone as usize];
         if invoked <= at.latest_invocation {
             return false;
         }
@@ -462,20 +470,22 @@ impl RegisterZoneChecker {
         true
     }
 
-    /// Records a block's first completion, which ranks it after all blocks that already have one.
-    fn record_zone_first_completion(&mut self, block: u32, op_number: u32, now: u64) {
-        let at = &mut self.cas_chain_zones[block as usize];
+    /// Records that `op_number` is the first operation of a zone to complete, at time `now`. This puts the zone last in the order
+    /// by earliest completion.
+    fn record_zone_first_completion(&mut self, zone: u32, op_number: u32, now: u64) {
+        let at = &mut self.cas_chain_zones[zone as usize];
         at.earliest_completion = now;
         at.earliest_completed_op = op_number;
         at.rank_by_earliest_completion = self.zones_by_earliest_completion.len() as u32;
-        self.zones_by_earliest_completion.push((now, block));
+        self.zones_by_earliest_completion.push((now, zone));
         self.latest_invocation_by_zone_rank.push(at.latest_invocation);
     }
 
-    /// Checks that no other block must come both before and after this one.
-    fn check_zone_conflicts(&self, block: u32) -> Result<(), SmallVec<[u32; 4]>> {
+    /// Checks that no other zone must come both before and after `zone` in a linearization. The error lists the operations
+    /// involved.
+    fn check_zone_conflicts(&self, zone: u32) -> Result<(), SmallVec<[u32; 4]>> {
         let CasChainZone { earliest_completion, latest_invocation, rank_by_earliest_completion, .. } =
-            self.cas_chain_zones[block as usize];
+            self.cas_chain_zones[zone as usize];
         let before =
             self.zones_by_earliest_completion.partition_point(|(other, _)| *other < latest_invocation) as u32;
         for (from, to) in
@@ -487,14 +497,15 @@ impl RegisterZoneChecker {
                     .first_index_above(from, to, earliest_completion)
                     .unwrap_or(from);
                 return Err(
-                    self.ops_proving_zone_overlap(block, self.zones_by_earliest_completion[other as usize].1)
+                    self.ops_proving_zone_overlap(zone, self.zones_by_earliest_completion[other as usize].1)
                 );
             }
         }
         Ok(())
     }
 
-    /// Checks that no operation on a later value of the chain precedes one on this value.
+    /// Checks that the compare-and-set chain agrees with real time at `cluster`: no operation on a later value completed before
+    /// one on this value was invoked. The error lists the operations involved.
     fn check_cas_chain_order(&self, cluster: u32) -> Result<(), SmallVec<[u32; 4]>> {
         let SameValueOpCluster {
             cas_chain_zone_index,
@@ -527,8 +538,8 @@ impl RegisterZoneChecker {
         ]))
     }
 
-    /// Picks operations showing that `old` must come both before and after `new`: one of `old` precedes one of `new`,
-    /// and vice versa. Prefers writes, which make the explanation simpler.
+    /// Returns operations showing that zone `old` must come both before and after zone `new`: an operation in each precedes one
+    /// in the other. It prefers writes, which make the explanation simpler.
     fn ops_proving_zone_overlap(&self, old: u32, new: u32) -> SmallVec<[u32; 4]> {
         let (old, new) = (&self.cas_chain_zones[old as usize], &self.cas_chain_zones[new as usize]);
         let begins = |op_number: u32| self.ops[op_number as usize].invoked_at;

@@ -16,15 +16,17 @@ use super::{
     EventGraphNodeNumbering, PolygraphConstraint, TargetIsolationLevel, VersionOrderSearch, WriteOrderChoice,
 };
 
-/// The step budget for building a proof, and the most cycles that it may contain.
+/// The maximum number of edges to visit while building a proof.
 const REFUTATION_STEP_BUDGET: u64 = 5_000_000;
+/// The maximum number of cycles in a proof. A longer one would be too hard to read.
 const MAX_PROOF_CYCLES: u32 = 24;
 
-/// The builder of a proof that no version order exists.
+/// Builds a proof that every order of the conflicting writes leads to a dependency cycle, so that no valid version order exists.
 #[derive(Clone, Debug)]
 pub(crate) struct RefutationBuilder {
     event_numbering: EventGraphNodeNumbering,
-    /// The fixed edges, restricted to the events that can lie on a cycle through a choice.
+    /// The edges that hold under every write order, restricted to the events that can lie on a cycle through one of
+    /// `write_order_choices`.
     graph: Graph,
     full_graph_node_ids: Vec<u32>,
     subgraph_index_by_event: BTreeMap<u32, u32>,
@@ -33,7 +35,7 @@ pub(crate) struct RefutationBuilder {
     steps_left: u64,
 }
 
-/// An edge that follows from an assumption.
+/// A graph edge that exists only if an assumed order of two writers holds.
 #[derive(Clone, Copy, Debug)]
 struct AssumedEdge {
     to: u32,
@@ -43,22 +45,23 @@ struct AssumedEdge {
     causing_read: Option<PolygraphConstraint>,
 }
 
-/// One edge of a cycle: its source, kind, literal and, for an anti-dependency, its read.
+/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`UNCONDITIONAL_EDGE_PSEUDO_LITERAL` for a
+/// known edge) and, for an anti-dependency, the read that causes it.
 type RefutationCycleEdge = (u32, EdgeKind, u32, Option<PolygraphConstraint>);
 
-/// A cycle and the literals that it depends on.
+/// A dependency cycle, with the assumed write orders (as SAT literals) that it rules out.
 struct RefutingCycle {
     dependencies: Vec<Dependency>,
     assumed_literals: BTreeSet<u32>,
 }
 
-/// A subproof and the literals that it depends on.
+/// A case analysis in which every case ends in a cycle, with the assumed write orders (as SAT literals) that it rules out.
 struct SubproofWithAssumptions {
     case_analysis: VersionOrderCaseAnalysis,
     assumed_literals: BTreeSet<u32>,
 }
 
-/// The current assumptions and their edges.
+/// The write orders assumed in the current case of the proof, as SAT literals, and the edges that they imply.
 #[derive(Default)]
 struct WriteOrderAssumptions {
     literals: BTreeSet<u32>,
@@ -112,7 +115,8 @@ impl RefutationBuilder {
         }
     }
 
-    /// Builds the proof, or lists only the transactions if the case analysis is too large.
+    /// Builds the proof that no version order exists. If the case analysis would be too large, the proof only lists the
+    /// transactions involved.
     pub(crate) fn build_proof(mut self, explainer: EdgeExplainer<'_>) -> AnomalyProof {
         let mut assumed = WriteOrderAssumptions::default();
         match self.refute_assumptions(explainer, &mut assumed, MAX_PROOF_CYCLES) {
@@ -134,7 +138,8 @@ impl RefutationBuilder {
         }
     }
 
-    /// Refutes the current assumptions with at most `max_cycles` cycles.
+    /// Proves that every way of completing the write orders in `assumed` leads to a cycle. Returns `None` if it finds no proof
+    /// within `max_cycles` cycles and the step budget.
     fn refute_assumptions(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -193,7 +198,7 @@ impl RefutationBuilder {
         Some(self.combine_cases(literal / 2, if_first, if_second))
     }
 
-    /// Refutes the current assumptions together with `literal`.
+    /// Like [`Self::refute_assumptions`], but with `literal` temporarily added to `assumed`.
     fn refute_assuming_literal(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -208,7 +213,7 @@ impl RefutationBuilder {
         part
     }
 
-    /// Returns a cycle if assuming `literal` immediately creates one.
+    /// Returns the cycle that arises if `literal` is added to `assumed`, or `None` if there is none without further assumptions.
     fn cycle_created_by_assuming(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -244,8 +249,8 @@ impl RefutationBuilder {
         SubproofWithAssumptions { case_analysis, assumed_literals }
     }
 
-    /// The edges that a literal implies: the write order itself, and anti-dependencies from the first writer's
-    /// readers to the second writer.
+    /// Returns the edges that hold if `sat_literal` is true, each with its source node. The literal orders two writers, so these
+    /// are the edge between them and the anti-dependencies from the earlier writer's readers to the later writer.
     fn edges_implied_by(&self, sat_literal: u32) -> Vec<(u32, AssumedEdge)> {
         let WriteOrderChoice { first_writer, second_writer, .. } =
             self.write_order_choices[sat_literal as usize / 2];
@@ -271,7 +276,8 @@ impl RefutationBuilder {
         edges
     }
 
-    /// Finds a cycle of known and assumed edges, through one of the `new_edges` edges if given.
+    /// Finds a cycle in the known and assumed edges. It prefers the shortest cycle through one of `new_edges`; for parallel
+    /// snapshot isolation it then tries each read's anti-dependency.
     fn find_cycle(
         &mut self,
         explainer: EdgeExplainer<'_>,
@@ -317,7 +323,8 @@ impl RefutationBuilder {
         best.map(|(_, cycle)| cycle)
     }
 
-    /// The literal for the observed writer preceding the other one, or `None` for the initial version.
+    /// Returns the SAT literal that says "the writer of the version read precedes the constraint's other writer". Returns `None`
+    /// if the read saw the initial version, or if that pair of writers is not among the choices.
     fn literal_for_constraint(&self, constraint: PolygraphConstraint) -> Option<u32> {
         if constraint.writer_of_version_read == NO_INDEX {
             return None;
@@ -376,7 +383,8 @@ impl RefutationBuilder {
         None
     }
 
-    /// Converts a cycle, whose first edge leads to `second_node`, into evidence.
+    /// Converts a cycle of graph edges into dependencies between transactions, and collects the assumed literals that it relies
+    /// on. `second_node` is the target of the first edge, and is only used in an assertion.
     fn explain_cycle(
         &self,
         explainer: EdgeExplainer<'_>,

@@ -1,5 +1,5 @@
 //! A small conflict-driven clause-learning solver (CDCL: Marques-Silva and Sakallah 1996; Eén and Sörensson's
-//! MiniSat) with graph acyclicity as its theory, maintained by a [`DynamicTopologicalOrder`] order.
+//! MiniSat) with graph acyclicity as its theory, maintained by a [`DynamicTopologicalOrder`].
 //!
 //! A literal is `2 * variable`, plus one for the negation. Each literal enables some edges, and a cycle yields a
 //! clause that forbids its literals. Decisions follow the current topological order, so a good initial order needs
@@ -13,7 +13,7 @@ const NO_REASON_CLAUSE: u32 = u32::MAX;
 /// The number of conflicts between restarts.
 const CONFLICTS_BETWEEN_SOLVER_RESTARTS: u64 = 256;
 
-/// The status of the solver.
+/// The result of one [`AcyclicitySolver::step`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SolverStatus {
     /// Still searching.
@@ -24,26 +24,28 @@ pub(super) enum SolverStatus {
     Unsatisfiable,
 }
 
-/// A SAT solver modulo acyclicity.
+/// A SAT solver in which each true literal adds edges to a graph, and the graph must stay acyclic.
 #[derive(Clone, Debug)]
 pub(super) struct AcyclicitySolver {
     pub(super) topological_order: DynamicTopologicalOrder,
     /// The edges that each literal enables.
     edges_by_literal: Vec<Vec<(u32, u32)>>,
-    /// For each variable, the two nodes whose current order gives its preferred value.
+    /// For each variable, a pair of nodes. A decision sets the variable to true if the first precedes the second in the current
+    /// topological order.
     preferred_order_nodes_by_variable: Vec<(u32, u32)>,
     clauses: Vec<Vec<u32>>,
     /// For each literal, the clauses to visit when it becomes false.
     watch_lists: Vec<Vec<u32>>,
     /// Whether each literal is true.
     is_literal_true: Vec<bool>,
-    /// Whether each literal's edges have been inserted.
+    /// For each literal, whether the edges that it enables are currently in the graph.
     is_literal_in_graph: Vec<bool>,
     decision_level_by_variable: Vec<u32>,
     reason_clause_by_variable: Vec<u32>,
     trail: Vec<u32>,
     propagated_trail_len: usize,
-    /// For each decision, the length of the trail and the number of conditional edges before it.
+    /// For each decision, the trail length and the number of conditional edges just before it was made. Backjumping restores
+    /// both.
     trail_and_edge_counts_by_decision: Vec<(usize, usize)>,
     last_activity_bump_by_variable: Vec<u64>,
     activity_bump_count: u64,
@@ -51,7 +53,8 @@ pub(super) struct AcyclicitySolver {
     conflict_count: u64,
     is_unsatisfiable: bool,
     seen_in_conflict_analysis: Vec<bool>,
-    /// The variables assigned at level 0 that a conflict depended on.
+    /// For each variable, whether it was assigned at decision level 0 and a conflict depended on it. Such variables belong to the
+    /// unsatisfiable core.
     is_level_zero_conflict_variable: Vec<bool>,
 }
 
@@ -88,8 +91,8 @@ impl AcyclicitySolver {
             + self.clauses.len() as u64 * BYTES_PER_CLAUSE
     }
 
-    /// Adds a variable. Its positive literal is tried first if the first node of `phase_hint` currently precedes the
-    /// second.
+    /// Adds a variable and returns its index. `phase_hint` is a pair of nodes: a decision on the variable sets it to true if the
+    /// first then precedes the second in the topological order.
     pub(super) fn add_variable(&mut self, phase_hint: (u32, u32)) -> u32 {
         let variable = self.preferred_order_nodes_by_variable.len() as u32;
         self.preferred_order_nodes_by_variable.push(phase_hint);
@@ -132,12 +135,13 @@ impl AcyclicitySolver {
         self.backjump(0);
     }
 
-    /// Whether the solver is at decision level 0.
+    /// Whether the solver is at decision level 0, that is, no decision is in effect.
     fn is_at_level_zero(&self) -> bool {
         self.trail_and_edge_counts_by_decision.is_empty()
     }
 
-    /// Adds an edge that `literal` enables. The solver must be at level 0.
+    /// Adds an edge from node `from` to node `to` that is in the graph whenever `literal` is true. The solver must be at decision
+    /// level 0.
     pub(super) fn add_edge(&mut self, literal: u32, from: u32, to: u32, steps_left: &mut u64) {
         debug_assert!(self.is_at_level_zero());
         self.edges_by_literal[literal as usize].push((from, to));
@@ -148,7 +152,7 @@ impl AcyclicitySolver {
         }
     }
 
-    /// Adds a clause. The solver must be at level 0.
+    /// Adds a clause, which requires at least one of `literals` to be true. The solver must be at decision level 0.
     pub(super) fn add_clause(&mut self, literals: &[u32]) {
         debug_assert!(self.is_at_level_zero());
         let mut open: Vec<u32> =
@@ -198,7 +202,8 @@ impl AcyclicitySolver {
         self.trail.push(literal);
     }
 
-    /// Propagates, then learns from a conflict or makes the next decision.
+    /// Takes one solver step: propagates the assigned literals, then either learns from a conflict or makes the next decision.
+    /// Subtracts the work done from `steps_left`.
     pub(super) fn step(&mut self, steps_left: &mut u64) -> SolverStatus {
         *steps_left = steps_left.saturating_sub(1);
         if self.is_unsatisfiable {
@@ -251,7 +256,8 @@ impl AcyclicitySolver {
         Ok(())
     }
 
-    /// Visits the clauses that watch a literal that has become false.
+    /// Performs unit propagation on the clauses that watch `literal`, which has just become false. The error is a clause whose
+    /// literals are all false.
     fn propagate_false_literal(&mut self, literal: u32, steps_left: &mut u64) -> Result<(), Vec<u32>> {
         let watching = std::mem::take(&mut self.watch_lists[literal as usize]);
         let mut kept = Vec::with_capacity(watching.len());

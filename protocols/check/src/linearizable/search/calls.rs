@@ -12,7 +12,7 @@ use crate::models::{Model, WhatCallEnables};
 /// Approximate overhead of one hash table entry, in bytes.
 pub(super) const HASH_ENTRY_OVERHEAD_BYTES: usize = 3 * size_of::<usize>();
 
-/// The wildcard token, which matches every token.
+/// The dependency token of a call that may provide any token, or that dequeues an unknown element.
 const WILDCARD_DEPENDENCY_TOKEN: u32 = u32::MAX - 1;
 
 #[derive(Clone, Debug)]
@@ -23,22 +23,24 @@ pub(super) struct CallClassProperties {
     pub commutes_with_itself: bool,
     /// Whether the call only adds to the state: see [`Model::only_adds`].
     pub only_adds_to_state: bool,
-    /// The token that the call depends on: see [`Model::needs`].
+    /// The token that some call must provide before this one can become legal, or [`NO_INDEX`] for none: see [`Model::needs`].
     pub required_dependency_token: u32,
     /// The token that the call provides to other calls: see [`Model::offers`].
     pub provided_dependency_token: u32,
-    /// The token that the call dequeues: see [`Model::takes`].
+    /// The token of the queue element that the call dequeues, or [`NO_INDEX`] if it is not a dequeue: see [`Model::takes`].
     pub dequeued_element_token: u32,
-    /// The indeterminate operations, in invocation order. Read-only ones are omitted because they have no effect.
+    /// The numbers of this class's operations that may or may not have taken effect, in invocation order. Read-only ones are
+    /// omitted because they have no effect.
     pub indeterminate_ops: Vec<u32>,
 }
 
-/// The operations that offer or dequeue one token.
+/// The operations that provide or dequeue one dependency token. A token stands for something that a call needs in order to be
+/// legal, such as the value that a read returns.
 #[derive(Clone, Debug, Default)]
 struct TokenProvidersAndDequeues {
-    /// Sorted invocation times of the completed operations that offer it.
+    /// The sorted invocation times of the completed operations that provide this token.
     provider_invocation_times: Vec<u32>,
-    /// The classes that offer it and have indeterminate operations.
+    /// The call classes that provide this token and have indeterminate operations.
     indeterminate_provider_classes: Vec<u32>,
     /// How many invoked operations could provide this token.
     invoked_provider_count: u32,
@@ -50,16 +52,17 @@ struct TokenProvidersAndDequeues {
     dequeue_invocation_times: Vec<u32>,
 }
 
-/// The window in which an enqueued element is dequeued.
+/// Bounds on when an element of a FIFO queue is dequeued, derived from the dequeues in the history.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DequeueTimeWindow {
-    /// The earliest time at which the element can be dequeued. [`NO_INDEX`] means never.
+    /// The earliest time, counted in responses, at which the element can be dequeued, or [`NO_INDEX`] if it never is.
     pub earliest_dequeue_time: u32,
-    /// The last response of an operation that may dequeue the element. [`NO_INDEX`] means never.
+    /// The index of the last response that may belong to the element's dequeue, or [`NO_INDEX`] if no completed dequeue accounts
+    /// for the element.
     pub latest_dequeue_response: u32,
     /// Whether no other enqueued element has the same value.
     pub is_element_unique: bool,
-    /// Whether the element cannot have been removed by a dequeue with an unknown result.
+    /// Whether it is ruled out that a dequeue with an unknown result removed the element.
     pub has_known_dequeuer: bool,
 }
 
@@ -73,14 +76,14 @@ fn contains_time_in_range(sorted_times: &[u32], after: u32, before: u32) -> bool
 pub(super) struct CallClassTable<M: Model> {
     model: M,
     interned_calls: InternSet<M::Call>,
-    /// The cached hints for each call.
+    /// The properties of each call class, cached from the model.
     properties_by_call_class: Vec<CallClassProperties>,
     operations_by_dependency_token: InternMap<u64, TokenProvidersAndDequeues>,
     /// All call classes that have indeterminate operations.
     classes_with_indeterminate_ops: Vec<u32>,
-    /// The operations that may provide any token.
+    /// The operations that may provide any dependency token, and so could make any call legal.
     providers_of_any_token: TokenProvidersAndDequeues,
-    /// Sorted invocation times of the completed operations that are not add-only.
+    /// The sorted invocation times of the completed operations that do more than add to the state.
     non_add_only_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
     read_response_indexes: Vec<u32>,
@@ -91,9 +94,9 @@ pub(super) struct CallClassTable<M: Model> {
     total_interned_state_bytes: u64,
     /// Whether any update only adds to the state.
     pub has_add_only_updates: bool,
-    /// Whether the order of the add-only updates affects the state.
+    /// Whether some updates that only add to the state do not commute, as with appends to a list.
     pub order_of_adds_affects_state: bool,
-    /// Whether any update needs a token.
+    /// Whether any call that changes the state also depends on a token, as a compare-and-set does: see [`Model::needs`].
     pub updates_require_dependency_tokens: bool,
     /// Whether the object is a FIFO queue.
     pub is_fifo_queue: bool,
@@ -133,7 +136,7 @@ impl<M: Model> CallClassTable<M> {
                 as u64
     }
 
-    /// Interns the initial state and returns its number.
+    /// Interns the model's initial state and returns its state ID.
     pub(super) fn intern_initial_state(&mut self) -> u32 {
         let initial = self.model.initial();
         self.intern_state(initial)
@@ -146,7 +149,7 @@ impl<M: Model> CallClassTable<M> {
         number as u32
     }
 
-    /// Interns a call and returns its class, or [`NO_INDEX`] if there is no call.
+    /// Interns a call and returns its class, an ID shared by all equal calls. Returns [`NO_INDEX`] if `call` is `None`.
     pub(super) fn intern_call(&mut self, call: Option<M::Call>) -> u32 {
         let Some(call) = call else { return NO_INDEX };
         if let Some(number) = self.interned_calls.get_index_of(&call) {
@@ -194,7 +197,7 @@ impl<M: Model> CallClassTable<M> {
         number
     }
 
-    /// Whether `token` is a specific token, rather than [`NO_INDEX`] or the wildcard.
+    /// Whether `token` identifies one particular dependency token, rather than being [`NO_INDEX`] (no token) or the wildcard.
     pub(super) fn is_concrete_dependency_token(&self, token: u32) -> bool {
         (token as usize) < self.operations_by_dependency_token.len()
     }
@@ -224,12 +227,14 @@ impl<M: Model> CallClassTable<M> {
         self.model.step(&self.interned_states[state as usize], self.call_of_class(class)).is_some()
     }
 
-    /// Whether add-only calls could lead from `state` to a state in which the call is legal.
+    /// Whether calls that only add to the state (such as set insertions) could lead from `state` to a state in which the call of
+    /// `class` is legal. False positives are allowed.
     pub(super) fn can_additive_calls_enable(&self, state: u32, class: u32) -> bool {
         self.model.leads_to(&self.interned_states[state as usize], self.call_of_class(class))
     }
 
-    /// Whether a class offers `token`. If `token` is [`NO_INDEX`], any offer matches.
+    /// Whether the call of `class` may provide dependency token `token`: see [`Model::offers`]. If `token` is [`NO_INDEX`],
+    /// returns whether it provides any token.
     pub(super) fn provides_dependency_token(&self, class: u32, token: u32) -> bool {
         match self.class_properties(class).provided_dependency_token {
             NO_INDEX => false,
@@ -244,7 +249,8 @@ impl<M: Model> CallClassTable<M> {
             && self.model.commute(self.call_of_class(first_class), self.call_of_class(second_class))
     }
 
-    /// Whether `first_class`, which led from `before` to `after`, and then `second_class` give the same state in the opposite order.
+    /// Whether two calls give the same final state in either order, starting from state `before`. `after` is the state that
+    /// `first_class` produces from `before`.
     pub(super) fn calls_commute_in_state(
         &self,
         (before, after): (u32, u32),
@@ -260,7 +266,7 @@ impl<M: Model> CallClassTable<M> {
         swapped.is_some() && swapped == step(&self.interned_states[after as usize], second_class)
     }
 
-    /// Whether `first_class` can help make `second_class` legal.
+    /// Whether the call of `first_class` could ever help to make the call of `second_class` legal, as a write can for a read.
     pub(super) fn can_make_call_legal(&self, first_class: u32, second_class: u32) -> bool {
         self.model.feeds(self.call_of_class(first_class), self.call_of_class(second_class))
     }
@@ -274,7 +280,8 @@ impl<M: Model> CallClassTable<M> {
         }
     }
 
-    /// The classes with indeterminate operations that offer `token`. [`NO_INDEX`] selects all such classes.
+    /// The call classes that have indeterminate operations and may provide dependency token `token`. Passing [`NO_INDEX`] selects
+    /// every class with indeterminate operations.
     pub(super) fn indeterminate_classes_providing_token(&self, token: u32) -> impl Iterator<Item = u32> {
         let (own, others) =
             match self.operations_by_dependency_token.get_index(token as usize).map(|(_, token)| token) {
@@ -287,19 +294,21 @@ impl<M: Model> CallClassTable<M> {
         own.iter().chain(others).copied()
     }
 
-    /// Whether a completed operation that is not add-only was invoked after time `after` and no later than `before`.
+    /// Whether some completed operation that does more than add to the state was invoked after time `after` and no later than
+    /// `before`. Times are counted in responses.
     pub(super) fn has_non_additive_op_between(&self, after: u32, before: u32) -> bool {
         contains_time_in_range(&self.non_add_only_invocation_times, after, before)
     }
 
-    /// The first response of a read-only operation at or after the given response.
+    /// Returns the first response index at or after `response_index` that belongs to a read-only operation.
     pub(super) fn next_read_response_index(&self, response_index: u32) -> Option<u32> {
         self.read_response_indexes
             .get(self.read_response_indexes.partition_point(|seer| *seer < response_index))
             .copied()
     }
 
-    /// Whether a completed operation that offers `token` was invoked after time `after` and no later than `before`.
+    /// Whether some completed operation that may provide dependency token `token` was invoked after time `after` and no later
+    /// than `before`. Times are counted in responses.
     pub(super) fn has_token_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
         [&self.operations_by_dependency_token[token as usize], &self.providers_of_any_token]
             .into_iter()
@@ -315,15 +324,15 @@ impl<M: Model> CallClassTable<M> {
         }
     }
 
-    /// Records the invocation of an operation of this class.
+    /// Counts a newly invoked operation of call class `class` as a possible provider of that class's dependency token.
     pub(super) fn record_invocation(&mut self, class: u32) {
         if let Some(token) = self.provided_token_operations_mut(class) {
             token.invoked_provider_count += 1;
         }
     }
 
-    /// Whether an operation that completes now needs something that neither an initial state nor any operation
-    /// invoked so far provides.
+    /// Whether a completed call of `class` returned a result that nothing could have produced: it needs a value that no initial
+    /// state has and no operation invoked so far provides, or it dequeues an element more often than it was enqueued.
     pub(super) fn is_thin_air_result(&self, class: u32, initial_states: &[u32]) -> bool {
         let CallClassProperties { required_dependency_token, dequeued_element_token, .. } =
             *self.class_properties(class);
@@ -343,8 +352,8 @@ impl<M: Model> CallClassTable<M> {
         taken || lacks && !initial_states.iter().any(|start| self.is_call_legal(*start, class))
     }
 
-    /// Bounds the time at which an element is dequeued, if `earlier_enqueue_count` elements with the same token were enqueued before
-    /// it.
+    /// Returns the window in which a queue element is dequeued. `token` identifies the element's value, and
+    /// `earlier_enqueue_count` is the number of equal elements enqueued before it.
     pub(super) fn dequeue_time_bounds(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
         let token = &self.operations_by_dependency_token[token as usize];
         let lost = token
@@ -377,14 +386,15 @@ impl<M: Model> CallClassTable<M> {
         self.class_properties(class).dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN
     }
 
-    /// How many operations that offer `token` completed before the given response.
+    /// The number of operations that provide dependency token `token` and completed before response `response_index`.
     pub(super) fn count_token_providers_completed_before(&self, token: u32, response_index: u32) -> usize {
         self.operations_by_dependency_token[token as usize]
             .provider_response_indexes
             .partition_point(|other| *other < response_index)
     }
 
-    /// Records the response of an operation that was invoked at time `invoked_at`.
+    /// Records that an operation of call class `class`, invoked at time `invoked_at`, completed as response number
+    /// `response_index`.
     pub(super) fn record_response(&mut self, class: u32, invoked_at: u32, response_index: u32) {
         let insert =
             |list: &mut Vec<u32>| list.insert(list.partition_point(|other| *other <= invoked_at), invoked_at);

@@ -9,24 +9,28 @@ use super::tree::{LastEnqueuedElement, SearchConfiguration, SuccessorExpansionSt
 use super::{CompletedOperation, LinearizabilitySearch, NO_INDEX};
 use crate::models::Model;
 
-/// How many responses a configuration looks ahead.
+/// How many upcoming responses the search examines when it prunes a configuration or chooses its next operation.
 const LOOKAHEAD_RESPONSE_COUNT: usize = 16;
 
-/// For this many candidates, the search always expands the furthest configuration. After that it alternates, every
-/// `CANDIDATES_PER_STRATEGY` candidates, with configurations that got far while using few indeterminate operations.
+/// How many candidate operations the search tries while always expanding the configuration that got furthest. After that, it
+/// alternates this strategy with one that also favours using few indeterminate operations.
 const CANDIDATES_BEFORE_ALTERNATING_STRATEGIES: u64 = 4_096;
+/// How many candidate operations the search tries before it switches strategy, once it has begun to alternate.
 const CANDIDATES_PER_STRATEGY: u64 = 256;
 
-/// The penalty for using one indeterminate operation, measured in responses passed.
+/// How much a configuration's score drops for each indeterminate operation that it linearizes. Each response that it gets past
+/// scores 1.
 const INDETERMINATE_OP_SCORE_PENALTY: i64 = 8;
 
-/// Stands for any blind write in [`SearchConfiguration::last_op_if_unobserved`].
+/// A value of [`SearchConfiguration::last_op_if_unobserved`] meaning that the last operation was a blind write (one that ignores
+/// the previous state), no matter which.
 const ANY_BLIND_WRITE_SENTINEL: u32 = NO_INDEX - 1;
 
-/// The operations that are pending at a given response and complete then or later, as sorted response indexes.
+/// A cursor over the responses. It lists the operations that were invoked before the current response and complete at or after
+/// it, by sorted response index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingOpsCursor {
-    /// How many responses the cursor has passed. The last of them is the current one.
+    /// The number of responses up to and including the one that the cursor is at.
     responses_behind_cursor: u32,
     /// The response indexes of the pending read-only operations.
     pending_reads: VecDeque<u32>,
@@ -35,7 +39,8 @@ pub(super) struct PendingOpsCursor {
 }
 
 impl<M: Model> LinearizabilitySearch<M> {
-    /// Moves the cursor to the last of the first `response_count` responses. The cost is proportional to the distance moved.
+    /// Moves the cursor to response `response_count - 1`, so that it lists the operations pending at that response. The cost is
+    /// proportional to the distance moved.
     pub(super) fn move_cursor_to_response(&mut self, response_count: u32) {
         let Self {
             pending_ops_cursor: PendingOpsCursor { responses_behind_cursor, pending_reads, pending_updates },
@@ -77,12 +82,13 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Moves the cursor back to `response_count` responses if it is past them.
+    /// Moves the cursor of pending operations back to response `response_count - 1` if it is beyond that response.
     pub(super) fn rewind_pending_cursor(&mut self, response_count: u32) {
         self.move_cursor_to_response(response_count.min(self.pending_ops_cursor.responses_behind_cursor));
     }
 
-    /// The extra steps that one try costs when very many operations are open, because it compares them in pairs.
+    /// The extra steps to charge to the budget for expanding one configuration. Expansion compares the pending operations in
+    /// pairs, so this is quadratic in their number, and 0 for fewer than 64.
     pub(super) fn extra_steps_for_pending_ops(&self) -> u64 {
         ((self.pending_ops_cursor.pending_reads.len() + self.pending_ops_cursor.pending_updates.len()) as u64
             / 64)
@@ -108,7 +114,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Expands one configuration. Returns the number of candidates tried, or `Unexpanded` if the search is exhausted.
+    /// Tries successors of the most promising configuration. Returns the number of candidate operations tried, or `None` if no
+    /// configuration is left to explore.
     pub(super) fn expand_next_configuration(&mut self) -> Option<u64> {
         let frugal = self.candidates_tried >= CANDIDATES_BEFORE_ALTERNATING_STRATEGIES
             && (self.candidates_tried / CANDIDATES_PER_STRATEGY).is_multiple_of(2);
@@ -153,8 +160,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         Some(count)
     }
 
-    /// Tries to linearize the operation that completes next, which is usually the best choice. Returns true on
-    /// success.
+    /// Tries to extend configuration `node_id` with the operation that completes next, which is usually the best choice. Returns
+    /// true if that added a configuration.
     fn try_linearize_earliest_completing(&mut self, node_id: u32) -> bool {
         let node = self.configuration_tree.node(node_id);
         let (overwrites, goal) = (node.maybe_overwritten_if_invoked_before, node.first_unlinearized_response);
@@ -182,8 +189,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         .is_some()
     }
 
-    /// Scores a configuration: the responses it has passed, minus a penalty for the indeterminate operations it has
-    /// used.
+    /// Scores configuration `node_id`: the number of responses that it has got past, minus a penalty for each indeterminate
+    /// operation that it has linearized.
     fn progress_minus_indeterminate_penalty(&self, node_id: u32) -> i64 {
         let node = self.configuration_tree.node(node_id);
         i64::from(node.first_unlinearized_response)
@@ -193,7 +200,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 )
     }
 
-    /// Adds a configuration to the frontier.
+    /// Adds configuration `node_id` to the priority queues of configurations to expand.
     pub(super) fn push_to_frontier(&mut self, node_id: u32) {
         self.frontier_by_progress
             .push((self.configuration_tree.node(node_id).first_unlinearized_response, node_id));
@@ -203,8 +210,8 @@ impl<M: Model> LinearizabilitySearch<M> {
             .for_each(|most_frugal| most_frugal.push((thrift, node_id)));
     }
 
-    /// Lists the operations that may be linearized next, best first: the one that completes next, those that enable
-    /// it, then the rest.
+    /// Lists the operations that may be linearized next in configuration `node_id`, best first: the one that completes next, then
+    /// those that could make it legal, then the rest.
     fn next_candidates(&mut self, node_id: u32) -> Vec<LinearizationCandidate> {
         self.move_cursor_to_response(self.configuration_tree.node(node_id).first_unlinearized_response + 1);
         let node = self.configuration_tree.node(node_id);
@@ -318,9 +325,10 @@ impl<M: Model> LinearizabilitySearch<M> {
         found
     }
 
-    /// Returns the tokens that the pending operations need ([`NO_INDEX`] for no specific token), each with whether it
-    /// must be written now. A token that only reads need can wait until they complete. Also returns the classes of
-    /// indeterminate operations that could help; the others need not take effect.
+    /// Works out what could enable the pending calls. `goal_class` is the call that completes next. Returns two lists. The first
+    /// has the dependency tokens that the calls need ([`NO_INDEX`] for no specific token), each with whether it must be provided
+    /// now; a token that only reads need can wait until they complete. The second has the classes of the indeterminate operations
+    /// that could provide them. Other indeterminate operations need not take effect.
     fn needed_tokens_and_helpful_classes(
         &self,
         goal_class: u32,
@@ -361,8 +369,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         (wanted, helping)
     }
 
-    /// Whether it is redundant to try `candidate` directly after the last operation, whose effect is still unobserved. It
-    /// is if `candidate` overwrites that effect, or if the two can be swapped and `candidate` completes earlier.
+    /// Whether linearizing `candidate` right after `node`'s last operation would only repeat another order. This applies while no
+    /// read has observed that operation: either `candidate` overwrites its effect, or the two commute and `candidate` completes
+    /// earlier.
     fn is_candidate_order_redundant(
         &self,
         candidate: &LinearizationCandidate,
@@ -382,8 +391,8 @@ impl<M: Model> LinearizabilitySearch<M> {
             )
     }
 
-    /// Whether the upcoming reads observe the result of `class` before the current state, which means it was not
-    /// overwritten.
+    /// Whether applying the call of `class` to configuration `node_id` suits the upcoming reads: one of them is legal after the
+    /// call, and comes before any that is legal now. If so, the call should not be treated as already overwritten.
     fn upcoming_reads_observe_call_result(&mut self, node_id: u32, class: u32) -> bool {
         let SearchConfiguration { first_unlinearized_response, state_id, .. } =
             *self.configuration_tree.node(node_id);
@@ -412,7 +421,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         false
     }
 
-    /// Linearizes one more operation. Returns the new configuration, or `Unexpanded` if the step is illegal or redundant.
+    /// Extends configuration `node_id` by linearizing `candidate`. Returns the new configuration's ID, or `None` if the step is
+    /// illegal or redundant.
     fn linearize_candidate(&mut self, node_id: u32, candidate: LinearizationCandidate) -> Option<u32> {
         let SearchConfiguration {
             first_unlinearized_response: response_blocking_at_enqueue,
@@ -506,9 +516,10 @@ impl<M: Model> LinearizabilitySearch<M> {
         )
     }
 
-    /// Linearizes the reads that are now legal, passes all responses whose operations are linearized, and stores the
-    /// configuration. Returns `Unexpanded` if it is pruned. For an overwritten write, `overwritten_state` is the state that it briefly
-    /// left.
+    /// Completes the new configuration `node` and adds it to the tree, after linearizing the reads that have become legal and
+    /// moving past all linearized responses. Returns its ID, or `None` if it is pruned. The operation just linearized is given by
+    /// `response_index` if it has completed and by `indeterminate_class` if not; an unused one is [`NO_INDEX`]. If it is a write
+    /// placed just before the last blind write, `overwritten_state` is the state between the two.
     fn add_successor_configuration(
         &mut self,
         mut node: SearchConfiguration,
@@ -593,8 +604,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         node_id
     }
 
-    /// Linearizes the pending reads that are legal in `state` and were invoked before time `invoked_before`. Returns true if
-    /// there were any.
+    /// Linearizes the pending reads that are legal in `state` and were invoked before time `invoked_before`, by adding their
+    /// response indexes to the sorted list `linearized_ahead`. Returns true if it added any.
     fn linearize_legal_pending_reads(
         &self,
         state: u32,
@@ -615,7 +626,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         linearized_ahead.len() > known
     }
 
-    /// Returns an upcoming response that can no longer be satisfied, if any.
+    /// Looks ahead for a response that no extension of `node` can satisfy, and returns its index.
     fn find_unsatisfiable_response(
         &self,
         node: &SearchConfiguration,
@@ -632,7 +643,8 @@ impl<M: Model> LinearizabilitySearch<M> {
             .or_else(too_much)
     }
 
-    /// Finds a pending operation that is illegal now and needs a token that no operation will offer in time.
+    /// Finds a pending operation that is illegal in `node`'s state and that no other operation can make legal before it
+    /// completes. Returns its response index.
     fn find_op_with_unsatisfiable_dependency(
         &self,
         node: &SearchConfiguration,
@@ -663,8 +675,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         found.copied()
     }
 
-    /// Finds an upcoming response that only add-only operations can precede, and for which the state already contains
-    /// too much.
+    /// Finds an upcoming response that cannot be satisfied because the state already contains too much, and the operations that
+    /// can precede it only add more. An example is a read of a grow-only set that lacks an element already added. Returns the
+    /// response's index.
     fn find_response_with_excess_elements(
         &self,
         node: &SearchConfiguration,

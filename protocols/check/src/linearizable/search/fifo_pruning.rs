@@ -7,8 +7,8 @@ use super::{LinearizabilitySearch, NO_INDEX};
 use crate::models::Model;
 
 impl DequeueTimeWindow {
-    /// Whether this element could equally have been enqueued before the previous one, because that one is dequeued
-    /// later or neither dequeue time is known. Only one of the two orders needs exploring.
+    /// Whether the element that `op` enqueues could equally have gone before the element that `node` enqueued last, because that
+    /// one is dequeued later or neither has a known dequeue. Only one of the two orders needs exploring.
     pub(super) fn is_enqueue_order_redundant(
         &self,
         op: u32,
@@ -31,7 +31,8 @@ impl DequeueTimeWindow {
 }
 
 impl<M: Model> LinearizabilitySearch<M> {
-    /// The dequeue window of the element that an operation of `class` would enqueue now.
+    /// Returns the window in which an element would be dequeued if the call of `class` enqueued it next in configuration `node`.
+    /// Returns `None` unless that call enqueues a known element in a FIFO queue.
     pub(super) fn next_enqueued_element_dequeue_window(
         &self,
         class: u32,
@@ -56,7 +57,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         ))
     }
 
-    /// Finds the response of a dequeue that completes too early for its element, which has yet to be enqueued.
+    /// Finds a pending enqueue that `node` has left too late: its element must be dequeued before the elements ahead of it can
+    /// be. Returns the response index of that dequeue.
     pub(super) fn find_too_early_dequeue(
         &self,
         node: &SearchConfiguration,

@@ -13,7 +13,7 @@
 //! # Batches
 //! All events added since the last check are processed as one batch, using everything known at that point. A pending
 //! write may take effect; if it later fails, the configurations that include it are discarded. If a batch is not
-//! linearizable, searches over shorter prefixes find the violating event ([`exact`]), so the verdict is the same as
+//! linearizable, searches over shorter prefixes find the violating event ([`violating_prefix`]), so the verdict is the same as
 //! if each prefix had been checked in turn.
 //!
 //! # Pruning
@@ -50,16 +50,16 @@ use violating_prefix::ViolatingPrefixSearch;
 
 const NO_INDEX: u32 = u32::MAX;
 
-/// The status of a search.
+/// Whether the events given to a [`LinearizabilitySearch`] are linearizable, as far as it has checked them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinearizabilitySearchStatus {
-    /// Some events have not been checked yet: call `advance` again.
+    /// Some events have not been checked yet: call [`LinearizabilitySearch::advance`] again.
     NotDecided,
     /// All events so far are linearizable.
     Holds,
     /// The history is not linearizable from the event at this position onwards.
     Broken {
-        /// Position of the event.
+        /// The position in the history of the first event that violates linearizability.
         at: u64,
     },
 }
@@ -76,23 +76,24 @@ struct InvokedOperation {
     invoked_call_class: u32,
     /// The class of the call once its outcome is known, or [`NO_INDEX`] if it had no effect.
     call_class_after_outcome: u32,
-    /// Invocation time, as the number of earlier responses.
+    /// The operation's invocation time, measured as the number of responses that came before the invocation.
     invoked_at: u32,
     /// The index of its response, or [`NO_INDEX`] if it has none.
     response_index: u32,
 }
 
-/// A response that a linearization must explain.
+/// An operation that has returned a result, which every linearization must include. The search calls these *responses* and
+/// numbers them in completion order.
 #[derive(Clone, Debug)]
 struct CompletedOperation {
     op_number: u32,
-    /// The class of the completed call.
+    /// The ID of the operation's call, including its result, in the [`CallClassTable`].
     call_class: u32,
-    /// The operation's invocation time, as the number of earlier responses.
+    /// The operation's invocation time, measured as the number of responses that came before the invocation.
     invoked_at: u32,
-    /// The next response in the linked list of operations with the same invocation time.
+    /// The index of the next response in the linked list of those with the same `invoked_at`, or [`NO_INDEX`] at the end.
     next_with_same_invocation_time: u32,
-    /// The index of its completion event.
+    /// The index of this operation's completion in the search's list of events.
     completion_event_index: u32,
 }
 
@@ -110,34 +111,41 @@ pub struct LinearizabilitySearch<M: Model> {
     first_undecided_completion_position: u64,
     invoked_ops: Vec<InvokedOperation>,
     responses: Vec<CompletedOperation>,
-    /// For each response, the head of the linked list of operations invoked just before it.
+    /// For each invocation time (counted in responses), the head of the linked list of responses whose operations were invoked
+    /// then, or [`NO_INDEX`].
     first_invocation_before_each_response: Vec<u32>,
-    /// Invocation time of the first indeterminate operation that is not add-only.
+    /// The earliest invocation time of an indeterminate operation that does more than add to the state, or [`NO_INDEX`] if there
+    /// is none.
     first_non_additive_invocation_time: u32,
     /// The possible initial states.
     initial_states: Vec<u32>,
-    /// The first response that no operation can explain.
+    /// The index of the first response whose result no initial state or operation invoked before it could have produced, or
+    /// [`NO_INDEX`].
     first_unexplainable_response: u32,
     pending_ops_cursor: PendingOpsCursor,
     configuration_tree: ConfigurationTree,
-    /// The configurations along the last linearization found.
+    /// The IDs of the configurations on the path from a root to the end of the most recently found linearization.
     last_linearization_configuration_ids: Vec<u32>,
-    /// How many configurations of that linearization have not been revisited by backtracking.
+    /// The length of the prefix of `last_linearization_configuration_ids` that backtracking has not yet revisited.
     path_len_left_to_backtrack: usize,
-    /// The frontier, ordered by progress. In a long search it is also ordered by progress minus a penalty for
-    /// indeterminate operations.
+    /// The configurations still to expand, as (first unlinearized response, configuration ID), so that the one that got furthest
+    /// is on top.
     frontier_by_progress: BinaryHeap<(u32, u32)>,
+    /// The configurations still to expand, ordered by progress minus a penalty for indeterminate operations. It is only built
+    /// once a search runs long.
     frontier_by_penalized_progress: Option<BinaryHeap<(i64, u32)>>,
-    /// Candidates tried since the last linearization was found.
+    /// The number of attempts to linearize an operation since the current batch of events was added.
     candidates_tried: u64,
-    /// The configuration that passed all responses.
+    /// The ID of a configuration that has linearized all required responses, once one is found.
     accepting_configuration: Option<u32>,
-    /// The furthest blocking response since the last linearization was found.
+    /// How far the search has got in the current batch of events: the highest `first_unlinearized_response` of any configuration.
     furthest_blocking_response: u32,
-    /// The furthest response that lookahead showed to be unsatisfiable.
+    /// The highest index of a response for which a configuration was pruned, because looking ahead showed that the response could
+    /// not be satisfied.
     furthest_unsatisfiable_response: u32,
     scratch_response_indices: Vec<u32>,
-    /// Whether to find the exact violating event.
+    /// Whether a violation must be traced to the first event that makes the history non-linearizable. It is false for
+    /// [`Self::new_offline`].
     should_locate_violating_event: bool,
     /// The memory limit, in bytes.
     max_memory_bytes: u64,
@@ -180,8 +188,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Creates a search that uses hindsight. A violation is reported at the first response that no order can pass,
-    /// given the final outcomes of all operations.
+    /// Creates a search for a complete history. It reports a violation at the first response that no order can explain given the
+    /// final outcomes of all operations, instead of searching for the exact violating event.
     pub fn new_offline(model: M) -> Self {
         Self { should_locate_violating_event: false, ..Self::new(model) }
     }
@@ -210,8 +218,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         self
     }
 
-    /// Records an invocation and returns the operation's number. Pass `Unexpanded` for an operation that is irrelevant to
-    /// this search.
+    /// Records an invocation and returns the operation's number. Pass `None` for an operation that is irrelevant to this search.
     pub fn record_invocation(&mut self, call: Option<M::Call>) -> u32 {
         let call_class = self.call_classes.intern_call(call);
         self.events.push(InvocationOrCompletion::Invocation { call_class });
@@ -219,8 +226,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.invocation_count - 1
     }
 
-    /// Records the completion of operation `op_number` at position `position`. `call` includes its result, and is `Unexpanded` if it
-    /// definitely did not take effect.
+    /// Records the completion of operation `op_number` at `position` in the history. `call` includes the operation's result, and
+    /// is `None` if it definitely did not take effect.
     pub fn record_completion(
         &mut self,
         op_number: u32,
@@ -272,7 +279,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         events as u64 + self.call_classes.used_bytes() + self.configuration_tree.used_bytes() + exact
     }
 
-    /// Tries about `steps` candidates and returns the status.
+    /// Continues the search for about `steps` steps and returns its status. A step is roughly one attempt to linearize an
+    /// operation.
     pub fn advance(&mut self, steps: u64) -> LinearizabilitySearchStatus {
         self.advance_with_budget(&mut { steps });
         self.status()
@@ -348,7 +356,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         order
     }
 
-    /// Processes all new events as one batch.
+    /// Adds all events recorded since the last call to the search as one batch, and resumes the search from the last point that
+    /// they leave unchanged.
     fn process_new_events(&mut self) {
         let known = self.invoked_ops.len() as u32;
         // Configurations remain valid up to the first response at which something new could be linearized.
@@ -430,12 +439,14 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.first_invocation_before_each_response.push(NO_INDEX);
     }
 
-    /// How many responses a configuration must pass.
+    /// The number of responses that a configuration must linearize to end the search: all of them, or only those before
+    /// `first_unexplainable_response`.
     fn required_response_count(&self) -> u32 {
         self.first_unexplainable_response.min(self.responses.len() as u32)
     }
 
-    /// Resumes the search from the part of the last linearization that precedes response `changed_response`.
+    /// Resumes the search after new events. It keeps the part of the last linearization before response `changed_response`, the
+    /// first that those events can affect, and discards the later configurations.
     fn resume_search_before_changed_response(&mut self, changed_response: u32) {
         while self.last_linearization_configuration_ids.last().is_some_and(|last| {
             self.configuration_tree.node(*last).first_unlinearized_response >= changed_response
@@ -460,7 +471,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Picks the next configuration to expand. If the frontier is empty, backtracks along the last linearization.
+    /// Returns the ID of the next configuration to expand, or `None` if none is left. It picks the one that got furthest, less a
+    /// penalty for indeterminate operations if `penalize_indeterminate` is set. When none is queued, it backtracks along the last
+    /// linearization found.
     fn next_configuration_or_backtrack(&mut self, penalize_indeterminate: bool) -> Option<u32> {
         while self.frontier_by_progress.is_empty() && self.path_len_left_to_backtrack > 0 {
             self.path_len_left_to_backtrack -= 1;

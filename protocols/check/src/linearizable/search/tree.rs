@@ -16,25 +16,31 @@ pub(super) enum SuccessorExpansionState {
     FullyExpanded,
 }
 
-/// A configuration: a set of linearized operations and the resulting state.
+/// A node of the search: a set of linearized operations and the state that they produce.
 #[derive(Clone, Debug)]
 pub(super) struct SearchConfiguration {
-    /// The parent configuration.
+    /// The ID of the configuration that this one extends, or [`NO_INDEX`] for a root.
     pub parent_node_id: u32,
     /// The operation linearized last, or [`NO_INDEX`] for a root.
     pub last_linearized_op: u32,
-    /// Whether `op` was placed just before the last blind write, and so has no effect on the current state.
+    /// Whether `last_linearized_op` was placed retroactively just before the last blind write, which overwrites it, so that it
+    /// has no effect on the current state.
     pub is_hidden_by_blind_write: bool,
     /// The first response whose operation has not been linearized.
     pub first_unlinearized_response: u32,
     pub state_id: u32,
-    /// The later responses whose operations have been linearized, as a sorted range of [`ConfigurationTree::early_linearized_responses`].
+    /// The indexes of the responses after `first_unlinearized_response` whose operations are already linearized. They are stored,
+    /// sorted, at this (start, end) range of [`ConfigurationTree::early_linearized_responses`].
     pub responses_linearized_ahead_range: (u32, u32),
-    /// The indeterminate operations used so far, as an index into [`ConfigurationTree::indeterminate_multisets`].
+    /// The indeterminate operations linearized so far, as an index into [`ConfigurationTree::indeterminate_multisets`], or
+    /// [`NO_INDEX`] for none.
     pub used_indeterminate_multiset_id: u32,
-    /// Operations invoked before this time may have been overwritten by the last blind write.
+    /// The time, counted in responses, of the last blind write (one that ignores the previous state), or 0 if there was none. A
+    /// write invoked before this time can still be placed just before that write, which then overwrites it.
     pub maybe_overwritten_if_invoked_before: u32,
-    /// The operation linearized last, if no read has observed its effect yet. This makes some successors redundant.
+    /// The operation linearized last, as long as no read has observed its effect; otherwise [`NO_INDEX`]. A blind write may be
+    /// stored as `ANY_BLIND_WRITE_SENTINEL`. The search uses it to skip successors that would only reorder or overwrite that
+    /// operation.
     pub last_op_if_unobserved: u32,
     /// For a FIFO queue, the earliest time at which an element enqueued now can be dequeued.
     pub earliest_dequeue_time: u32,
@@ -46,16 +52,17 @@ pub(super) struct SearchConfiguration {
     pub next_with_same_memo_key: u32,
 }
 
-/// The element enqueued last, if it is unique.
+/// What a configuration remembers about the element that it enqueued last. It is kept only if no other element has the same
+/// value.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LastEnqueuedElement {
-    /// The response of the operation that dequeues the element.
+    /// The response index of the operation that dequeues the element, or [`NO_INDEX`] if none is known.
     pub dequeue_response_index: u32,
     /// Whether no other operation can have dequeued the element.
     pub has_only_one_possible_dequeuer: bool,
     /// The operation that enqueued the element.
     pub enqueue_op: u32,
-    /// The response that was blocking the search when the element was enqueued.
+    /// When the element was enqueued, as the index of the first response that had not been linearized then.
     pub response_blocking_at_enqueue: u32,
 }
 
@@ -89,7 +96,8 @@ impl SearchConfiguration {
     }
 }
 
-/// A configuration's memo key: its blocking response, its state, and the later responses of its linearized updates.
+/// The key under which configurations are compared for dominance: the first response that is not linearized, the state ID, and
+/// the indexes of the later responses whose updates are already linearized.
 type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
 
 #[derive(Clone, Debug, Default)]
@@ -97,7 +105,7 @@ pub(super) struct ConfigurationTree {
     pub nodes: Vec<SearchConfiguration>,
     early_linearized_responses: Vec<u32>,
     indeterminate_multisets: InternSet<LinearizedIndeterminateCalls>,
-    /// The first configuration with each memo key.
+    /// For each memo key, the ID of the first configuration with that key. It heads a circular list of the others.
     memo_table: InternMap<ConfigurationMemoKey, u32>,
 }
 
@@ -139,7 +147,8 @@ impl ConfigurationTree {
         self.intern_multiset(class, others)
     }
 
-    /// Interns the multiset of `head_call_class` and `tail_multiset_id`, and returns its number.
+    /// Returns the ID of the multiset made by adding `head_call_class` to the front of multiset `tail_multiset_id`, interning it
+    /// if it is new.
     fn intern_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
         let size = self.indeterminate_multiset_size(tail_multiset_id) + 1;
         self.indeterminate_multisets
@@ -147,12 +156,12 @@ impl ConfigurationTree {
             .0 as u32
     }
 
-    /// The size of the multiset `multiset`.
+    /// The number of indeterminate operations in the multiset with ID `multiset`.
     pub(super) fn indeterminate_multiset_size(&self, multiset: u32) -> u32 {
         self.indeterminate_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.size)
     }
 
-    /// The classes in the multiset `multiset`.
+    /// The call class of each indeterminate operation in the multiset with ID `multiset`, in descending order.
     pub(super) fn multiset_call_classes(&self, mut multiset: u32) -> impl Iterator<Item = u32> {
         std::iter::from_fn(move || {
             let LinearizedIndeterminateCalls { head_call_class, tail_multiset_id, .. } =
@@ -194,8 +203,8 @@ impl ConfigurationTree {
         true
     }
 
-    /// Adds a configuration unless it is dominated. `linearized_ahead` lists the later responses whose operations it has
-    /// linearized.
+    /// Adds `node` to the tree and returns its ID, or returns `None` if an existing configuration makes it redundant.
+    /// `linearized_ahead` lists the responses after its first unlinearized one whose operations it has already linearized.
     pub(super) fn add_unless_dominated<M: Model>(
         &mut self,
         mut node: SearchConfiguration,
@@ -228,7 +237,8 @@ impl ConfigurationTree {
         is_new.then_some(node_id)
     }
 
-    /// Enters a configuration in the memo table unless it is dominated. Returns true if it was entered.
+    /// Adds configuration `node_id` to the memo table, unless one that is already there makes it redundant: see
+    /// [`Self::is_dominated`]. Returns true if it was added.
     pub(super) fn memoize_unless_dominated<M: Model>(
         &mut self,
         node_id: u32,
@@ -260,7 +270,8 @@ impl ConfigurationTree {
         true
     }
 
-    /// Whether another configuration in the circular list at `list_start` is at least as good as this one.
+    /// Whether configuration `node_id` need not be explored, because another one with the same memo key can do everything that it
+    /// can. `list_start` is any member of the circular list of configurations with that key.
     pub(super) fn is_dominated(&self, node_id: u32, list_start: u32) -> bool {
         let node = self.node(node_id);
         let mut next = list_start;
@@ -290,7 +301,7 @@ impl ConfigurationTree {
         }
     }
 
-    /// The responses of the reads that were linearized on reaching this configuration.
+    /// The response indexes of the reads that configuration `node_id` has linearized and its parent has not.
     pub(super) fn reads_linearized_on_reaching<M: Model>(
         &self,
         node_id: u32,
@@ -310,7 +321,7 @@ impl ConfigurationTree {
         })
     }
 
-    /// Clears the memo table and discards all configurations after `last`.
+    /// Discards every configuration whose ID is greater than `last`, or all of them if it is `None`, and clears the memo table.
     pub(super) fn discard_configurations_after(&mut self, last: Option<u32>) {
         self.memo_table = InternMap::default();
         self.nodes.truncate(last.map_or(0, |last| last as usize + 1));

@@ -14,9 +14,10 @@ pub(super) struct ViolatingPrefixSearch<M: Model> {
     linearizable_prefix_len: u32,
     /// The length of the shortest prefix known not to be linearizable.
     violating_prefix_len: u32,
-    /// How many events the next trial adds to the linearizable prefix.
+    /// How many events the next prefix to check adds to the longest one known to be linearizable. It doubles after each success,
+    /// but at most half of the undecided range is added.
     events_added_by_next_trial: u32,
-    /// The running trial: its prefix length and its search.
+    /// The prefix that is being checked now, as its length in events and the search over it.
     running_trial: Option<(u32, LinearizabilitySearch<M>)>,
 }
 
@@ -52,7 +53,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         search
     }
 
-    /// Handles an exhausted search: records the violation, or starts looking for the exact event.
+    /// Handles a batch of events that turned out not to be linearizable. Records the position of the violation if it is already
+    /// known, or else starts searching shorter prefixes for the exact event.
     pub(super) fn record_or_locate_violation(&mut self) {
         // Everything before the furthest blocking response is linearizable.
         let blocked = self
@@ -81,8 +83,9 @@ impl<M: Model> LinearizabilitySearch<M> {
         }
     }
 
-    /// Whether every operation invoked by `event` did what it requested, so that the failure does not depend on
-    /// hindsight. Events added after the batch are ignored, because the failed search did not see them.
+    /// Whether the search would also have failed without knowing the outcomes reported from event index `event` onwards. That is
+    /// so if each update that was pending where the search got stuck took effect exactly as invoked. Events added after the batch
+    /// are ignored, because the failed search did not see them.
     fn is_failure_independent_of_hindsight(&self, event: u32) -> bool {
         self.events[event as usize..self.processed_event_count as usize].iter().all(|event| match *event {
             InvocationOrCompletion::Completion { op_number, call_class, .. } => {
@@ -97,7 +100,8 @@ impl<M: Model> LinearizabilitySearch<M> {
         })
     }
 
-    /// Advances the search for the violating event.
+    /// Continues the search for the shortest prefix that is not linearizable, subtracting the steps used from `budget`. Records
+    /// the position of the violation once that prefix is found.
     pub(super) fn advance_prefix_search(
         &mut self,
         mut prefix_search: Box<ViolatingPrefixSearch<M>>,
