@@ -13,7 +13,8 @@ use crate::models::{
 use crate::names::DataModelName;
 use crate::value::Value;
 
-/// Extracts the transactions from a history of `txn` operations in the format of [`Registers`].
+/// Converts a history in which each transaction is one `txn` operation, as [`MultiRegisterModel`] defines it, into the isolation
+/// checker's input. Keys hold lists if `model` is `ListAppend`, and registers otherwise.
 pub(crate) fn to_transaction_history(
     history: &History,
     model: DataModelName,

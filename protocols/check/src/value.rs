@@ -19,7 +19,7 @@ pub enum Value {
     Int(i64),
     /// A string.
     Text(Arc<str>),
-    /// A list, as appends build it.
+    /// A list of values, such as the result of a series of `append` operations.
     List(Arc<[Value]>),
     /// Any other literal of the source format, kept verbatim: `:x`, `true`, `1/2`, `0.5`, or a number too large for
     /// [`Value::Int`]. It equals only itself.

@@ -27,7 +27,7 @@ impl OperationSourceInfo {
         }
     }
 
-    /// The origin of an operation whose invocation and completion are both attributed to `line`.
+    /// Creates the source information for an operation whose invocation and completion are both on `line`, without timestamps.
     pub(crate) fn on_line(line: u64) -> Self {
         let mut origin = Self::new(line, None, None);
         origin.record_completion(line, None);
@@ -49,7 +49,7 @@ impl OperationSourceInfo {
         (self.completion_line > 0).then_some(u64::from(self.completion_line))
     }
 
-    /// Whether the file marks the operation as final (`:final? true`).
+    /// Whether the operation ran at the end of the test, after all faults had healed. The file marks this with `:final? true`.
     pub fn ran_after_faults_healed(&self) -> bool {
         self.ran_after_faults_healed
     }

@@ -33,26 +33,26 @@ impl ProcessIdInFile {
     }
 }
 
-/// The pairing state of one process.
+/// What is remembered about one process in order to match its completions with its invocations.
 #[derive(Clone, Debug)]
 struct ProcessInvocationState {
-    /// The number and invocation line of its pending operation.
+    /// The index of this process's pending operation, and the line on which it was invoked.
     pending_op_and_line: Option<(u32, u64)>,
-    /// The line and position of its last completion.
+    /// The line in the file, and the position in the history's event order, of this process's last completion.
     last_completion_line_and_position: Option<(u64, u64)>,
-    /// Whether its last completion had no invocation.
+    /// Whether the file has no invocation for this process's last completion.
     last_completion_lacked_invocation: bool,
     lane: u32,
 }
 
-/// The process and lane numbers assigned to an event.
+/// The index of an event's process, and of the timeline lane (the row for one client) on which its operations are drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ProcessAndLane {
     pub process: u32,
     pub lane: u32,
 }
 
-/// The function and value by which anonymous events are matched.
+/// A function name and a value, used to pair a completion with its invocation when the events name no process.
 pub(crate) type FunctionAndValueKey = (Arc<str>, Value);
 
 /// Tracks the processes of a file and their pending operations.
@@ -67,12 +67,13 @@ pub(crate) struct InvocationMatcher {
 }
 
 impl InvocationMatcher {
-    /// Returns the names of the lanes.
+    /// Returns the name of each timeline lane, such as `process 3`, ordered by lane index.
     pub(crate) fn into_lane_names(self) -> Vec<Arc<str>> {
         self.lane_names
     }
 
-    /// Looks up or creates an event's process and lane. `client` is the lane's name, if the file gives one.
+    /// Returns the indices of the process `actor` and of its timeline lane, allocating them on first use. `client` is the lane's
+    /// name, if the file gives one.
     pub(crate) fn assign_process_and_lane(
         &mut self,
         actor: &ProcessIdInFile,
@@ -110,7 +111,8 @@ impl InvocationMatcher {
         ProcessAndLane { process: new, lane }
     }
 
-    /// Records the invocation of the operation that the caller numbers `op_index`.
+    /// Records that process `actor` invoked operation `op_index` on `line`. `match_key` is called only for an anonymous process,
+    /// whose events are paired by function and value.
     ///
     /// # Errors
     /// If the process already has a pending operation, or has had a completion without an invocation.
@@ -145,8 +147,8 @@ impl InvocationMatcher {
         Ok(())
     }
 
-    /// Records a completion at `position`. Returns the operation's number, or `None` if the file has no invocation
-    /// for it.
+    /// Records a completion by process `actor`, at `position` in the history's event order. Returns the `op_index` of the
+    /// matching invocation, or `None` if the file has none.
     ///
     /// # Errors
     /// If the process has no pending operation, although its earlier operations had invocations.
@@ -177,7 +179,7 @@ impl InvocationMatcher {
         Ok(open.map(|(number, _)| number))
     }
 
-    /// The position of a process's last completion.
+    /// The position, in the history's event order, of the last completion by the process in `slot`, if there was one.
     pub(crate) fn last_completion_position(&self, slot: ProcessAndLane) -> Option<u64> {
         self.processes[slot.process as usize].last_completion_line_and_position.map(|(_, position)| position)
     }

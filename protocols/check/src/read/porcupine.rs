@@ -30,7 +30,8 @@ use super::{HistoryReadOptions, MAX_OPERATIONS};
 const OPERATION_SYNTAX_HINT: &str = "a Porcupine operation such as {\"ClientId\": 0, \"Input\": {\"Op\": 1, \"Key\": \"x\", \"Value\": \"a\"}, \
      \"Call\": 1, \"Output\": {\"Value\": \"\"}, \"Return\": 5}, where Op is 0 or get, 1 or put, 2 or append";
 
-/// Whether the start of a map looks like a Porcupine operation.
+/// Whether `map`, the text at the start of a JSON object, looks like a Porcupine operation: it has `Input`, `Call` and `Return`
+/// fields, in any letter case.
 pub(super) fn is_porcupine_operation(map: &[u8]) -> bool {
     let has = |word: &[u8]| map.windows(word.len()).any(|window| window.eq_ignore_ascii_case(word));
     has(b"\"input\"") && has(b"\"call\"") && has(b"\"return\"")
@@ -84,7 +85,8 @@ pub(super) fn read_porcupine_operations(
     )
 }
 
-/// Replaces timestamps by positions. At equal times, calls come before returns.
+/// Replaces the timestamps in each operation's `invoked` and `completed` with positions in the order of all events, and sorts the
+/// operations by invocation. At equal times, invocations come before completions.
 fn assign_event_positions(
     timed_operations: Vec<(Operation, OperationSourceInfo)>,
 ) -> (Vec<Operation>, Vec<OperationSourceInfo>) {
@@ -114,7 +116,8 @@ fn assign_event_positions(
     placed.into_iter().unzip()
 }
 
-/// Parses one operation and its client ID. The position fields temporarily hold its timestamps.
+/// Parses one Porcupine operation, and returns its client ID and the operation. The operation's `invoked` and `completed` fields
+/// hold timestamps until `assign_event_positions` replaces them.
 fn parse_operation(
     root: ParsedValueRef<'_>,
     location: LineColumn,
@@ -192,7 +195,7 @@ fn find_field<'t>(map: ParsedValueRef<'t>, names: &[&str]) -> Option<ParsedValue
     map.map_entries().find(|(name, _)| is(*name)).map(|(_, item)| item)
 }
 
-/// Parses a key's value. An empty string becomes nil.
+/// Converts a value that an operation wrote or read. The empty string, which stands for an absent key, becomes nil.
 fn parse_stored_value(interner: &mut ValueInterner, item: ParsedValueRef<'_>) -> Value {
     match interner.intern_value(item) {
         Value::Text(text) if text.is_empty() => Value::Nil,

@@ -13,7 +13,9 @@ use crate::value::{Value, as_pair};
 
 use super::origin::OperationSourceInfo;
 
-/// Separates the argument of such an operation from its result. Returns false, and changes nothing, for any other.
+/// Rewrites the `input` and `output` of an operation whose Jepsen `:value` holds an argument in the invocation but a result in
+/// the completion, such as a log append that returns an offset. Returns false, and changes nothing, for any other operation.
+/// `nil_is_absent` says whether a transaction's read of nil means an absent key rather than an unknown result.
 pub(super) fn split_argument_and_result(
     operation: &mut Operation,
     origin: &OperationSourceInfo,
@@ -71,7 +73,8 @@ pub(super) fn split_argument_and_result(
     true
 }
 
-/// The fencing token that a successful `acquire` returned. A completion that repeats the argument carries none.
+/// The fencing token that a successful `acquire` or `lock` returned. Returns `None` if there is none, or if the completion merely
+/// repeats the invocation's argument.
 pub(super) fn granted_fencing_token(operation: &Operation) -> Option<i64> {
     let is_granted = operation.outcome == Outcome::Ok && matches!(&*operation.function, "acquire" | "lock");
     parse_fencing_token(
@@ -92,7 +95,8 @@ fn parse_fencing_token(value: &Value) -> Option<i64> {
     }
 }
 
-/// A keyword without its colon, or a string.
+/// The text of a keyword, symbol or string without any leading colon, so `:read` gives `read`. Returns `None` for a number, nil
+/// or collection.
 fn keyword_text(value: &Value) -> Option<&str> {
     match value {
         Value::Text(word) | Value::Word(word) => Some(word.trim_start_matches(':')),
@@ -118,7 +122,8 @@ pub(super) fn is_micro_op_list(value: &Value) -> bool {
     !list_items(value).is_empty() && list_items(value).iter().all(is_step)
 }
 
-/// Whether two lists of steps differ only in the values that were read.
+/// Whether a transaction's steps in its completion (`result`) equal those in its invocation (`argument`), ignoring the values
+/// that reads returned.
 fn differs_only_in_read_values(result: &Value, argument: &Value) -> bool {
     let same = |(one, other): (&Value, &Value)| {
         one == other
@@ -130,8 +135,9 @@ fn differs_only_in_read_values(result: &Value, argument: &Value) -> bool {
         && list_items(result).iter().zip(list_items(argument)).all(same)
 }
 
-/// Prefixes each register with the independent object that it belongs to. Unless nil means "absent", drops the value
-/// of each read of nil, which marks its result as unknown.
+/// Rewrites a transaction's steps for the multi-register model. If the transaction ran on one of several independent objects,
+/// each register is renamed to `object/register`. Unless `nil_is_absent` is set, a read of nil loses its value, which marks its
+/// result as unknown.
 fn normalize_micro_ops(steps: &Value, object: Option<&str>, nil_is_absent: bool) -> Value {
     let step = |step: &Value| {
         let mut parts = list_items(step).to_vec();
@@ -146,7 +152,7 @@ fn normalize_micro_ops(steps: &Value, object: Option<&str>, nil_is_absent: bool)
     Value::List(list_items(steps).iter().map(step).collect())
 }
 
-/// Whether a transaction on registers succeeded with a read whose result is unknown.
+/// Whether a transaction's output includes a read whose value was not recorded, such as `[:read :x]`.
 pub(super) fn has_read_without_result(operation: &Operation) -> bool {
     operation
         .output

@@ -8,7 +8,7 @@ use std::io::{self, Read};
 use super::error::{ReadError, ReadErrorCause};
 use super::{MAX_LINE_BYTES, unicode_spaces, utf16};
 
-/// The buffer size in bytes. The format is detected from the first block.
+/// The size of the read buffer, in bytes. A file's format is detected from the first bufferful.
 const READ_BUFFER_BYTES: usize = 1 << 16;
 
 /// A location in a file. Both numbers start at 1, and the column counts bytes.
@@ -18,16 +18,16 @@ pub(crate) struct LineColumn {
     pub column: u64,
 }
 
-/// A file, read block by block.
+/// A buffered reader that yields a file's bytes and tracks the current line and column.
 pub(crate) struct ByteSource<'a> {
     input: Box<dyn Read + 'a>,
     buffer: Box<[u8]>,
     cursor: usize,
     filled_len: usize,
-    /// The file offset of this block.
+    /// The offset in the file of the buffer's first byte.
     buffer_file_offset: u64,
     line_number: u64,
-    /// The file offset of the current line.
+    /// The offset in the file at which the current line starts.
     line_start_offset: u64,
     is_at_eof: bool,
     /// Whether lines end in a bare `\r`, as some programs still write them.
@@ -71,7 +71,7 @@ impl<'a> ByteSource<'a> {
         source
     }
 
-    /// The unread part of the current block. Initially this is the head of the file.
+    /// The buffered bytes that have not been consumed yet. In a new source, these are the first bytes of the file.
     pub(crate) fn unread_bytes(&self) -> &[u8] {
         &self.buffer[self.cursor..self.filled_len]
     }
@@ -112,8 +112,8 @@ impl<'a> ByteSource<'a> {
         Some(byte)
     }
 
-    /// Appends bytes to `text` while `should_take` holds, stopping once it exceeds `max_len`. `should_take` must reject line
-    /// breaks.
+    /// Consumes bytes and appends them to `text` while `should_take` returns true, stopping once `text` is longer than `max_len`.
+    /// `should_take` must return false for `\n`, because this does not count lines.
     #[inline]
     pub(crate) fn take_while(
         &mut self,
@@ -132,7 +132,7 @@ impl<'a> ByteSource<'a> {
         }
     }
 
-    /// Skips bytes while `should_skip` holds. It must reject line breaks.
+    /// Skips bytes while `should_skip` returns true. `should_skip` must return false for `\n`, because this does not count lines.
     #[inline]
     pub(crate) fn skip_while(&mut self, should_skip: impl Fn(u8) -> bool) {
         while self.peek().is_some_and(&should_skip) {
@@ -141,8 +141,9 @@ impl<'a> ByteSource<'a> {
         }
     }
 
-    /// Fast path for the most common value: consumes a short integer that lies within this block and is followed by a
-    /// byte satisfying `is_delimiter`.
+    /// Consumes and returns an integer of at most 18 digits, as a fast path for the most common kind of value. The integer must
+    /// be followed, within the buffer, by a byte that satisfies `is_delimiter`. Otherwise this consumes nothing and returns
+    /// `None`.
     #[inline]
     pub(crate) fn try_read_small_integer(&mut self, is_delimiter: impl Fn(u8) -> bool) -> Option<i64> {
         let rest = self.unread_bytes();
@@ -158,8 +159,8 @@ impl<'a> ByteSource<'a> {
         Some(if negative { -number } else { number })
     }
 
-    /// Skips blank lines and comments and refills the block, so that a long preamble does not prevent format
-    /// detection.
+    /// Skips leading blank lines and comments, then refills the buffer. Format detection sees only the buffer, which a long
+    /// preamble could otherwise fill.
     pub(crate) fn skip_comments(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
@@ -186,7 +187,7 @@ impl<'a> ByteSource<'a> {
         length.is_some()
     }
 
-    /// Moves the unread bytes to the start of the block and fills the rest of it.
+    /// Moves the unread bytes to the start of the buffer, and fills the rest of it from the input.
     fn compact_and_refill(&mut self) {
         self.buffer_file_offset += self.cursor as u64;
         self.buffer.copy_within(self.cursor..self.filled_len, 0);
@@ -275,7 +276,7 @@ impl<'a> ByteSource<'a> {
         self.filled_len > 0
     }
 
-    /// Converts `\r` line endings to `\n` in the block from offset `from`.
+    /// If the file's lines end in a bare `\r`, replaces each `\r` with `\n` in the buffer, starting at index `from`.
     fn convert_cr_to_lf(&mut self, from: usize) {
         if self.has_bare_cr_line_endings {
             let ends = self.buffer[from..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');

@@ -39,11 +39,11 @@ impl OpenDelimiter {
     }
 }
 
-/// The result of parsing one form.
+/// What one parsing step found: a value, something to skip, or a closing delimiter.
 enum ParseStepOutcome {
-    /// A value was added to the tape.
+    /// A value was parsed and added to the arena.
     ValueAdded,
-    /// The form was skipped, such as a comment or metadata.
+    /// The input held no value, only something to ignore: a `#!` comment, a `#_` discard or `^` metadata.
     SkippedCommentOrMetadata,
     /// The enclosing collection was closed.
     CollectionClosed,
@@ -55,7 +55,7 @@ pub(crate) struct StreamingParser<'s, 'a> {
     dialect: InputSyntax,
     parsed_values: ParsedValueArena,
     token_buffer: Vec<u8>,
-    /// The top-level list, while inside one.
+    /// The opening delimiter of the top-level list whose elements are being read as events, or `None` outside such a list.
     top_level_list: Option<OpenDelimiter>,
 }
 
@@ -70,7 +70,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         }
     }
 
-    /// Parses the next event and returns its tape and location, or `None` at the end of the file.
+    /// Parses the next event, which is a top-level value or an element of a top-level list. Returns its parsed values and where
+    /// it starts, or `None` at the end of the file.
     ///
     /// # Errors
     /// On a syntax error.
@@ -97,7 +98,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         }
     }
 
-    /// Parses the next value as a whole, without treating a list as a sequence of events.
+    /// Parses the next value, or returns `None` at the end of the input. Unlike [`Self::next_event`], this returns a top-level
+    /// list as one value instead of one element at a time.
     ///
     /// # Errors
     /// On a syntax error.
@@ -140,7 +142,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         }
     }
 
-    /// Parses the next value onto the tape, or the closing delimiter of `enclosing`.
+    /// Parses the next value into the arena, or consumes the closing delimiter of the `enclosing` collection. `depth` is the
+    /// current nesting depth.
     fn parse_value(
         &mut self,
         enclosing: Option<OpenDelimiter>,
@@ -272,7 +275,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(ParseStepOutcome::SkippedCommentOrMetadata)
     }
 
-    /// Parses a form that starts with `#`.
+    /// Parses EDN syntax that starts with `#`: a set, a `#_` discard, a regular expression, a symbolic value such as `##Inf`, a
+    /// `#!` comment or a tagged value.
     fn parse_hash_dispatch(
         &mut self,
         enclosing: Option<OpenDelimiter>,
@@ -321,8 +325,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         }
     }
 
-    /// Reads an unquoted token into `self.token`.
-    fn read_token(&mut self, place: LineColumn) -> Result<(), ReadError> {
+    /// Reads an unquoted token into `self.token_buffer`. If it is too long, the error is reported at `location`.
+    fn read_token(&mut self, location: LineColumn) -> Result<(), ReadError> {
         self.token_buffer.clear();
         let json = self.dialect == InputSyntax::Json;
         let is_plain = |byte: u8| {
@@ -340,7 +344,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             self.token_buffer.extend(self.source.next_byte());
         }
         if self.token_buffer.len() > MAX_TOKEN_BYTES {
-            return Err(ReadError::at_location(place, ReadErrorCause::TokenTooLong(MAX_TOKEN_BYTES as u64)));
+            return Err(ReadError::at_location(location, ReadErrorCause::TokenTooLong(MAX_TOKEN_BYTES as u64)));
         }
         Ok(())
     }
@@ -374,7 +378,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(())
     }
 
-    /// Adds the current token to the tape as a word, with `prefix` as its prefix.
+    /// Adds the current token to the arena as a bare word, with `prefix` prepended. Decimal numbers are normalised, so that
+    /// `1.50` equals `1.5`.
     fn push_bare_word(&mut self, location: LineColumn, prefix: &str) -> Result<(), ReadError> {
         let Ok(token) = std::str::from_utf8(&self.token_buffer) else {
             return Err(ReadError::at_location(location, ReadErrorCause::InvalidUtf8));
@@ -402,7 +407,8 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(())
     }
 
-    /// Parses a string after its opening quote. In a `is_raw` string, escapes are kept as written.
+    /// Parses the rest of a string whose opening quote has been consumed. If `is_raw` is true, backslash escapes are kept as
+    /// written.
     fn parse_string(&mut self, location: LineColumn, is_raw: bool) -> Result<(), ReadError> {
         self.token_buffer.clear();
         let unclosed = OpenDelimiter { collection_name: "string", closing_byte: b'"', opened_at: location };

@@ -26,7 +26,8 @@ pub(super) fn bad_line_error(line: u64, expected: &'static str, found: &str) -> 
     ReadError::on_line(line, ReadErrorCause::BadLine { expected, found })
 }
 
-/// Finishes a history without timestamps, with one lane per session.
+/// Builds the imported history for a format that has no timestamps, with one timeline lane per session. Fails if there are no
+/// transactions.
 pub(super) fn build_history_without_timestamps(
     format: Format,
     options: &HistoryReadOptions,
@@ -113,7 +114,7 @@ fn end_transaction(
     transactions.add_transaction(std::mem::take(draft), OperationSourceInfo::on_line(line))
 }
 
-/// Parses a word as an integer if possible, and otherwise as a string.
+/// Parses a token as an integer if possible, and otherwise returns it as a string.
 fn parse_integer_or_name(interner: &mut ValueInterner, word: &str) -> Value {
     match word.parse::<i64>() {
         Ok(number) => Value::Int(number),
@@ -121,8 +122,8 @@ fn parse_integer_or_name(interner: &mut ValueInterner, word: &str) -> Value {
     }
 }
 
-/// Whether a word is an integer or a name. Anything else, such as `1E+0`, `#N/A` or an empty field, is a number
-/// mangled by a spreadsheet, and would count as a different value.
+/// Whether a token is an integer or an identifier. Anything else, such as `1E+0`, `#N/A` or an empty field, is assumed to be a
+/// number mangled by a spreadsheet, which would wrongly count as a different value.
 fn is_integer_or_name(word: &str) -> bool {
     let digits = word.strip_prefix('-').unwrap_or(word);
     let is_number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
@@ -132,8 +133,9 @@ fn is_integer_or_name(word: &str) -> bool {
     is_number || is_name
 }
 
-/// Reads the format of Plume and PolySI: `w(key,value,session,transaction)`. Every key is initially 0, unless the
-/// file itself writes a 0. Transaction -1 holds the aborted steps.
+/// Reads the text format of the Plume and PolySI checkers: one read or write per line, such as
+/// `w(key,value,session,transaction)`. Every key is initially 0, unless the file itself writes a 0. A transaction ID of -1 marks
+/// a step of an aborted transaction.
 pub(super) fn read_plume(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
@@ -205,8 +207,9 @@ pub(super) fn read_plume(
     build_history_without_timestamps(Format::Plume, options, transactions, sessions.min(1 << 20))
 }
 
-/// Reads dbcop's text format: `[x:=1 y==2 z==?]`, followed by `!` if the transaction aborted. `---` ends a session,
-/// and `//` starts a comment. A read of an unwritten 0 is a read of the initial version.
+/// Reads the text format of the dbcop checker. In `[x:=1 y==2 z==?]`, a transaction writes 1 to x, reads 2 from y and reads z's
+/// initial value; a trailing `!` means that it aborted. `---` ends a session, and `//` starts a comment. A read of 0 is also a
+/// read of the initial value, unless some transaction writes 0 to that key.
 pub(super) fn read_dbcop_text(
     source: &mut ByteSource<'_>,
     options: &HistoryReadOptions,
@@ -267,8 +270,8 @@ fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<Tran
         .then(|| TransactionStepInput::Read { key: parse_integer_or_name(interner, key), seen: Some(seen) })
 }
 
-/// Builds a history from dbcop's transactions. Its versions start at 0, so a read of an unwritten 0 becomes a read of
-/// nil.
+/// Collects the transactions of a dbcop history. In dbcop, a key's initial version is 0, so a read of 0 becomes a read of nil
+/// unless some transaction writes 0 to that key.
 pub(super) fn build_dbcop_history(
     mut drafts: Vec<(TransactionDraft, OperationSourceInfo)>,
     options: &HistoryReadOptions,

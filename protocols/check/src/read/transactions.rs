@@ -23,7 +23,7 @@ use super::pairing::{FunctionAndValueKey, InvocationMatcher, ProcessIdInFile};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
-/// The transactions read so far.
+/// Assembles a transaction history from the events or complete transactions read from a file.
 #[derive(Debug)]
 pub(crate) struct TransactionCollector {
     conventions: HistoryFormatAssumptions,
@@ -34,15 +34,17 @@ pub(crate) struct TransactionCollector {
     /// The unused slots of `pending_transaction_slots`.
     free_slots: Vec<u32>,
     source_locations: Vec<OperationSourceInfo>,
-    /// Whether steps are spelled `:read` and `:write`, as in Knossos's multi-register. Its tests start with values
-    /// that no transaction wrote, so all transactions are held back until those can be inferred.
+    /// Whether transaction steps are spelled `:read` and `:write`, as in Knossos's multi-register tests. Those tests start with
+    /// values that no transaction wrote, so all transactions are held back until the end of the file, when the initial value can
+    /// be inferred.
     uses_knossos_micro_op_names: bool,
     /// The names of the processes that have a name instead of a number.
     process_names: BTreeMap<u64, Arc<str>>,
 }
 
 impl TransactionCollector {
-    /// Creates an empty collection. `data_type` says what keys hold, if known.
+    /// Creates an empty collector. `data_type` says whether keys hold lists or registers; if it is `None`, that is inferred from
+    /// the transactions.
     pub(crate) fn new(data_type: Option<KeyDataType>, conventions: HistoryFormatAssumptions) -> Self {
         let builder =
             data_type.map(|data_type| TransactionHistoryBuilder::new(data_type, conventions.clone()));
@@ -216,7 +218,8 @@ impl TransactionCollector {
     }
 }
 
-/// Infers the common initial value from the reads that completed before the first write to their key began.
+/// Infers the initial value that all keys share, from the reads that completed before any write to their key began. Returns
+/// `InferredFromReads` if there are no such reads or they disagree.
 fn infer_initial_value(drafts: &[(TransactionDraft, OperationSourceInfo)]) -> InitialValue {
     let at = |moment: Option<EventPositionAndTimestamp>| moment.map(|moment| moment.at);
     let mut written: BTreeMap<&Value, u64> = BTreeMap::new();
@@ -251,7 +254,8 @@ fn bad_transaction_error(error: TransactionHistoryError, origin: OperationSource
     ReadError::on_line(origin.invocation_line(), ReadErrorCause::BadTransaction(error.to_string()))
 }
 
-/// The ID of a process: its number in the file if it has a usable one, and otherwise a generated one.
+/// Returns the history's ID for a process. This is its number in the file if that is in `0..FIRST_SYNTHETIC_PROCESS_ID`.
+/// Otherwise the ID is derived from `process_index`, and the process's name, if it has one, is recorded in `names`.
 fn assign_process_id(
     names: &mut BTreeMap<u64, Arc<str>>,
     actor: &ProcessIdInFile,
@@ -269,7 +273,8 @@ fn assign_process_id(
     made
 }
 
-/// Checks that a response's steps match those of its request.
+/// Checks that a transaction's completion lists the same steps as its invocation, apart from the values read. The error describes
+/// the first difference.
 fn check_response_matches_request(
     requested: &[TransactionStepInput],
     returned: &[TransactionStepInput],
@@ -320,7 +325,8 @@ fn describe_micro_op(step: &TransactionStepInput) -> String {
     if said.chars().count() <= 60 { said } else { said.chars().take(59).chain("…`".chars()).collect() }
 }
 
-/// The key for matching an anonymous transaction: its appends and writes.
+/// Returns the key that pairs a transaction's invocation with its completion when the events name no process. It consists of the
+/// transaction's appends and writes.
 fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> FunctionAndValueKey {
     let written = draft.steps.iter().filter_map(|step| match step {
         TransactionStepInput::Append { key, value } | TransactionStepInput::Write { key, value } => {
@@ -331,7 +337,8 @@ fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> FunctionAndValueKey 
     (Arc::from(""), Value::from(written.collect::<Vec<_>>()))
 }
 
-/// The kind of object that a step implies, if any.
+/// Whether a transaction step shows that keys hold lists or registers. Returns `None` for a read of nil or of an unknown value,
+/// which fits both.
 fn implied_data_type(step: &TransactionStepInput) -> Option<KeyDataType> {
     match step {
         TransactionStepInput::Append { .. } => Some(KeyDataType::Lists),
@@ -363,7 +370,7 @@ fn is_micro_op_name(name: &str) -> bool {
     matches!(name, "r" | "read" | "w" | "write" | "append" | "a")
 }
 
-/// Parses an event's steps into `steps`.
+/// Parses the reads, writes and appends in a transaction event's value, and replaces the contents of `steps` with them.
 fn parse_micro_ops(
     event: &RawEvent<'_>,
     interner: &mut ValueInterner,

@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-/// The longest UTF-8 encoding of such a space, in bytes.
+/// The length in bytes of the longest UTF-8 encoding of a Unicode space.
 pub(super) const MAX_SPACE_UTF8_BYTES: usize = 3;
 
 /// Whether a character is a non-ASCII space, or is invisible and has no width.

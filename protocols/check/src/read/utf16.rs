@@ -2,7 +2,7 @@
 
 use std::io::{self, Read};
 
-/// How many bytes are read at a time.
+/// How many bytes of UTF-16 input the decoder reads at a time.
 const DECODE_CHUNK_BYTES: usize = 1 << 15;
 
 /// Detects UTF-16 from a byte order mark, or from the alternating zero bytes of ASCII text. Returns whether it is

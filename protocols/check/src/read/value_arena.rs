@@ -1,15 +1,15 @@
 //! The parsed but uninterpreted values of one event.
 //!
 //! A [`ParsedValueArena`] stores an event's values in document order, in two buffers that are reused for the next event, so
-//! parsing does not allocate per event. An [`Item`] is one value on it. EDN and JSON produce the same tape, so later
+//! parsing does not allocate per event. A [`ParsedValueRef`] is one value in it. EDN and JSON are stored the same way, so later
 //! stages handle both alike.
 
 use super::error::truncate_with_ellipsis;
 
-/// The kind of a value on a tape.
+/// The syntactic type of a parsed EDN or JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ParsedValueKind {
-    /// `push_nil`, `null`.
+    /// EDN's `nil` or JSON's `null`.
     Nil,
     /// An integer that fits in 64 bits.
     Int,
@@ -17,9 +17,9 @@ pub(crate) enum ParsedValueKind {
     Text,
     /// Any other scalar, as written: a keyword (with its colon), `true`, `1.5`, `1/2`, `\a` or a symbol.
     BareWord,
-    /// `[..]` or `(..)`.
+    /// A list or vector: `[..]` or `(..)`.
     List,
-    /// `#{..}`.
+    /// An EDN set: `#{..}`.
     Set,
     /// `{..}`, with alternating keys and values.
     Map,
@@ -30,11 +30,12 @@ struct ParsedValueNode {
     kind: ParsedValueKind,
     /// The index of the first node after this one and its descendants.
     subtree_end_index: u32,
-    /// The value of a [`ParsedValueKind::Int`], or the start and end of the text in 32 bits each.
+    /// For a [`ParsedValueKind::Int`], the integer. For a string or bare word, its byte range in `text_buffer`: the start in the
+    /// high 32 bits and the end in the low 32 bits.
     int_value_or_packed_span: u64,
 }
 
-/// The values of one event.
+/// Storage for the parsed values of one event, flattened in document order. Its buffers are reused for the next event.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ParsedValueArena {
     nodes: Vec<ParsedValueNode>,
@@ -42,7 +43,7 @@ pub(crate) struct ParsedValueArena {
 }
 
 impl ParsedValueArena {
-    /// The first value, or `None` if the tape is empty.
+    /// The outermost value, or `None` if the arena is empty.
     pub(crate) fn root(&self) -> Option<ParsedValueRef<'_>> {
         (!self.nodes.is_empty()).then_some(ParsedValueRef { arena: self, node_index: 0 })
     }
@@ -52,7 +53,7 @@ impl ParsedValueArena {
         self.text_buffer.clear();
     }
 
-    /// The number of values on the tape.
+    /// The number of values in the arena, including nested ones.
     pub(super) fn len(&self) -> usize {
         self.nodes.len()
     }
@@ -70,7 +71,7 @@ impl ParsedValueArena {
         self.push(ParsedValueKind::Int, number as u64);
     }
 
-    /// Adds a string or word.
+    /// Appends a quoted string or a bare word (such as a keyword), depending on `kind`.
     pub(super) fn push_text(&mut self, kind: ParsedValueKind, text: &str) {
         let start = self.text_buffer.len() as u64;
         self.text_buffer.push_str(text);
@@ -93,7 +94,7 @@ impl ParsedValueArena {
     }
 }
 
-/// A value on a tape.
+/// A reference to one value in a [`ParsedValueArena`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ParsedValueRef<'t> {
     arena: &'t ParsedValueArena,
@@ -119,7 +120,7 @@ impl<'t> ParsedValueRef<'t> {
         (node.kind == ParsedValueKind::Int).then_some(node.int_value_or_packed_span as i64)
     }
 
-    /// The text of a string or word.
+    /// The text of a quoted string or a bare word (such as a keyword), or `None` for any other value.
     pub(crate) fn as_text(self) -> Option<&'t str> {
         let node = self.arena_node();
         match node.kind {

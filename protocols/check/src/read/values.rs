@@ -23,7 +23,8 @@ impl ValueInterner {
         intern(&mut self.texts, text)
     }
 
-    /// Converts an item. A set becomes a sorted list, so that equal sets compare equal.
+    /// Converts a parsed value to a [`Value`], interning its strings and lists. A set becomes a sorted list, so that equal sets
+    /// compare equal.
     pub(crate) fn intern_value(&mut self, item: ParsedValueRef<'_>) -> Value {
         match item.kind() {
             ParsedValueKind::Nil => Value::Nil,
@@ -57,8 +58,8 @@ impl ValueInterner {
         }
     }
 
-    /// Decodes the Potholes format's escapes: `{"word": ..}` for a word, and `{"map": ..}` for a map with arbitrary
-    /// keys.
+    /// Decodes the wrappers that the Potholes format uses for values that JSON cannot express: `{"word": ..}` for a
+    /// [`Value::Word`], and `{"map": ..}` for a map with arbitrary keys. Returns `None` for any other map.
     fn decode_tagged_value(&mut self, item: ParsedValueRef<'_>) -> Option<Value> {
         let mut pairs = item.map_entries();
         let (name, value) = pairs.next()?;
@@ -77,7 +78,7 @@ impl ValueInterner {
         }
     }
 
-    /// Like [`Self::value`], but does not intern the outer list. For values that will not be retained.
+    /// Like [`Self::intern_value`], but does not intern the outermost list. Use it for values that will not be retained.
     pub(crate) fn convert_without_interning(&mut self, item: ParsedValueRef<'_>) -> Value {
         match item.kind() {
             ParsedValueKind::List => {
@@ -92,7 +93,8 @@ impl ValueInterner {
         }
     }
 
-    /// Converts a key. JSON must quote numeric keys, so a quoted integer becomes that integer.
+    /// Converts a parsed key to a [`Value`]. JSON must quote numeric keys, so a quoted integer such as `"7"` becomes that
+    /// integer.
     pub(crate) fn intern_key(&mut self, item: ParsedValueRef<'_>) -> Value {
         match item
             .as_text()
@@ -104,7 +106,7 @@ impl ValueInterner {
         }
     }
 
-    /// Converts a key to its string name.
+    /// Returns a key as a shared string: its own text if it has one, and otherwise its display form, so that `7` gives `"7"`.
     pub(crate) fn intern_key_name(&mut self, value: &Value) -> Arc<str> {
         match value {
             Value::Text(text) | Value::Word(text) => Arc::clone(text),

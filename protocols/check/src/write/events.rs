@@ -11,7 +11,8 @@ use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory, NemesisEvent, OperationSourceInfo};
 use crate::value::{Value, Values, as_pair};
 
-/// The output syntax. Jepsen's tools expect slightly different contents in each.
+/// Whether events are written as EDN or JSON. This also affects their fields, because Jepsen's tools expect slightly different
+/// ones in each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OutputSyntax {
     Edn,
@@ -48,7 +49,7 @@ pub(super) struct OutputEvent<'a> {
     pub expected_guarantees: &'a [Guarantee],
 }
 
-/// Which of an operation's events this is.
+/// Whether an event is an operation's invocation or its completion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum OperationEventKind {
     Invocation,
@@ -106,7 +107,8 @@ pub(super) fn for_each_output_event(
     }
 }
 
-/// Merges events and nemesis marks by position, numbers them, and passes them to `on_event`.
+/// Passes the operations' events and the history's nemesis (fault) events to `on_event`, numbered in order of position. Each
+/// entry of `events` is a position, an operation index and an event kind; `make_event` builds the event from the last two.
 fn emit_events_in_order<'a>(
     history: &'a ImportedHistory,
     mut events: Vec<(u64, u32, OperationEventKind)>,
@@ -198,17 +200,18 @@ fn operation_event<'a>(
 /// How a function's arguments and result map onto Jepsen's single `:value`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum JepsenValueLayout {
-    /// No arguments; the value is the result.
+    /// The function has no arguments, and the completion's `:value` is its result, as for `read`.
     ValueIsResult,
-    /// The value is the argument.
+    /// The event's `:value` is the function's only argument, as for `write`.
     SingleArgument,
-    /// The value is a pair of arguments.
+    /// The event's `:value` is a list of the two arguments, such as `[old new]` for `cas`.
     ValueIsArgumentPair,
-    /// The value holds two accounts and an amount.
+    /// The event's `:value` is a bank transfer: a map with the keys `from`, `to` and `amount`.
     TransferMap,
-    /// No arguments and no result.
+    /// The function has no arguments and no result, as for `release`.
     NoValue,
-    /// There is no convention, so both must be written explicitly.
+    /// Jepsen has no convention for this function, so its arguments and results are written in separate `input` and `output`
+    /// fields.
     ExplicitArgumentsAndResult,
 }
 
@@ -224,7 +227,8 @@ impl JepsenValueLayout {
         }
     }
 
-    /// Whether the value alone encodes the arguments.
+    /// Whether a reader can recover the arguments `input` from the invocation's `:value` alone, so that no `input` field is
+    /// needed.
     fn can_encode_input(self, input: &[Value]) -> bool {
         match self {
             JepsenValueLayout::ValueIsResult | JepsenValueLayout::NoValue => input.is_empty(),
@@ -236,7 +240,8 @@ impl JepsenValueLayout {
         }
     }
 
-    /// Whether the completion's value alone encodes the result.
+    /// Whether a reader can recover the operation's result from its completion's `:value` alone, so that no `output` field is
+    /// needed.
     fn completion_value_encodes_result(self, operation: &Operation, syntax: OutputSyntax) -> bool {
         let answered_read = self == JepsenValueLayout::ValueIsResult && operation.outcome == Outcome::Ok;
         match operation.output.as_slice() {
@@ -250,7 +255,8 @@ impl JepsenValueLayout {
         }
     }
 
-    /// Packs the arguments into one value.
+    /// Packs an operation's arguments into Jepsen's single `:value`: nil for none, the argument itself for one, a map for a
+    /// transfer, and otherwise a list.
     fn pack_arguments_into_value(self, input: &[Value]) -> Value {
         match (self, input) {
             (JepsenValueLayout::TransferMap, [from, to, amount]) => Value::map([

@@ -66,7 +66,7 @@ pub enum OutputFormat {
     JsonLines,
     /// Jepsen's EDN, with one map per line.
     Edn,
-    /// A single JSON list.
+    /// A single JSON array with one object per event.
     Json,
 }
 

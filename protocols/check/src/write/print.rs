@@ -66,7 +66,7 @@ impl EventPrinter<'_> {
         let _ = write!(self.output, "{number}");
     }
 
-    /// Starts another field of the current map.
+    /// Writes the start of a map field other than the first: a comma, `name`, and the separator that precedes the value.
     fn begin_map_field(&mut self, name: &str) {
         self.write_raw(if self.is_edn() { ", " } else { "," });
         self.write_keyword_or_string(name);
@@ -174,7 +174,7 @@ impl EventPrinter<'_> {
         }
     }
 
-    /// Writes a transaction step, with its function as a keyword.
+    /// Writes one step of a transaction, such as `[:append "x" 1]`. In EDN, the function name is written as a keyword.
     fn write_micro_op(&mut self, step: &Value) {
         let Value::List(parts) = step else { return self.write_value(step) };
         let mut is_first = true;
@@ -241,8 +241,8 @@ impl EventPrinter<'_> {
         }
     }
 
-    /// Whether a map can be written directly and read back unchanged. It cannot if a key would be misread (numeric
-    /// strings become numbers), or if it looks like a `word` or `map` escape.
+    /// Whether a map can be written in plain map syntax and read back unchanged. It cannot if a key would be misread (the string
+    /// `"1"` becomes a number), or if the map would be mistaken for a `{"word": ..}` or `{"map": ..}` wrapper.
     fn map_round_trips_unescaped(&self, pairs: &[(Value, Value)]) -> bool {
         let special = |key: &Value| matches!(key, Value::Text(text) if matches!(&**text, "word" | "map"));
         let is_name = |(key, _): &(Value, Value)| match key {
@@ -273,7 +273,7 @@ impl EventPrinter<'_> {
     }
 }
 
-/// Whether a word can be written unquoted and read back unchanged.
+/// Whether the text of a [`Value::Word`] can be written in EDN without quotes and read back unchanged.
 fn can_write_unquoted(word: &str) -> bool {
     let rest = word.strip_prefix("##").unwrap_or(word);
     let inside = |byte: u8| byte > b' ' && byte != 0x7f && !b",\"[]{}();\\^#".contains(&byte);

@@ -26,7 +26,8 @@ pub struct TargetedRequest {
 /// A request that awaits its response.
 type OpenCall = OpenRequest<TargetedRequest>;
 
-/// A client's state.
+/// What a message board client remembers between requests: the last known leaseholder and the highest timestamps that it has
+/// seen.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct BoardClient {
     /// The last known leaseholder.
@@ -41,7 +42,8 @@ impl BoardClient {
         self.seen_timestamps.as_deref()
     }
 
-    /// Merges the timestamps of a post that the client has seen, which also cover its causal past.
+    /// Merges the timestamps of a post that the client has just seen into the highest ones that it has seen so far. This also
+    /// accounts for every post that happened before that one.
     fn merge_timestamps(&mut self, stamps: &Timestamps) {
         let first = || Arc::new(MaxSeenTimestamps::from_timestamps(stamps));
         Arc::make_mut(self.seen_timestamps.get_or_insert_with(first)).merge(stamps);
@@ -137,7 +139,7 @@ impl Requests for BoardClient {
         if let Response::NotMine(holder) = answer {
             let Some(open) = client.open_request_if_current(number, context) else { return };
             if open.node == from {
-                redirect(open, holder, context);
+                retry_at_leaseholder(open, holder, context);
             }
             client.memory.known_leaseholder = holder;
             return;
@@ -178,9 +180,9 @@ fn server_after(node: ActorId, steps: u16, settings: &Settings) -> ActorId {
     Settings::server_id((Settings::server_index(node) + steps) % settings.servers.max(1))
 }
 
-/// Handles a response from a server that does not hold the lease, by retrying shortly at the server that it
-/// names.
-fn redirect(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
+/// Schedules an early retry of a request that a server refused because it does not hold the lease. The retry goes to `holder` if
+/// that is known, and otherwise to the next server.
+fn retry_at_leaseholder(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
     if let Some(holder) = holder {
         // Select the server before the holder, because the retry advances to the next one.
         open.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
@@ -188,8 +190,8 @@ fn redirect(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<
     context.set_timer(Timer::ClientRetry, Span(context.settings().timeout.0 / 8 + 1));
 }
 
-/// The command that would issue the same operation. It names the server that responded, because that choice
-/// matters in this lab.
+/// Returns the user command that would repeat `operation`, such as `post c1 milk to n2`. The command names the server that
+/// responded, because the choice of server matters in this lab.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let client = operation.client;
     let by = |way: &str| operation.answered_by.map(|node| format!(" {way} {node}")).unwrap_or_default();

@@ -6,12 +6,13 @@ use super::post::PostBuffer;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A log entry.
+/// An entry in the durable log of a board server or of the time server.
 #[derive(Clone, Debug, Serialize)]
 pub enum LogEntry {
     /// This server timestamped a post. The post is not revealed until this entry is durable.
     Post(Arc<Post>),
-    /// The posts up to this number were published. Not forced, because receivers ignore duplicates.
+    /// This server has published its own posts up to this sequence number. The entry need not be synced, because receivers ignore
+    /// a post that is published again after a crash.
     Told(u32),
     /// A client's post was rejected, and a retry of the request must be rejected too.
     Refused {
@@ -50,7 +51,7 @@ impl PostRequestOutcome {
 pub struct DurableState {
     /// The node's own posts.
     pub posts: PostBuffer,
-    /// The number of the last post that was published.
+    /// The sequence number of the last of its own posts that this server has published, or 0 if there is none.
     pub told: u32,
     /// The outcome of each client's last request to post.
     pub requests: SortedMap<ActorId, PostRequestOutcome>,

@@ -10,9 +10,9 @@ use std::sync::Arc;
 /// How a node's wall clock was corrected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ClockCorrection {
-    /// Gradually, by changing its rate.
+    /// The clock was corrected gradually, by changing its rate.
     Slewed,
-    /// By jumping forward.
+    /// The clock was behind, and jumped forward.
     Stepped,
     /// The clock was ahead, and holds its reading until time catches up.
     FrozenUntilCaughtUp,
@@ -81,8 +81,8 @@ pub enum Fact {
         #[serde(skip)]
         waited: bool,
     },
-    /// A server received another server's post. `hybrid` is its clock after merging, and `wall` the reading
-    /// used for the merge.
+    /// A server received another server's post. `hybrid` is the receiver's hybrid clock after merging the post's timestamp, and
+    /// `wall` is the wall-clock reading that the merge used.
     #[says("{me} receives the post “{}” from {}", post.text, post.id.origin)]
     #[values(post.text, post.id.origin)]
     Heard { post: Arc<Post>, hybrid: HybridClock, wall: Time },
@@ -116,7 +116,8 @@ pub enum Fact {
     Asked { number: u64, text: Arc<str>, node: ActorId },
     #[says("{me} retries, asking {node} to {}", describe_request(text))]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received a response, which included `post` if that is set.
+    /// A client received a response from `node` to the request labelled `text`. `post` is the post that the response carried, if
+    /// any.
     #[says("{me} receives {node}'s response to its request to {}", describe_request(text))]
     #[values(text, node)]
     #[matters]
@@ -160,7 +161,8 @@ pub(super) fn to_signed_nanos(span: Span) -> i64 {
     i64::try_from(span.0).unwrap_or(i64::MAX)
 }
 
-/// Turns the hashed `read`, `post milk` or `pin milk` into a verb phrase.
+/// Turns a request's label into a verb phrase for display: `post milk` becomes `post “milk”`, and `read` becomes `read the latest
+/// post`.
 fn describe_request(text: &str) -> String {
     match text.split_once(' ') {
         Some((verb, post)) => format!("{verb} “{post}”"),

@@ -16,12 +16,12 @@ const UNCERTAINTY_CURVE_NAME: &str = "doubt";
 const COMMIT_WAIT_CURVE_NAME: &str = "commit wait";
 const CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
 
-/// The input intervals for each row of the Marzullo table.
-const SOURCES: &[(&str, &[(i64, i64)])] = &[
+/// The examples in the figure of Marzullo's algorithm. Each has a label and one `(low, high)` interval per time source.
+const MARZULLO_EXAMPLES: &[(&str, &[(i64, i64)])] = &[
     ("intervals 8–12, 11–13, 10–12", &[(8, 12), (11, 13), (10, 12)]),
     ("intervals 8–12, 11–13, 14–15", &[(8, 12), (11, 13), (14, 15)]),
 ];
-const MARZULLO_INPUT_LABELS: &[&str] = &[SOURCES[0].0, SOURCES[1].0];
+const MARZULLO_INPUT_LABELS: &[&str] = &[MARZULLO_EXAMPLES[0].0, MARZULLO_EXAMPLES[1].0];
 const MARZULLO_CURVE_NAMES: &[&str] = &["from", "to", "in how many"];
 
 sim::figures! {
@@ -85,13 +85,14 @@ sim::figures! {
     }
 }
 
-/// One server with a perfect clock and an instantaneous disk.
+/// Sets up a run of the lab with one server, whose clock is perfect and whose disk is instantaneous.
 fn single_server_experiment() -> Experiment {
     Experiment::new(&super::LAB)
         .set("servers=1 drift=0 skew=0s work=0s sync_min=0s sync_max=0s doubt_rate=200")
 }
 
-/// The uncertainty reported before and after each synchronisation, which gives the corners of the sawtooth.
+/// Runs the lab and returns the corners of the sawtooth figure: a server's clock uncertainty (ms) against time (s), just before
+/// and just after each synchronisation.
 fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     let experiment = single_server_experiment().set("load=off poll=30s latency_min=1ms latency_max=1ms");
     let trace = experiment.run(Span::secs(91));
@@ -103,8 +104,9 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     corners.skip(2).collect()
 }
 
-/// One point of the figure: the mean uncertainty when a post is timestamped, and the mean time until it is
-/// published, in milliseconds.
+/// Runs the lab to compute one point of the commit-wait figure; `part` (0 to 3) selects the message latency. The point's x is the
+/// mean clock uncertainty when a post is timestamped, and its y is the mean time until the post is published, both in
+/// milliseconds.
 fn commit_wait_points(part: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][part as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
@@ -114,20 +116,20 @@ fn commit_wait_points(part: u32) -> Vec<CurvePoint> {
 }
 
 fn marzullo_points(row: u32) -> Vec<CurvePoint> {
-    let (_, sources) = SOURCES[row as usize % SOURCES.len()];
+    let (_, sources) = MARZULLO_EXAMPLES[row as usize % MARZULLO_EXAMPLES.len()];
     let sources = sources.iter().map(|&(low, high)| ClockOffsetBounds { low, high });
     let Some((bounds, count)) = marzullo_intersection(sources) else { return Vec::new() };
     let row = f64::from(row);
     vec![(0, row, bounds.low as f64), (1, row, bounds.high as f64), (2, row, f64::from(count))]
 }
 
-/// The maximum difference between wall clocks, in ticks.
+/// The largest difference between two nodes' wall clocks, in ticks, in the figure of how far a hybrid clock runs ahead.
 const MAX_CLOCK_SKEW_TICKS: u64 = 10;
-/// The number of nodes in the synthetic cluster.
+/// The number of nodes simulated for the figure of how far a hybrid clock runs ahead.
 const NODE_COUNT: usize = 4;
 
-/// Samples the largest lead of any logical clock over its wall clock. `algorithm_index` is 0 for the hybrid clock and 1
-/// for the paper's naive algorithm.
+/// Simulates a small cluster and returns, every 250 ticks, the furthest that any node's logical clock has been ahead of its wall
+/// clock. `algorithm_index` is 0 for the hybrid logical clock and 1 for the naive algorithm of Kulkarni et al.
 fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
     let mut draw = KeyedRng::new(1, RandomPurpose::Workload, 0, 0, 0);
     let mut clocks = [HybridClock::default(); NODE_COUNT];
@@ -190,7 +192,7 @@ mod tests {
                     published,
                     "{} of {}",
                     MARZULLO_CURVE_NAMES[curve],
-                    SOURCES[row as usize].0
+                    MARZULLO_EXAMPLES[row as usize].0
                 );
             }
         }

@@ -32,7 +32,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that the clocks tolerate, and that chaos mode injects.
+/// The faults that this lab's guarantees tolerate, and that chaos mode injects: the standard ones, with clock drift limited to
+/// `settings.drift_limit`.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit)
 }

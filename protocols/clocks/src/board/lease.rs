@@ -16,11 +16,11 @@ pub struct HeldLease {
     pub epoch: u64,
     /// The expiry time on the holder's monotonic clock.
     pub until: Time,
-    /// The expiry time on the grantor's wall clock.
+    /// The expiry time on the wall clock of the time server, which granted the lease.
     pub until_wall: Time,
 }
 
-/// A server's lease state.
+/// A server's view of the lease: whether it holds it, who else might, and its latest request for it.
 #[derive(Clone, Debug, Serialize)]
 pub struct LeaseState {
     last_lease_request_number: u64,
@@ -62,8 +62,8 @@ impl LeaseState {
         }
     }
 
-    /// Schedules the next request: after a third of the lease duration for a renewal, or otherwise at random
-    /// within about half of it.
+    /// Sets the timer for the next lease request. A renewal is due after a third of the lease duration, and any other request
+    /// after a random 5 to 55 % of it.
     fn schedule_lease_request(is_renewal: bool, context: &mut Context<'_>) {
         let duration = context.settings().lease.0;
         let span = if is_renewal {

@@ -13,7 +13,7 @@ pub enum ClientRequest {
     /// Reads the last post on the board.
     #[says("read")]
     Read,
-    /// Pins a post. Only the leaseholder can serve this.
+    /// Pins a post with this text to the top of the message board. Only the leaseholder can serve this request.
     #[says("pin {it}")]
     Pin(Arc<str>),
 }
@@ -40,13 +40,15 @@ pub enum Response {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(48)]
 pub enum Message {
-    /// A time request. `sent` is on the sender's monotonic clock.
+    /// A server asks the time server for the current time. `number` identifies the request, and `sent` is when it was sent, by
+    /// the sender's monotonic clock.
     #[says("time request")]
     #[detail("asks for the current time; sent at {sent} by the sender's clock")]
     #[asks]
     #[routine]
     Poll { number: u64, sent: Time },
-    /// The time server's response. `received` and `answered` are on its own clock.
+    /// The time server's response to a `Poll`, whose `number` and `sent` it echoes. `received` and `answered` are when the time
+    /// server received the request and responded, by its own clock.
     #[named("time")]
     #[says("{answered}")]
     #[detail("the time server received the request at {received} and responded {} ns later", signed_nanos_between(*answered, *received))]
@@ -81,7 +83,8 @@ pub enum Message {
     #[detail("the lease is refused because {holder} holds it")]
     #[routine]
     Taken { holder: ActorId },
-    /// A client request. A post carries the timestamps that its client has seen, if any.
+    /// A client's request. `number` identifies it and `ask` is the operation. For a post, `told` holds the highest timestamps
+    /// that the client has seen, if any.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
     #[detail("request {number}: {}{}", ask.label(), told.as_deref().map(describe_seen_timestamps).unwrap_or_default())]

@@ -12,7 +12,7 @@
 //!
 //! # Logical clocks ([`crate::logical`]; Lamport 1978, Fidge 1988, Mattern 1989, Kulkarni et al. 2014)
 //!
-//! Logical timestamps travel with posts, and clients pass them on ([`post::Told`]), so whatever a client has
+//! Logical timestamps travel with posts, and clients pass them on ([`post::MaxSeenTimestamps`]), so whatever a client has
 //! seen happens before its next post at any server. By default the board is sorted by hybrid timestamp
 //! ([`settings::PostSortOrder`]). A timestamp that is too far ahead is rejected, along with the post that carries it
 //! (Kulkarni et al., section 4.1; CockroachDB's maximum offset).
@@ -26,7 +26,7 @@
 //! published once that time has certainly passed. Any post timestamped after the acknowledgement therefore
 //! gets a later timestamp, even if no message connects the two.
 //!
-//! # The lease ([`tenure`]; Gray and Cheriton 1989)
+//! # The lease ([`lease`]; Gray and Cheriton 1989)
 //!
 //! The time server grants the lease. The holder measures it on its monotonic clock, starting from its
 //! request, and shortens it to allow for drift.
@@ -74,7 +74,7 @@ use sim::prelude::*;
 use sim::random::KeyedRng;
 use time_server::TimeServer;
 
-/// The message board protocol, which timestamps each post with five clocks.
+/// The message board protocol, which timestamps each post with five clocks: wall, Lamport, vector, hybrid logical and TrueTime.
 #[derive(Clone, Debug)]
 pub struct MessageBoard;
 

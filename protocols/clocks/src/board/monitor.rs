@@ -23,12 +23,13 @@ use std::sync::Arc;
 const ALL_SORT_ORDERS: [PostSortOrder; 4] =
     [HybridTimestamp, LamportTimestamp, CommitTimestamp, WallClockTime];
 
-/// A summary of a causal past: the number of posts from each server, and their highest timestamps.
+/// A summary of the posts that happened before some point: how many came from each server, and their highest timestamp on each
+/// clock.
 #[derive(Clone, Debug, Default)]
 struct CausalPast {
     post_counts: VectorClock,
-    /// Whether the past may be incomplete, because a post arrived after the monitor had discarded its
-    /// history.
+    /// Whether posts may be missing from this summary, because it depends on a post or request that the monitor was no longer
+    /// tracking.
     may_be_incomplete: bool,
     /// The highest sort key under each of [`ALL_SORT_ORDERS`].
     max_sort_keys: [Option<SortKey>; ALL_SORT_ORDERS.len()],
@@ -42,7 +43,7 @@ impl CausalPast {
         Self { post_counts: VectorClock::new(servers), ..Self::default() }
     }
 
-    /// Includes a post's timestamps in the maxima.
+    /// Raises the highest timestamps and sort keys of this causal past to at least those of `post`.
     fn include_timestamps(&mut self, post: &Post) {
         for (key, order) in self.max_sort_keys.iter_mut().zip(ALL_SORT_ORDERS) {
             *key = (*key).max(Some(Settings::sort_key_for_order(order, post)));
@@ -57,7 +58,8 @@ impl CausalPast {
         self.max_sort_keys[ALL_SORT_ORDERS.iter().position(|by| *by == order)?]
     }
 
-    /// Adds another causal past. `None` stands for one that the monitor has discarded.
+    /// Merges another causal past into this one. `None` stands for a past that the monitor has discarded, and marks this one as
+    /// possibly incomplete.
     fn merge(&mut self, other: Option<&Self>) {
         self.may_be_incomplete |= other.is_none_or(|other| other.may_be_incomplete);
         let Some(other) = other else { return };
@@ -101,7 +103,8 @@ struct TrackedServer {
     max_wall_reading: Time,
 }
 
-/// The number of posts tracked per server, which is more than a `Shelf` holds.
+/// The number of recent posts that the monitor tracks per server. It exceeds `POST_BUFFER_CAPACITY`, the number that a server
+/// keeps.
 const MAX_TRACKED_POSTS: usize = 96;
 /// The number of recent posts that each new post is compared with, to find concurrent ones.
 const MAX_COMPARED_POSTS: usize = 12;
@@ -115,7 +118,7 @@ pub struct Monitor {
     servers: SortedMap<ActorId, TrackedServer>,
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
-    /// The highest commit timestamp of any published post, with that post's name.
+    /// The highest commit timestamp of any published post, and a description of that post for violation messages.
     newest_published: Option<(Time, String)>,
     /// The highest hybrid timestamp of any published post.
     max_published_hybrid: Option<HybridClock>,
@@ -252,7 +255,8 @@ impl Monitor {
         self.check_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
-    /// Checks that a hybrid clock is not too far ahead of the highest reading of its server's wall clock.
+    /// Checks that server `id`'s hybrid clock is at most `max_hybrid_lead` ahead of the highest reading of its wall clock so far,
+    /// including `wall`.
     fn check_lead(&mut self, id: ActorId, hybrid: HybridClock, wall: Time, report: &mut MonitorReport) {
         let Some(node) = self.servers.get_mut(&id) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
@@ -293,7 +297,8 @@ impl Monitor {
         report.goal_reached_if(is_inverted, HybridRealTimeInversionObserved);
     }
 
-    /// Reports coverage goals on how the clocks order concurrent posts.
+    /// Compares a new post with the recent posts that are concurrent with it, and reports coverage goals for how the clocks order
+    /// them. Then adds it to the recent posts.
     fn check_against_recent_posts(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
         let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
         for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {

@@ -17,14 +17,15 @@ pub struct PostId {
     pub number: u32,
 }
 
-/// The readings of all five clocks when a post was accepted.
+/// The readings of a server's five clocks (wall, Lamport, vector, hybrid logical and TrueTime) when it accepted a post, and the
+/// post's commit timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Timestamps {
     /// The server's wall-clock time.
     pub wall: Time,
     /// The Lamport timestamp.
     pub lamport: LamportClock,
-    /// The vector timestamp: the number of known posts from each server, including this post.
+    /// The vector timestamp: for each server, how many of its posts happened before this post, counting this post too.
     pub vector: VectorClock,
     /// The hybrid logical timestamp.
     pub hybrid: HybridClock,
@@ -39,13 +40,13 @@ pub struct Timestamps {
 pub struct Post {
     /// The post's unique ID.
     pub id: PostId,
-    /// The client that wrote it.
+    /// The client that wrote the post.
     pub client: ActorId,
-    /// That client's request number.
+    /// The number of the client's request that created this post.
     pub request: u64,
     /// The text that the client posted.
     pub text: Arc<str>,
-    /// The timestamps assigned when it was accepted.
+    /// The timestamps that the server assigned when it accepted the post.
     pub stamps: Timestamps,
 }
 
@@ -67,7 +68,8 @@ impl MaxSeenTimestamps {
         Self { lamport: stamps.lamport, vector: stamps.vector.clone(), hybrid: stamps.hybrid }
     }
 
-    /// Merges another post's timestamps. No clock ticks, because the client timestamps nothing itself.
+    /// Raises each of these timestamps to at least the one in `stamps`. Unlike a server's merge, this increments no clock,
+    /// because a client timestamps nothing itself.
     pub fn merge(&mut self, stamps: &Timestamps) {
         self.lamport = self.lamport.max(stamps.lamport);
         self.vector.merge(&stamps.vector);
@@ -93,7 +95,7 @@ pub enum PostSortOrder {
 /// A post's sort key on the board: a timestamp, with ties broken by post ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct SortKey {
-    /// The timestamp, or the physical part of a hybrid timestamp.
+    /// The value compared first: the Lamport, commit or wall-clock timestamp, or the physical part of the hybrid timestamp.
     pub major: u64,
     /// The counter of a hybrid timestamp, otherwise 0.
     pub minor: u32,
@@ -117,7 +119,7 @@ impl PostBuffer {
         self.last_post_number
     }
 
-    /// The sequence number of the oldest post kept, or `last() + 1` if there is none.
+    /// The sequence number of the oldest post in the buffer, or `last_post_number() + 1` if the buffer is empty.
     pub fn oldest_buffered_post_number(&self) -> u32 {
         self.posts.front().map_or(self.last_post_number + 1, |post| post.id.number)
     }

@@ -12,12 +12,13 @@ fn all_stored_posts(cluster: &Cluster<'_, MessageBoard>) -> Vec<Arc<Post>> {
     by_id.collect::<SortedMap<_, _>>().into_values().collect()
 }
 
-/// Returns the invariants that are violated now.
+/// Compares the posts on all running servers, and returns each violation as the invariant and a description.
 pub(super) fn find_violations(cluster: &Cluster<'_, MessageBoard>) -> Vec<(Invariant, String)> {
     check_causal_pairs(&all_stored_posts(cluster), cluster.settings)
 }
 
-/// Returns the invariants violated by any causally ordered pair of these posts.
+/// Checks every pair of `posts` in which one happened before the other, and returns each violation as the invariant and a
+/// description.
 pub(super) fn check_causal_pairs(posts: &[Arc<Post>], settings: &Settings) -> Vec<(Invariant, String)> {
     use Invariant::*;
     let mut violations = Vec::new();

@@ -6,7 +6,7 @@
 //! - Receiving: [`Server::on_replicated_posts`] merges received timestamps into the logical clocks.
 //! - Anti-entropy: each server periodically asks another for missing posts ([`Server::on_gossip_request`]).
 //! - Clock synchronisation: [`Server::on_time_response`].
-//! - The lease: [`super::tenure`].
+//! - The lease: [`super::lease`].
 
 use super::durable::PostRequestOutcome;
 use super::fact::{self, ClockCorrection};
@@ -25,7 +25,8 @@ use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The maximum number of posts waiting for a sync or in commit wait.
+/// The maximum number of unpublished posts, which are waiting for a disk sync or in commit wait. At this limit, a server ignores
+/// new posts.
 const MAX_PENDING_POSTS: usize = 24;
 /// The maximum number of posts in one message.
 const MAX_POSTS_PER_MESSAGE: usize = 16;
@@ -43,7 +44,8 @@ pub struct UnpublishedPost {
     pub sync: Option<SyncId>,
 }
 
-/// A server that holds a replica of the message board and all five clocks.
+/// A server that holds a replica of the message board, and timestamps posts with its wall, Lamport, vector, hybrid logical and
+/// TrueTime clocks.
 #[derive(Clone, Debug, Serialize)]
 pub struct Server {
     server_index: u16,
@@ -61,7 +63,7 @@ pub struct Server {
     last_time_poll_number: u64,
     /// The outcome of each client's last request to post.
     last_outcome_by_client: SortedMap<ActorId, PostRequestOutcome>,
-    /// The lease epoch and text of the post last pinned here.
+    /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
     pinned_post_epoch_and_text: Option<(u64, Arc<str>)>,
     lease_state: LeaseState,
 }
@@ -139,7 +141,7 @@ impl Server {
         &self.lease_state
     }
 
-    /// The lease epoch and text of the post last pinned here.
+    /// The post that this server pinned last, as the epoch of the lease under which it did so and the post's text.
     pub fn pinned_post_epoch_and_text(&self) -> Option<&(u64, Arc<str>)> {
         self.pinned_post_epoch_and_text.as_ref()
     }
@@ -231,7 +233,8 @@ impl Server {
         self.truetime.now(context.monotonic_time(), context.settings().rate)
     }
 
-    /// How far `stamp` is ahead of the local wall clock, if that exceeds the maximum offset.
+    /// How far the hybrid timestamp `stamp` is ahead of the wall-clock reading `wall`, if that exceeds the allowed offset (the
+    /// `ahead` setting). Returns `None` if the timestamp is acceptable, as it always is with the `follow_any_clock` bug.
     fn clock_lead_if_excessive(&self, stamp: HybridClock, wall: Time, context: &Context<'_>) -> Option<Span> {
         let ahead = stamp.latest.since(wall);
         (ahead > context.settings().ahead && !context.settings().potholes.follow_any_clock).then_some(ahead)
@@ -244,7 +247,8 @@ impl Server {
         self.hybrid_clock.merge(seen.hybrid, wall);
     }
 
-    /// Timestamps a post. `seen` holds the timestamps that the client has seen.
+    /// Handles a client's request to post: timestamps and logs the post, unless the request is a duplicate or cannot be accepted.
+    /// `seen` holds the highest timestamps that the client has seen.
     fn on_post(
         &mut self,
         client: ActorId,
@@ -474,7 +478,8 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     }
 }
 
-/// Sends a rejection once it is durable, so that a retry can never be accepted afterwards.
+/// Rejects the client's request `number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
+/// durable, so that a retry can never be accepted afterwards.
 fn reject_after_sync(client: ActorId, number: u64, context: &mut Context<'_>) {
     let sync = context.sync();
     context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });

@@ -100,7 +100,7 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// The bugs that can be injected.
+/// The bugs that can be injected into the message board, each with its own switch.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The message board is sorted by wall-clock timestamps, which can contradict causality.
@@ -160,7 +160,7 @@ impl Settings {
         ActorId::node(index + 2)
     }
 
-    /// A server's index, which is also its position in vector clocks.
+    /// The 0-based index of a board server, which is also its position in vector clocks. Server n2 has index 0.
     pub fn server_index(node: ActorId) -> u16 {
         node.number().saturating_sub(2)
     }
@@ -197,8 +197,8 @@ impl Settings {
         SortKey { major, minor, id: post.id }
     }
 
-    /// Whether clients wait long enough for a response: a round trip, a sync, and a commit wait of twice the
-    /// uncertainty. The uncertainty comes from one exchange with the time server plus the drift until the
+    /// Whether the clients' `give_up` timeout is long enough for a post to complete: a round trip, a disk sync, and a commit wait
+    /// of twice the clock uncertainty. The uncertainty comes from one exchange with the time server plus the drift until the
     /// next.
     pub fn clients_wait_long_enough(&self) -> bool {
         let drift = Span(scale_by_ppb(self.poll.0, self.apart).unsigned_abs());
