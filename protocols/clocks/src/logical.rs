@@ -33,8 +33,8 @@ impl LamportClock {
     }
 }
 
-/// A vector clock: for each node, the number of its events that are known here. Only timestamped events are
-/// counted. That is enough to order them, so a receive does not increment the clock.
+/// A vector clock: for each node, the number of its events that this clock's owner knows of. Only events that get a timestamp are
+/// counted. That is enough to order them, so receiving a message does not increment the clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{}", join_with(it, " "))]
 pub struct VectorClock(pub SmallVec<[u32; 6]>);
@@ -50,7 +50,7 @@ impl VectorClock {
         self.0.get(usize::from(index)).copied().unwrap_or(0)
     }
 
-    /// Counts an event at the node at `index`.
+    /// Increments the counter of the node at `index`, to record an event on that node.
     pub fn tick(&mut self, index: u16) {
         if let Some(count) = self.0.get_mut(usize::from(index)) {
             *count += 1;
@@ -86,9 +86,9 @@ impl PartialOrd for VectorClock {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{latest}+{count}")]
 pub struct HybridClock {
-    /// The paper's `l`: the highest wall-clock time seen.
+    /// The highest wall-clock time seen, locally or in a received timestamp. The hybrid logical clock paper calls it `l`.
     pub latest: Time,
-    /// The paper's `c`: orders events that have the same `latest`.
+    /// The logical counter, which orders events that have the same `latest`. The hybrid logical clock paper calls it `c`.
     pub count: u32,
 }
 

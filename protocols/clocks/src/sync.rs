@@ -17,21 +17,21 @@ pub fn signed_nanos_between(a: Time, b: Time) -> i64 {
     i64::try_from(nanos).unwrap_or(if nanos < 0 { i64::MIN } else { i64::MAX })
 }
 
-/// Adds a signed number of nanoseconds to `time`, saturating at the bounds.
+/// Adds a signed number of nanoseconds to `time`, saturating instead of overflowing.
 pub fn add_signed_nanos(time: Time, nanos: i64) -> Time {
     Time(time.0.saturating_add_signed(nanos))
 }
 
-/// Returns `rate_ppb` ppb of `nanos`, rounded up.
+/// Returns `nanos * rate_ppb / 1_000_000_000`, rounded up.
 pub fn scale_by_ppb(nanos: u64, rate_ppb: i64) -> i64 {
     let product = i128::from(nanos) * i128::from(rate_ppb);
     let rounded = (product + i128::from(BILLION) - 1).div_euclid(i128::from(BILLION));
     i64::try_from(rounded).unwrap_or(i64::MAX)
 }
 
-/// The maximum relative drift of two clocks that each drift by at most `drift_ppb`, in ppb and rounded up. It
-/// exceeds `2d`, because while a clock that is slow by `d` measures `L`, a clock that is fast by `d` advances
-/// by `L(1 + d) / (1 − d)`.
+/// The maximum rate at which two clocks drift apart if each drifts by at most `drift_ppb`, in parts per billion and rounded up.
+/// For a drift `d` this is more than `2d`, because while a clock that is slow by `d` measures `L`, a clock that is fast by `d`
+/// advances by `L(1 + d) / (1 − d)`.
 pub fn max_relative_drift_ppb(drift_ppb: i64) -> i64 {
     let drift_ppb = i128::from(drift_ppb.clamp(0, BILLION - 1));
     let billion = i128::from(BILLION);
@@ -61,7 +61,8 @@ pub struct NtpExchange {
 }
 
 impl NtpExchange {
-    /// How far the server's clock is ahead, in nanoseconds, assuming that both messages took equally long.
+    /// How far the server's clock is ahead of the client's, in nanoseconds, assuming that the request and the response took
+    /// equally long.
     pub fn offset_nanos(&self) -> i64 {
         let there = i128::from(signed_nanos_between(self.received, self.sent));
         let back = i128::from(signed_nanos_between(self.answered, self.heard));
@@ -74,8 +75,8 @@ impl NtpExchange {
             .saturating_sub(signed_nanos_between(self.answered, self.received))
     }
 
-    /// Guaranteed bounds on how far the server's clock is ahead: the offset plus or minus half the delay,
-    /// widened for drift. `rate_ppb` is the maximum relative drift, from [`max_relative_drift_ppb`].
+    /// Guaranteed bounds on how far the server's clock is ahead of the client's: the estimated offset plus or minus half the
+    /// round-trip delay, widened for drift. `rate_ppb` is the maximum relative drift, from [`max_relative_drift_ppb`].
     pub fn offset_bounds(&self, rate_ppb: i64) -> ClockOffsetBounds {
         let drifted = max_drift_nanos(self.heard.since(self.sent).0, rate_ppb);
         ClockOffsetBounds {
@@ -85,22 +86,23 @@ impl NtpExchange {
     }
 }
 
-/// Bounds on how far another clock is ahead, in nanoseconds.
+/// Lower and upper bounds on how far a remote clock is ahead of the local one, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ClockOffsetBounds {
-    /// The lower bound.
+    /// The smallest possible clock offset, in nanoseconds.
     pub low: i64,
-    /// The upper bound.
+    /// The largest possible clock offset, in nanoseconds.
     pub high: i64,
 }
 
 impl ClockOffsetBounds {
-    /// The midpoint of the bounds.
+    /// The clock offset halfway between `low` and `high`, in nanoseconds.
     pub fn midpoint(&self) -> i64 {
         ((i128::from(self.low) + i128::from(self.high)) / 2) as i64
     }
 
-    /// The bounds after `elapsed` has elapsed, widened by a relative drift of `rate_ppb` ppb.
+    /// Returns the bounds that hold `elapsed` later, given that the two clocks drift apart by at most `rate_ppb` parts per
+    /// billion.
     #[must_use]
     pub fn widened_by_drift(&self, elapsed: Span, rate_ppb: i64) -> Self {
         let drifted = scale_by_ppb(elapsed.0, rate_ppb);
@@ -141,7 +143,7 @@ pub fn marzullo_intersection(
 /// The number of recent samples that a [`ClockOffsetFilter`] keeps.
 const MAX_OFFSET_SAMPLES: usize = 8;
 
-/// An estimate of a server's clock, combined from the most recent exchanges.
+/// Estimates a time server's clock offset by combining the most recent NTP exchanges with Marzullo's algorithm.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClockOffsetFilter {
     /// Each sample's arrival time on the local clock and its offset bounds, oldest first.
@@ -149,7 +151,8 @@ pub struct ClockOffsetFilter {
 }
 
 impl ClockOffsetFilter {
-    /// Adds a sample, discarding the oldest one if the filter is full.
+    /// Adds the offset bounds measured by `exchange`, discarding the oldest sample if the filter is full. `rate_ppb` is the
+    /// maximum relative drift of the two clocks, in parts per billion.
     pub fn add_sample(&mut self, exchange: &NtpExchange, rate_ppb: i64) {
         if self.samples.len() == MAX_OFFSET_SAMPLES {
             self.samples.remove(0);
@@ -174,9 +177,10 @@ impl ClockOffsetFilter {
 /// How a clock correction is applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ClockCorrectionMethod {
-    /// Gradually, by running fast or slow at this rate in ppb.
+    /// The correction is applied gradually, by running the clock fast or slow at this rate in parts per billion.
     Slewed(i64),
-    /// Immediately. A clock that is ahead does not jump back, but holds its reading until time catches up.
+    /// The whole correction is applied at once. A clock that is ahead does not jump back, but holds its reading until time
+    /// catches up.
     Stepped,
 }
 
@@ -189,9 +193,10 @@ pub enum ClockCorrectionMethod {
 pub struct CorrectedWallClock {
     /// The nanoseconds added to the hardware clock.
     correction_nanos: i64,
-    /// The slew in progress: its total in nanoseconds, its start on the monotonic clock, and its rate in ppb.
+    /// The gradual correction (slew) in progress, as `(total nanoseconds, start on the monotonic clock, rate in parts per
+    /// billion)`.
     active_slew: (i64, Time, i64),
-    /// The most recent reading.
+    /// The time that `read` last returned. Later readings are clamped to it so that the clock does not go backwards.
     last_reading: Time,
 }
 
@@ -201,14 +206,16 @@ impl CorrectedWallClock {
         Self { correction_nanos: 0, active_slew: (0, Time::ZERO, 0), last_reading }
     }
 
-    /// The part of the slew that has been applied by `monotonic`, in nanoseconds.
+    /// How many nanoseconds of the current gradual correction (slew) have been applied when the monotonic clock reads
+    /// `monotonic`.
     fn applied_slew_nanos(&self, monotonic: Time) -> i64 {
         let (left, since, rate_ppb) = self.active_slew;
         let done = scale_by_ppb(monotonic.since(since).0, rate_ppb);
         left.clamp(-done, done)
     }
 
-    /// The corrected time, without the protection against going backwards.
+    /// The corrected time, given the hardware's `wall` and `monotonic` readings. Unlike `read`, it may always be earlier than a
+    /// previous reading.
     pub fn unclamped_reading(&self, wall: Time, monotonic: Time) -> Time {
         add_signed_nanos(wall, self.correction_nanos.saturating_add(self.applied_slew_nanos(monotonic)))
     }
@@ -226,7 +233,7 @@ impl CorrectedWallClock {
         if may_go_back { bare } else { bare.max(self.last_reading) }
     }
 
-    /// The most recent reading.
+    /// The time that the most recent call to `read` returned, or the value passed to `new` before the first call.
     pub fn last_reading(&self) -> Time {
         self.last_reading
     }

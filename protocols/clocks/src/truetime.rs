@@ -1,7 +1,7 @@
 //! TrueTime: a clock that reports its own uncertainty (Corbett et al., OSDI 2012, section 3).
 //!
 //! It combines the local monotonic clock with responses from a time server. Between responses, the
-//! uncertainty grows at the maximum relative drift ([`crate::sync::apart`]; the paper uses 200 µs per
+//! uncertainty grows at the maximum relative drift ([`crate::sync::max_relative_drift_ppb`]; the paper uses 200 µs per
 //! second). Each response resets it to half the round-trip delay, so over time it forms a sawtooth.
 
 use crate::sync::{ClockOffsetFilter, NtpExchange, add_signed_nanos};
@@ -11,14 +11,14 @@ use sim::prelude::*;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{earliest} to {latest}")]
 pub struct TimeInterval {
-    /// The lower bound.
+    /// The earliest that the current time can be.
     pub earliest: Time,
-    /// The upper bound.
+    /// The latest that the current time can be.
     pub latest: Time,
 }
 
 impl TimeInterval {
-    /// The uncertainty, which is half the interval's width (the paper's ε).
+    /// Half the interval's width, which the Spanner paper calls ε.
     pub fn uncertainty(&self) -> Span {
         Span(self.latest.since(self.earliest).0 / 2)
     }
@@ -52,8 +52,8 @@ impl TrueTime {
         !self.offset_filter.is_empty()
     }
 
-    /// The current interval, given the monotonic clock's reading. Returns `None` before the first
-    /// synchronisation.
+    /// Returns an interval that contains the current time, or `None` before the first synchronisation. `monotonic` is the local
+    /// monotonic clock's reading, and `drift_ppb` is how fast the uncertainty grows, in parts per billion.
     pub fn now(&self, monotonic: Time, drift_ppb: i64) -> Option<TimeInterval> {
         let bounds = self.offset_filter.offset_bounds(monotonic, drift_ppb)?;
         let [earliest, latest] = [bounds.low, bounds.high].map(|offset| add_signed_nanos(monotonic, offset));
@@ -65,9 +65,9 @@ impl TrueTime {
         Some(add_signed_nanos(monotonic, self.offset_filter.offset_bounds(monotonic, drift_ppb)?.midpoint()))
     }
 
-    /// How long to wait on the monotonic clock until `time` has certainly passed, assuming no synchronisation
-    /// in between. Returns `None` if it already has. The wait is slightly longer than the gap, because the
-    /// uncertainty keeps growing.
+    /// How long to wait on the monotonic clock until `time` has certainly passed, assuming no synchronisation in between. Returns
+    /// `None` if it already has. The wait is slightly longer than `time - now.earliest`, because the uncertainty keeps growing at
+    /// `drift_ppb`.
     pub fn remaining_commit_wait(now: TimeInterval, time: Time, drift_ppb: i64) -> Option<Span> {
         if now.is_definitely_after(time) {
             return None;

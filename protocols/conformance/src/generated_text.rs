@@ -23,16 +23,18 @@ use sim::{ClusterView, Lab, RunPosition, Span, Time, Trace};
 use crate::golden_files::{GoldenFilesFolder, is_golden_update_requested};
 use crate::run_helpers::high_chaos_run;
 
-/// The cluster is inspected this many times per run.
+/// How many times per run the cluster view is sampled for the text that it displays.
 const CLUSTER_VIEWS_SAMPLED_PER_RUN: u64 = 30;
-/// A run is read for at most this many events; after that only its violations are recorded.
+/// The maximum number of events per run from which text is sampled. From later events, only violations are collected.
 const MAX_EVENTS_PER_RUN: u64 = 6_000;
-/// Differently worded examples kept for one fact, message or field.
+/// The maximum number of differently worded example sentences kept for one source, such as a fact, message or field.
 const MAX_EXAMPLES_PER_TEXT_SOURCE: usize = 6;
-/// Differently worded examples kept for one source of text that goals can match.
+/// The maximum number of differently worded examples recorded for one source of text that lesson goals can match, such as a field
+/// or a table column.
 const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
 
-/// Checks the lab's names, its generated sentences and the texts that goals can match.
+/// Simulates sample runs and asserts that the lab's display names are valid, that its generated sentences match the golden file,
+/// and that every recorded text that a lesson goal can match still occurs.
 pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     let mut sample = CollectedLabTextExamples::default();
     sample_runs(lab, records).iter().for_each(|run| sample.add_run(run));
@@ -84,7 +86,8 @@ fn sample_runs(lab: &'static dyn Lab, records: GoldenFilesFolder) -> Vec<Run> {
     runs
 }
 
-/// Examples of text, grouped by where they come from, with one example per wording.
+/// Example texts, grouped by where they appeared, such as `field lock`. Of several texts that differ only in numbers, actors or
+/// sample values, only the first is kept.
 #[derive(Default)]
 struct TextExamplesBySource(BTreeMap<String, BTreeMap<String, String>>);
 
@@ -105,7 +108,8 @@ impl TextExamplesBySource {
     }
 }
 
-/// A text without its numbers, actors and sample values, so that two uses of one template compare equal.
+/// Reduces a text to its distinct words in sorted order, without numbers, actor names or sample values, so that two texts from
+/// the same template compare equal.
 fn strip_numbers_actors_and_values(text: &str) -> String {
     thread_local! {
         static GENERATED_CLIENT_VALUES: BTreeSet<String> = (0..24).map(|at| sim::client::unique_value(at).to_string()).collect();
@@ -124,9 +128,10 @@ fn strip_numbers_actors_and_values(text: &str) -> String {
 struct CollectedLabTextExamples {
     sentences: TextExamplesBySource,
     lesson_goal_text_examples: TextExamplesBySource,
-    /// Every text that a goal could match, by its source.
+    /// Every text seen in the sample runs that a lesson goal could match, keyed by where it appeared, such as `field lock`.
     lesson_goal_texts_by_source: BTreeMap<String, BTreeSet<String>>,
-    /// The IDs that occurred.
+    /// The kind and ID of each fact, message, role, field and state panel seen in the sample runs. They are checked against the
+    /// lab's display names.
     observed_display_name_ids: BTreeSet<(NameKind, String)>,
 }
 
@@ -288,7 +293,8 @@ impl CollectedLabTextExamples {
         }
     }
 
-    /// The recorded texts that a released goal could no longer match.
+    /// Returns an error message for each text in `recorded`, the contents of `LAB.goals.txt`, that no longer occurs in either its
+    /// released or its current wording. A lesson goal that matches such a text would break.
     fn recorded_texts_unmatchable_by_goals(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
         let is_lost = |(source, old): &(&str, &str)| {
             let Some(texts) = self.lesson_goal_texts_by_source.get(*source) else { return true };

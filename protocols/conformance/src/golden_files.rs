@@ -5,17 +5,18 @@ use std::sync::{Mutex, PoisonError};
 
 use sim::lab::{Lab, Pothole};
 
-/// The number of seeds within which every coverage goal must be reached and every pothole found.
+/// The maximum number of seeds that the tests try in order to reach every coverage goal, or to trigger a planted bug.
 pub(crate) const MAX_SEEDS_TO_REACH_COVERAGE: u64 = 2_000;
 const POTHOLE_SEEDS_FILE: &str = "potholes.txt";
 
-/// A folder of recorded results, which several labs can share. The tests write it when `UPDATE` is set.
+/// A folder of golden files (expected test results), which several labs can share. The tests rewrite the files when the `UPDATE`
+/// environment variable is set.
 ///
 /// | file | contents |
 /// |-|-|
 /// | `potholes.txt` | The first seed that triggers each planted bug. It saves the tests a search. |
 /// | `hashes.txt` | Runs and their [trace hashes](crate::hashes). |
-/// | `text/` | Samples of each lab's [generated text](crate::text). |
+/// | `text/` | Samples of each lab's [generated text](crate::generated_text). |
 #[derive(Clone, Copy, Debug)]
 pub struct GoldenFilesFolder {
     folder: Option<&'static str>,
@@ -25,7 +26,7 @@ impl GoldenFilesFolder {
     /// No folder: the tests search for seeds every time, and cannot check hashes or text.
     pub const NONE: GoldenFilesFolder = GoldenFilesFolder { folder: None };
 
-    /// The records in this folder, which is created when it is first written.
+    /// Uses the golden files in `folder`, which is created on the first write.
     pub const fn in_folder(folder: &'static str) -> Self {
         Self { folder: Some(folder) }
     }
@@ -47,12 +48,13 @@ impl GoldenFilesFolder {
         written.unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     }
 
-    /// The seed with which a pothole is known to violate a guarantee.
+    /// The seed listed in `potholes.txt` as making this planted bug violate a guarantee, or `None` if no valid seed is listed.
     pub(crate) fn recorded_pothole_seed(self, lab: &dyn Lab, pothole: &Pothole) -> Option<u64> {
         find_recorded_seed(&self.read(POTHOLE_SEEDS_FILE)?, lab.about().id, pothole.set)
     }
 
-    /// Replaces one lab's lines in the file of seeds. Does nothing if there is no folder.
+    /// Replaces the lines for `lab` in `potholes.txt` with `seed_lines`, each of the form `LAB SETTING SEED`. Does nothing if
+    /// there is no folder.
     pub(crate) fn write_pothole_seeds(self, lab: &str, seed_lines: &str) {
         static SEEDS_FILE_LOCK: Mutex<()> = Mutex::new(());
         if self.folder.is_none() {
@@ -67,7 +69,7 @@ impl GoldenFilesFolder {
     }
 }
 
-/// Whether the user asked for the records to be rewritten.
+/// Whether the `UPDATE` environment variable is set, which asks the tests to rewrite the golden files.
 pub(crate) fn is_golden_update_requested() -> bool {
     std::env::var_os("UPDATE").is_some()
 }

@@ -12,20 +12,20 @@ use crate::golden_files::{GoldenFilesFolder, is_golden_update_requested};
 
 const TRACE_HASHES_FILE: &str = "hashes.txt";
 
-/// Guards the file, because tests of different labs run in parallel.
+/// Guards `hashes.txt`, because the tests of different labs run in parallel.
 static HASHES_FILE_LOCK: Mutex<()> = Mutex::new(());
 
-/// One line of the file.
+/// A run and its expected trace hash, as stored on one line of `hashes.txt`.
 #[derive(Clone, Debug)]
 pub struct RecordedRun {
     /// The trace hash, in hexadecimal.
     pub trace_hash: String,
-    /// The run, as JSON.
+    /// The run's lab, seed and settings, in the JSON form that `run::run_json_request` accepts.
     pub run_request_json: String,
 }
 
 impl RecordedRun {
-    /// Whether this is a run of that lab.
+    /// Whether this recorded run belongs to `lab`.
     pub fn is_run_of(&self, lab: &dyn Lab) -> bool {
         self.run_request_json.contains(&format!("\"lab\":\"{}\"", lab.about().id))
     }
@@ -59,7 +59,8 @@ pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, records: GoldenFi
     );
 }
 
-/// If `UPDATE` is set, recomputes the hashes of these labs, and adds runs for those that have none.
+/// If the `UPDATE` environment variable is set, recomputes these labs' trace hashes in `hashes.txt`, and adds a standard set of
+/// runs for any lab that has none.
 pub fn update_trace_hashes_if_requested(labs: &LabList, records: GoldenFilesFolder) {
     if is_golden_update_requested() {
         update_trace_hashes(labs, records);
@@ -102,8 +103,8 @@ fn compute_trace_hash(request: &str, lab: &'static dyn Lab) -> String {
     response["trace_hash"].as_str().unwrap_or_else(|| panic!("{request}: {response}")).to_owned()
 }
 
-/// The requests to record for a new lab, which cover each chaos level and each pothole. All but one use simulated signatures if the
-/// lab has them, because the browser tests compute these runs too.
+/// Returns the runs, as JSON requests, whose trace hashes are recorded for a new lab. They cover each chaos level and each
+/// planted bug. All but one use simulated signatures if the lab has them, because the browser tests repeat these runs.
 fn golden_requests_for_new_lab(lab: &dyn Lab) -> Vec<String> {
     let id = lab.about().id;
     let signs = lab.parameters().iter().any(|parameter| parameter.id == "signatures");

@@ -8,11 +8,11 @@ use sim::lab::InvariantMode;
 use sim::names::{DisplayNames, Name, NameKind};
 use sim::parameter::ParameterKind as SettingKind;
 
-/// The longest name of a violation, in characters: it must fit in the window's header.
+/// The maximum length of a violation's display name, in characters, so that it fits in the window's header.
 const MAX_VIOLATION_NAME_CHARS: usize = 36;
 
-/// Describes each problem in a lab's table of names. `observed_ids` has the IDs of the facts, fields, messages, roles and strips that
-/// occurred in sample runs.
+/// Returns a description of each problem in a lab's table of display names, such as an ID with no name. `observed_ids` has the
+/// IDs of the facts, fields, messages, roles and state panels that occurred in sample runs.
 pub(crate) fn name_table_problems(
     lab: &dyn Lab,
     names: DisplayNames,
@@ -60,7 +60,8 @@ pub(crate) fn name_table_problems(
     problems
 }
 
-/// The IDs that a lab declares.
+/// The kind and ID of everything that the lab declares and that needs a display name, such as its settings, invariants and
+/// timers.
 fn ids_declared_by_lab(lab: &dyn Lab) -> BTreeSet<(NameKind, String)> {
     let mut ids = BTreeSet::new();
     let mut add = |kind, id: &str| ids.insert((kind, id.to_owned()));

@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 
-/// Calls `run_seed` for each seed in `0..seeds`, using all cores, and passes the results to `should_stop` in any order. No new seed is
-/// started once `should_stop` has returned true.
+/// Calls `run_seed` for each seed in `0..seed_count`, using all cores, and passes the results to `should_stop` in any order. No
+/// new seed is started once `should_stop` has returned true.
 pub fn run_seeds_in_parallel<T: Send>(
     seed_count: u64,
     run_seed: impl Fn(u64) -> T + Sync,

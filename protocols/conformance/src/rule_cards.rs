@@ -11,15 +11,16 @@ use sim::{RunPosition, Time};
 
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 
-/// The length of each run.
+/// The simulated duration of each run that checks which rules fire. A rule's example runs this long after its last command.
 const RULE_CHECK_RUN_LENGTH: Time = Time::millis(10_000);
-/// How many runs with random settings may be needed to make every rule fire. A rarer rule needs an example.
+/// The maximum number of runs with random settings used to make every rule on a rule card fire. A rule that fires too rarely for
+/// this needs an example run on the card.
 const MAX_RANDOM_RUNS: u64 = 12;
-/// The longest line of pseudocode, in characters.
+/// The maximum length of a line of pseudocode on a rule card, in characters.
 const MAX_PSEUDOCODE_LINE_CHARS: usize = 72;
 
-/// Asserts that the card is complete, that every pothole changes one of its rules, that every rule fires in some run, and that
-/// the code fires no other rules.
+/// Asserts that the lab's rule card (its pseudocode summary) is complete, that every planted bug changes one of its rules, that
+/// every rule fires in some run, and that the code fires no rule missing from the card.
 pub fn check_rule_card(lab: &'static dyn Lab) {
     let card = RuleCard::parse(lab.card()).unwrap_or_else(|error| panic!("{error}"));
     let mut problems = rule_card_structure_problems(lab, &card);
@@ -79,7 +80,8 @@ fn rule_card_structure_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
     problems
 }
 
-/// The run that a rule's example describes. Commands start with their time, and everything else is a setting.
+/// Builds the setup of the example run that should make `rule` fire. Example lines that start with a time are commands, and the
+/// others are settings.
 fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     let (commands, settings): (Vec<&str>, Vec<&str>) = rule
         .setup_lines_that_fire_rule
@@ -94,7 +96,8 @@ fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     setup
 }
 
-/// The IDs of the rules that fire in a run. Reading them must not change the run.
+/// Simulates a run and returns the IDs of the rules that fired. Also asserts that recording the firings does not change the final
+/// state, and that each firing has an explanation.
 fn ids_of_fired_rules(lab: &dyn Lab, setup: RunSetup) -> BTreeSet<&'static str> {
     let end = RunPosition::end_of(setup.end);
     let (mut reading, mut silent) = (lab.start(setup.clone()), lab.start(setup));

@@ -101,7 +101,7 @@ impl FinishedRun {
     }
 }
 
-/// The IDs of the guarantees and invariants that this seed violates.
+/// Simulates `run` with `seed`, and returns the IDs of the guarantees and invariants that were violated.
 pub fn violated_guarantees(run: &Run, seed: u64) -> BTreeSet<&'static str> {
     sweep::execute_with_seed(run, seed)
         .violations
@@ -116,8 +116,8 @@ pub fn guarantee_held_with_seed(run: &Run, seed: u64, guarantee: &str) -> Option
     claims.iter().find(|claim| claim.guarantee == guarantee).and_then(|claim| claim.holds)
 }
 
-/// Asserts that no guarantee breaks under high chaos with these settings, and returns the `coverage_goal_counts` invariants that were
-/// reached. Runs `seed_count` seeds at full depth, and one at quick depth.
+/// Asserts that no guarantee is violated under high chaos with these settings, and returns the IDs of the coverage goals that
+/// were reached. Runs `seed_count` seeds in deep tests, and one in quick tests.
 pub fn assert_guarantees_hold_under_chaos(
     lab: &'static dyn Lab,
     seed_count: u64,

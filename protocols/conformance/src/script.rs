@@ -4,8 +4,8 @@
 //!
 //! - `cluster WORD [PARAM=VALUE]...` starts a run, with the settings of the lab's [`ScriptConfig`] and those given.
 //! - `run 300ms` advances time. `until FACT [ACTOR] [VALUE]...` advances until a matching fact is reported, for at most 20 s.
-//! - `nodes` prints each node's state, `strip TITLE` prints a strip, and `verdict` prints whether the lab's main guarantee holds.
-//!   A stage can add more commands.
+//! - `nodes` prints each node's state, `strip TITLE` prints a state panel, and `verdict` prints whether the lab's main guarantee holds.
+//!   A lab can add more commands.
 //!
 //! A command in parentheses prints nothing. After each command, the script runs all events that are due at that moment, and
 //! compares a full scan of the invariants with the monitor's reports.
@@ -29,11 +29,11 @@ const WAIT_FOR_FACT_TIMEOUT: Span = Span::secs(20);
 pub struct ScriptConfig {
     /// The lab that the scripts run.
     pub lab: &'static dyn Lab,
-    /// The parameter that the first word after `cluster` sets.
+    /// The ID of the setting that receives the first argument of a script's `cluster` command, such as the `3` in `cluster 3`.
     pub cluster_size_parameter: &'static str,
     /// Settings that apply unless a script overrides them. They usually turn off automatic requests and random delays.
     pub default_assignments: &'static [&'static str],
-    /// Frequent facts that are left out of the output.
+    /// The names of facts (protocol events) to leave out of the script's output because they are too frequent.
     pub hidden_fact_names: &'static [&'static str],
     /// Formats an actor's name, such as `n1` or `n1@3`.
     pub format_actor: fn(ActorId, &ClusterView) -> String,
@@ -42,7 +42,8 @@ pub struct ScriptConfig {
 }
 
 impl ScriptConfig {
-    /// A stage that uses plain actor names and has no lab-specific commands.
+    /// Creates a configuration with plain actor names and no lab-specific commands. `cluster_parameter` is the setting that
+    /// receives the first argument of the `cluster` command.
     pub const fn new(lab: &'static dyn Lab, cluster_parameter: &'static str) -> Self {
         fn plain_actor_name(id: ActorId, _: &ClusterView) -> String {
             id.to_string()
@@ -61,7 +62,7 @@ impl ScriptConfig {
     }
 }
 
-/// A running script.
+/// Executes the commands of a scenario script on a simulated cluster and collects their output.
 pub struct ScriptRunner {
     config: ScriptConfig,
     simulation: Box<dyn Running>,
@@ -114,7 +115,8 @@ impl ScriptRunner {
         self.simulation.view()
     }
 
-    /// Runs one event at a time and prints each, until the given moment or until `is_done` returns true.
+    /// Runs and prints one event at a time, until `until` is reached or `is_done` returns true. Returns whether `is_done` was
+    /// satisfied.
     fn run_until(&mut self, until: RunPosition, is_done: impl Fn(&Self) -> bool) -> bool {
         loop {
             if is_done(self) {
@@ -144,7 +146,8 @@ impl ScriptRunner {
         }
     }
 
-    /// Prints a message that was handled or lost, unless it is routine.
+    /// Prints the message that the event at `event_index` delivered or lost. Prints nothing for other events, or for messages
+    /// that the lab marks as routine.
     fn write_event(&mut self, event_index: usize, view: &ClusterView) {
         let Some(kind) = self.trace.events.get(event_index).map(|record| record.kind) else { return };
         let (EventKind::Deliver(id) | EventKind::Lost(id)) = kind else { return };
@@ -184,7 +187,7 @@ impl ScriptRunner {
         broken.iter().for_each(|text| self.print_line("broken", text));
     }
 
-    /// Prints one line of output.
+    /// Appends `label`, padded to a column, and `text` as one line of the script's output, unless output is suppressed.
     pub fn print_line(&mut self, label: &str, text: &str) {
         if !self.suppresses_output {
             let _ = writeln!(self.output, "{label:<11} {text}");
@@ -235,7 +238,8 @@ impl ScriptRunner {
         }
     }
 
-    /// Runs until a fact with this name is reported. `actor_and_values` can give its actor and values.
+    /// Runs until a fact named `fact_name` is reported, or prints a message after `WAIT_FOR_FACT_TIMEOUT`. If `actor_and_values`
+    /// is not empty, its first element must be the reporting actor, and the others must be among the fact's values.
     pub fn run_until_fact(&mut self, fact_name: &str, actor_and_values: &[&str]) {
         let from = EventId(self.trace.events.len() as u64);
         let found = |script: &Self| {
@@ -264,7 +268,7 @@ impl ScriptRunner {
         }
     }
 
-    /// Prints a strip as text. Highlighted table entries are marked with `*`.
+    /// Prints the state panel titled `title` as text. Highlighted table entries are marked with `*`.
     fn print_state_panel(&mut self, title: &str) {
         let view = self.simulation.view();
         let Some(StatePanel { body, .. }) = view.strips.iter().find(|strip| strip.title == title) else {
@@ -303,7 +307,8 @@ impl ScriptRunner {
         }
     }
 
-    /// Prints any violation that a full scan finds and the monitor has missed.
+    /// Scans the cluster's current state for invariant violations, and prints those that the lab's incremental monitor has not
+    /// reported.
     fn print_violations_monitor_missed(&mut self) {
         let reported: Vec<usize> = self.trace.violations.iter().map(|v| v.invariant).collect();
         for (name, sentence) in self.simulation.scan() {
@@ -316,7 +321,7 @@ impl ScriptRunner {
 }
 
 /// Runs a script, and returns its text with the expected output replaced by the actual output.
-pub fn run_script_and_fill_outputs(stage: ScriptConfig, text: &str) -> String {
+pub fn run_script_and_fill_outputs(config: ScriptConfig, text: &str) -> String {
     let mut script: Option<ScriptRunner> = None;
     let mut result = String::new();
     for block in text.split("\n\n") {
@@ -333,7 +338,7 @@ pub fn run_script_and_fill_outputs(stage: ScriptConfig, text: &str) -> String {
                 let words: Vec<&str> = command.split_whitespace().collect();
                 match (&words[..], &mut script) {
                     (["cluster", rest @ ..], _) => {
-                        script = Some(ScriptRunner::start_cluster(stage, rest, silent))
+                        script = Some(ScriptRunner::start_cluster(config, rest, silent))
                     }
                     (_, Some(script)) => {
                         script.suppresses_output = silent;
@@ -355,14 +360,14 @@ pub fn run_script_and_fill_outputs(stage: ScriptConfig, text: &str) -> String {
 }
 
 /// Asserts that a folder has at least `min_script_count` scripts, and that each gives its expected output. `UPDATE=1` rewrites the output.
-pub fn assert_script_outputs_match(stage: ScriptConfig, folder: &Path, min_script_count: usize) {
+pub fn assert_script_outputs_match(config: ScriptConfig, folder: &Path, min_script_count: usize) {
     let mut files: Vec<_> = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.sort();
     assert!(files.len() >= min_script_count, "scripts are missing in {}", folder.display());
     let mut mismatches = Vec::new();
     for file in files {
         let text = std::fs::read_to_string(&file).unwrap();
-        let now = run_script_and_fill_outputs(stage, &text);
+        let now = run_script_and_fill_outputs(config, &text);
         if now == text {
             continue;
         }
@@ -377,5 +382,5 @@ pub fn assert_script_outputs_match(stage: ScriptConfig, folder: &Path, min_scrip
         }
     }
     assert!(mismatches.is_empty(), "look, and then UPDATE=1:\n{}", mismatches.join("\n"));
-    assert!(stage.lab.invariants().iter().any(|invariant| invariant.mode == InvariantMode::Always));
+    assert!(config.lab.invariants().iter().any(|invariant| invariant.mode == InvariantMode::Always));
 }

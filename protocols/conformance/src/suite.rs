@@ -14,14 +14,15 @@ use crate::parallel::run_seeds_in_parallel;
 use crate::run_helpers::{build_run_setup, high_chaos_run};
 use crate::test_depth::{are_deep_tests_requested, select_by_test_depth};
 
-/// The number of seeds in a sweep at full depth.
+/// The default number of seeds that a sweep runs in deep tests (`POTHOLES_DEPTH=deep`).
 const SEEDS_IN_FULL_SWEEP: u64 = 300;
-/// The number of seeds in a sweep at quick depth.
+/// The default number of seeds that a sweep runs in quick tests, which run unless `POTHOLES_DEPTH=deep` is set.
 const QUICK_SEED_COUNT: u64 = 3;
 /// The duration of each run in a sweep.
 const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 
-/// The number of seeds to sweep: `SEEDS` if it is set, or else the default for the depth.
+/// The number of seeds that a sweep runs: the `SEEDS` environment variable if it is set, or else the default for quick or deep
+/// tests.
 fn sweep_seed_count() -> u64 {
     let Ok(seeds) = std::env::var("SEEDS") else {
         return select_by_test_depth(QUICK_SEED_COUNT, SEEDS_IN_FULL_SWEEP);
@@ -29,7 +30,8 @@ fn sweep_seed_count() -> u64 {
     seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
 
-/// Sweeps at least `min_seeds` seeds, and up to `max_seeds` until `is_enough` is true. Asserts that every guarantee was decided and held.
+/// Runs at least `min_seeds` seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `run_for_seed`
+/// derives each seed's run from `run`. Asserts that every guarantee was decided and held, and returns a summary of the results.
 fn assert_sweep_has_no_violations(
     run: &Run,
     min_seeds: u64,
@@ -55,7 +57,7 @@ fn assert_sweep_has_no_violations(
 
 /// Asserts that no seed violates a guarantee.
 ///
-/// At full depth the sweep continues until it has reached every `coverage_goal_counts` invariant. At quick depth
+/// In deep tests, the sweep continues until it has reached every coverage goal. In quick tests,
 /// it must reach at least one, if the lab has any.
 pub fn assert_guarantees_hold(lab: &'static dyn Lab) {
     let is_enough = |summary: &SweepSummary| {
@@ -90,7 +92,7 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
 
 /// Asserts that no guarantee is violated in a long run, which is where unbounded growth, expiry and clock drift show.
 ///
-/// The run lasts an hour at full depth, and a minute at quick depth. With `SEEDS` above 300, this test runs 200 seeds.
+/// The run lasts an hour in deep tests, and a minute in quick tests. With `SEEDS` above 300, this test runs 200 seeds.
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
     run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
@@ -100,7 +102,8 @@ pub fn assert_long_run_safe(lab: &'static dyn Lab) {
 
 // --- potholes ---
 
-/// Runs one seed with the pothole enabled. Also returns the IDs of the violated guarantees and invariants.
+/// Runs one seed under high chaos with the planted bug `pothole` enabled. Returns the result, and the IDs of the violated
+/// guarantees and invariants.
 fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (SeedResult, Vec<&'static str>) {
     let mut run = high_chaos_run(lab);
     run.parameters.assign(pothole.set).unwrap();
@@ -109,9 +112,10 @@ fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (See
     (result, names)
 }
 
-/// Asserts that each pothole violates one of the guarantees that it declares, and no others. This proves that the checks can fail.
+/// Asserts that each planted bug (pothole) violates at least one of the guarantees that it declares, and none that it does not
+/// declare. This proves that the checks can fail.
 ///
-/// The recorded seed is tried first. If it no longer works, up to 2,000 seeds are searched. At full depth, the first
+/// The recorded seed is tried first. If it no longer works, up to 2,000 seeds are searched. In deep tests, the first
 /// hundred seeds are also checked for unlisted violations.
 pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     let id = lab.about().id;
@@ -160,7 +164,8 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, record
 
 // --- the monitor ---
 
-/// Asserts that a full scan finds no violation that the monitor has missed, with each pothole enabled and with none.
+/// Asserts that a full scan of the cluster's state finds no invariant violation that the lab's incremental monitor has missed.
+/// This is checked with each planted bug enabled in turn, and with none.
 ///
 /// An empty scan would pass that check, so the scan must also find a violation in at least one run. If no pothole causes one
 /// under random faults, pass settings and commands that do.
@@ -215,7 +220,8 @@ pub fn assert_monitor_matches_scan(
     assert!(has_fired || others.any(fires), "the scan never finds anything, even with potholes in");
 }
 
-/// Scans a run at intervals. Returns whether the scan found anything, or describes what only the scan saw.
+/// Simulates a run and scans the whole cluster for invariant violations every `interval`. Returns whether any scan found one, or
+/// an error if a scan found one that the lab's incremental monitor had not reported.
 fn cross_check_scan_at_intervals(
     lab: &'static dyn Lab,
     setup: RunSetup,
@@ -236,7 +242,8 @@ fn cross_check_scan_at_intervals(
     Ok(has_fired)
 }
 
-/// Asserts that the scan reports each of the named invariants at some point in some run with these settings.
+/// Asserts that a full scan of the cluster's state finds each invariant in `invariant_names` violated at least once. It tries up
+/// to 100 seeds per invariant, under high chaos and with the settings in `assignments`.
 pub fn assert_scan_reports_each_invariant(
     lab: &'static dyn Lab,
     assignments: &[&str],
@@ -294,7 +301,8 @@ pub fn assert_deterministic(lab: &'static dyn Lab) {
 
 // --- limits ---
 
-/// The assignments that put a parameter at either end of its range.
+/// Returns the `id=value` assignments that set a parameter to its minimum and its maximum. For a switch or a choice, returns one
+/// for every value.
 pub fn min_and_max_assignments(parameter: &Parameter) -> Vec<String> {
     let write = |value| format!("{}={}", parameter.id, parameter.format_value(value));
     match parameter.kind {
@@ -340,7 +348,8 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
 
 // --- optional parts ---
 
-/// Checks the lab's [rule card](crate::cards::check) and [picture](crate::whiteboards::check), if it has them.
+/// Checks the lab's [rule card](crate::rule_cards::check_rule_card) and [whiteboard](crate::whiteboards::check_whiteboard), if it
+/// has them.
 pub fn check_rule_card_and_whiteboard(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     if !lab.card().is_empty() {
         crate::rule_cards::check_rule_card(lab);

@@ -21,7 +21,7 @@ pub struct LeaseGrant {
     pub until_wall: Time,
 }
 
-/// The node that answers time requests and grants the lease.
+/// The node that tells the message board's servers the time, and grants one of them at a time the lease for pinning posts.
 #[derive(Clone, Debug, Serialize)]
 pub struct TimeServer {
     latest_grant: Option<LeaseGrant>,

@@ -10,7 +10,7 @@ use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
 use smallvec::smallvec;
 use std::sync::Arc;
 
-/// The maximum number of posts shown.
+/// The maximum number of posts in the message board table.
 const MAX_SHOWN_POSTS: usize = 10;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, log: &DurableState, view: &mut ActorView) {
@@ -88,7 +88,7 @@ pub(super) fn running_server_clocks<'a>(
     })
 }
 
-/// A strip that plots each clock's offset from true time.
+/// Builds the panel that plots each clock's offset from true time.
 fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let offset = |time| signed_nanos_between(time, cluster.now);
     let mark = |time, name: &str, tone| ClockReading { at: offset(time), name: name.into(), tone };
@@ -160,7 +160,8 @@ fn message_board_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     StatePanel::table("The board", legend, ["server", "wall", "Lamport", "vector", "hybrid", "commit"], rows)
 }
 
-/// The table cells for a post's five timestamps, each checked against the posts that happened before it.
+/// Builds the table cells for a post's wall-clock, Lamport, vector, hybrid and commit timestamps. A cell is highlighted if its
+/// timestamp is out of order with a post in `others` that happened before this one.
 fn timestamp_entries(post: &Post, others: &[Arc<Post>]) -> Vec<TableEntry> {
     let mine = &post.stamps;
     let earlier = || others.iter().filter(|other| other.stamps.vector < mine.vector);

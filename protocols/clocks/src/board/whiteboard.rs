@@ -9,9 +9,9 @@ use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
 use crate::sync::signed_nanos_between;
 use sim::prelude::drawing::*;
 
-/// How many posts are shown.
+/// The maximum number of recent posts that the whiteboard shows.
 const MAX_SHOWN_POSTS: usize = 5;
-/// How far back to look for them.
+/// How far back in the trace the whiteboard looks for posts to show.
 const RECENT_POSTS_WINDOW: Span = Span::secs(20);
 
 /// A post, and the true time at which it was timestamped.
@@ -31,7 +31,7 @@ pub(super) fn draw(cluster: &Cluster<'_, MessageBoard>, past: &TraceSoFar<'_>) -
     Whiteboard { panels: vec![space_time_panel(cluster, past, &posts, culprit), board] }
 }
 
-/// Describes a recent violation, and returns the post that revealed it, if there is one.
+/// If the whiteboard shows a violation, returns the post that revealed it (if any) and a sentence that explains it.
 fn describe_violation<'a>(
     settings: &Settings,
     past: &TraceSoFar<'_>,
@@ -112,7 +112,8 @@ fn space_time_panel(
     Panel::new("Posts in true time", Diagram::Lanes(lanes))
 }
 
-/// The posts in the board's order, with their timestamps.
+/// Builds a table of the posts and their timestamps, sorted as on the message board. `culprit` is the post to highlight for
+/// revealing a violation.
 fn sorted_board_panel(settings: &Settings, posts: &[TimedPost<'_>], culprit: Option<&Post>) -> Panel {
     let (clock, sorted_by) = match settings.order {
         PostSortOrder::WallClockTime => ("wall-clock", 0),

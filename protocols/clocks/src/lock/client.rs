@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 
-/// The maximum length of a value, in bytes.
+/// The maximum length of a shopping list entry in a `put` command, in bytes.
 const MAX_VALUE_BYTES: usize = 200;
 
 /// A client operation: sets a day's entry to `put`, or reads the entry if `put` is `None`.
@@ -64,13 +64,14 @@ pub enum ClientPhase {
 pub struct Lease {
     /// When the lock was requested, on the client's monotonic clock. This also identifies the lease.
     requested_at: Time,
-    /// The expiry time, on the same clock.
+    /// When the lease expires, on the client's monotonic clock.
     pub until: Time,
     /// The fencing token to present to the store.
     pub pass: LockCredential,
 }
 
-/// A client's state, apart from its open request.
+/// A lock client's protocol state, including its phase, its lease and its copy of the list. The operation in progress is kept in
+/// the enclosing `Client`.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct LockClient {
     value_generator: UniqueValues,
@@ -87,7 +88,8 @@ pub struct LockClient {
     /// The lock nodes that have refused the request.
     refusing_lock_nodes: SortedSet<ActorId>,
     pub lease: Option<Lease>,
-    /// The lease that is being left to expire, because a write under it may still be in flight.
+    /// The request time, and thus the ID, of a lease that the client leaves to expire instead of releasing it, because a write
+    /// under that lease may still be in flight.
     abandoned_lease_start: Option<Time>,
     /// The list as last read from the store.
     pub list: ShoppingList,
@@ -99,8 +101,8 @@ impl LockClient {
         self.lease.as_ref().is_some_and(|lease| lease.until > context.monotonic_time() + span)
     }
 
-    /// Requests the lock and returns the timeout. With Redlock, each request is a new attempt. The lock
-    /// service has a queue, in which a retry keeps its position.
+    /// Sends a lock request to every lock node and returns how long to wait before retrying. With Redlock, each request is a new
+    /// attempt. With the lock service, a retry keeps the client's position in the queue.
     fn request_lock(&mut self, context: &mut Context<'_>) -> Span {
         // The time identifies the request, so keep it unique even if no time has passed.
         self.last_lock_requested_at = context.monotonic_time().max(self.last_lock_requested_at + Span(1));
@@ -132,13 +134,14 @@ impl LockClient {
         context.cancel_timer(Timer::ClientLeaseExpiry);
     }
 
-    /// Starts over, and sets the retry timer to the backoff.
+    /// Releases the lock and schedules a new attempt after a random backoff. `reason` says why, and is recorded in the trace.
     fn retry_after_backoff(&mut self, reason: &str, context: &mut Context<'_>) {
         let pause = self.back_off(reason, context);
         context.set_timer(Timer::ClientRetry, pause);
     }
 
-    /// Releases the lock in order to try again. Returns a random backoff.
+    /// Releases the lock so that the operation can start over, and records `reason` in the trace. Returns a random delay to wait
+    /// before retrying.
     fn back_off(&mut self, reason: &str, context: &mut Context<'_>) -> Span {
         context.report_fact(Fact::StartsOver { why: reason.to_owned() });
         self.release_lock(context);

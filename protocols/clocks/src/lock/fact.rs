@@ -13,7 +13,8 @@ pub(super) const fn lock_holder_role(version: u64) -> Role {
     Role::new(RoleCategory::Leader, "holder", version)
 }
 
-/// Describes how a request ended. Only the reason for a refusal has spaces, because values are single words.
+/// Describes how the request `text` ended, as in "request to read the key “mon” returns “milk”". `answer` is `ok`, `nothing`, the
+/// value read, or the reason for a refusal. A reason is recognised by its spaces, because values are single words.
 fn describe_outcome(text: &str, answer: &str) -> String {
     let action = describe_request(text);
     match answer {
@@ -26,7 +27,8 @@ fn describe_outcome(text: &str, answer: &str) -> String {
     }
 }
 
-/// Turns the hashed `mon milk` into "the key “mon” to “milk”".
+/// Describes a write for use after the verb "set": `mon milk` becomes "the key “mon” to “milk”". The input format is fixed
+/// because it is part of the trace hash.
 fn describe_list_write(entry: &str) -> String {
     match entry.split_once(' ') {
         Some((key, value)) => format!("the key “{key}” to “{value}”"),
@@ -34,12 +36,14 @@ fn describe_list_write(entry: &str) -> String {
     }
 }
 
-/// Turns the hashed `mon milk, tue tea` into "mon=milk and tue=tea".
+/// Formats shopping list entries for a sentence: `mon milk, tue tea` becomes "mon=milk and tue=tea". The input format is fixed
+/// because it is part of the trace hash.
 fn describe_list_entries(text: &str) -> String {
     sim::kit::join_and(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
 }
 
-/// Turns the hashed `read mon` or `write mon milk` into a verb phrase.
+/// Turns a request such as `read mon` or `write mon milk` into a verb phrase such as "read the key “mon”". The input format is
+/// fixed because it is part of the trace hash.
 fn describe_request(text: &str) -> String {
     match text.split_once(' ') {
         Some(("write", entry)) => format!("set {}", describe_list_write(entry)),
@@ -94,7 +98,7 @@ pub enum Fact {
     #[values(lock, left.0)]
     #[role(lock_holder_role(*lock))]
     Holds { lock: u64, left: Span },
-    /// The client's last check of its lease before it writes.
+    /// The client checked its lease for the last time before writing, and had `left` remaining.
     #[says("{me} checks that its lease has {} left and starts editing the shopping list", left.rounded())]
     #[values(left.0)]
     Checked { left: Span },

@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 const LOST_WRITES_CURVE_NAME: &str = "orders that lose something";
 
-/// The requests that the store fences, and the setting that selects each case.
+/// The figure's three cases, each as a label that says which requests the store checks for a fencing token, and the setting that
+/// selects the case.
 const FENCING_CASES: [(&str, &str); 3] = [
     ("none", "no_numbers=on"),
     ("writes only", "reads_unchecked=on"),
@@ -47,7 +48,8 @@ fn lost_write_points(part: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(part), losing as f64)]
 }
 
-/// Whether this interleaving loses a write that the store accepted.
+/// Whether the store loses a write that it accepted when the two lock holders' requests arrive in `order`, an entry of
+/// `REQUEST_INTERLEAVINGS`.
 fn interleaving_loses_write(order: &[usize; 4], settings: &Settings) -> bool {
     let line: Arc<str> = "milk".into();
     let mut store = Durable::default();

@@ -36,7 +36,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that the lab can tolerate, ordered so that weaker configurations tolerate a prefix.
+/// Every fault that some configuration of the lab tolerates. The order matters, because each configuration tolerates only the
+/// first so many entries.
 const TOLERATED_FAULTS: &[FaultClass] = &[
     Crash,
     Partition,
@@ -57,9 +58,9 @@ const TOLERATED_FAULTS: &[FaultClass] = &[
     Lies { limit: 12 },
 ];
 
-/// The length of the prefix of `TOLERATED_FAULTS` that preserves timing assumptions. `NON_BYZANTINE_FAULT_COUNT` is the
-/// prefix that needs no signed tokens.
+/// How many leading entries of `TOLERATED_FAULTS` leave the timing assumptions intact, and so are tolerated even without fencing.
 const TIMING_SAFE_FAULT_COUNT: usize = 9;
+/// How many leading entries of `TOLERATED_FAULTS` are tolerated without signed tokens: all but forgery.
 const NON_BYZANTINE_FAULT_COUNT: usize = TOLERATED_FAULTS.len() - 1;
 
 pub(super) fn fault_model(settings: &Settings) -> &'static [FaultClass] {

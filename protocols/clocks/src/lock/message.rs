@@ -89,7 +89,7 @@ pub enum Message {
     /// This Redlock node has already granted its lock to another request.
     #[says("already locked")]
     Taken { asked: Time },
-    /// Releases the lock, or withdraws the request, identified by `asked`.
+    /// Releases the lock, or withdraws a pending request for it. `asked` is the timestamp of the original `Lock` message.
     #[says("release")]
     #[detail("releases the lock requested at {asked}")]
     #[asks]

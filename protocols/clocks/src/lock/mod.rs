@@ -77,8 +77,8 @@ pub enum Timer {
     #[shown]
     #[named("expire")]
     ServiceLeaseExpiry,
-    /// A client has finished editing and can write. After a pause, this fires before `ClientLeaseExpiry`, because the
-    /// client is already past its check.
+    /// A client has finished editing and can write. If a pause makes both timers overdue, this one fires before
+    /// `ClientLeaseExpiry`, because the client has already checked its lease.
     #[named("edit")]
     EditFinished,
     /// The lease expires on the client's clock.

@@ -13,10 +13,9 @@ pub struct Monitor {
     last_request_times: SortedMap<ActorId, Time>,
     /// The client to which each lock node has granted its lock.
     holders: SortedMap<ActorId, ActorId>,
-    /// The clients that believe they hold the lock, each with the time it acquired the lock and the lease
-    /// remaining then.
+    /// The clients that believe they hold the lock, each with `(time acquired, lease time left at that moment)`.
     leases: SortedMap<ActorId, (Time, Span)>,
-    /// The highest fencing token that the store has served.
+    /// The highest fencing token on any request that the store has served.
     highest_served_token: u64,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
     highest_issued_token: u64,
@@ -89,8 +88,8 @@ format!(
         });
     }
 
-    /// Checks mutual exclusion when a client acquires the lock. Clocks may drift by 1%, so only leases that
-    /// are certainly still valid count.
+    /// Checks mutual exclusion when client `id` acquires the lock with `left` remaining on its lease. Clocks may drift by 1%, so
+    /// another client's lease counts as a conflict only if it is certainly still valid.
     fn on_acquired(&mut self, at: Time, id: ActorId, left: Span, report: &mut MonitorReport) {
         self.leases.remove(&id);
         for (other, &(since, left)) in &self.leases {

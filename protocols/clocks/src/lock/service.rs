@@ -16,9 +16,9 @@ use std::collections::VecDeque;
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct LockGrant {
     pub client: ActorId,
-    /// The time of the request on the client's clock, which identifies it.
+    /// When the client requested the lock, on the client's clock. It also serves as the request's ID.
     requested_at: Time,
-    /// The fencing token.
+    /// The fencing token issued with this grant.
     pub lock: u64,
     /// The expiry time on the service's clock.
     pub until: Time,
@@ -28,7 +28,7 @@ pub struct LockGrant {
 struct QueuedRequest {
     client: ActorId,
     requested_at: Time,
-    /// When the latest request arrived, on the service's monotonic clock.
+    /// When the client's most recent lock request arrived, on the service's monotonic clock.
     received_at: Time,
 }
 

@@ -3,7 +3,7 @@
 use super::Invariant::*;
 use sim::{ActorId, Parameters, Span};
 
-/// The lock algorithm.
+/// How the lock is implemented: by a single lock service, or by a quorum of Redlock nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum LockAlgorithm {
     /// A single node that issues fencing tokens.
@@ -120,8 +120,8 @@ impl Settings {
     /// The node that stores the list.
     pub const STORE_NODE: ActorId = ActorId::node(1);
 
-    /// Reads the settings and resolves conflicts. Each bug forces the configuration whose guarantee it
-    /// breaks, and Redlock forces an unchecked store because it has no tokens.
+    /// Reads the settings and resolves conflicts between them. An enabled bug overrides the lock algorithm and the store's token
+    /// check if it needs particular ones to have an effect. Redlock has no tokens, so it forces an unchecked store.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -170,7 +170,7 @@ impl Settings {
         self.latency_max * 3 + self.work * (8 * u64::from(self.clients))
     }
 
-    /// Whether only timing keeps two holders apart, because the store checks no tokens.
+    /// Whether the store checks no tokens, so that only timing assumptions stop an old lock holder from writing after a new one.
     pub fn safety_relies_on_timing(&self) -> bool {
         self.store == StoreTokenCheck::Unchecked
     }
@@ -199,8 +199,8 @@ impl Settings {
         self.ttl + self.lock_delay
     }
 
-    /// How long a client may wait for a response after all faults have healed. An earlier request may first
-    /// time out, and the next one must succeed.
+    /// The longest that a client should have to wait for a response after all faults have healed. It allows for one earlier
+    /// request to time out before the next one succeeds.
     pub fn recovery_time_bound(&self) -> Span {
         self.give_up * 2 + self.max_lock_downtime() + self.think * 2 + Span::secs(1)
     }

@@ -4,7 +4,7 @@
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The keys of the list.
+/// The days that can have an entry on the shopping list. They serve as its keys.
 pub const SHOPPING_LIST_DAYS: [&str; 3] = ["mon", "tue", "wed"];
 
 /// An index into [`SHOPPING_LIST_DAYS`].
@@ -34,7 +34,8 @@ impl ShoppingList {
         Self(lines.into())
     }
 
-    /// Describes the entries of `stored` that writing this list would erase, other than the entry for `day`.
+    /// Lists the entries of `stored` that writing this list would erase, as in `mon milk, tue tea`. The entry for `day` is left
+    /// out, because the client means to change it.
     pub fn describe_erased_entries(&self, stored: &Self, day: DayIndex) -> String {
         let gone = (0..).zip(self.0.iter().zip(stored.0.iter()));
         let gone = gone.filter(|(other, (new, old))| *other != day && new != old);

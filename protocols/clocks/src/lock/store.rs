@@ -13,12 +13,14 @@ use super::{
 };
 use sim::prelude::*;
 
-/// A node's durable state. The lock service uses `given` and `holder`, and the store uses `book`.
+/// The state that a node keeps on disk. The lock service stores the last fencing token (`given`) and the lock `holder`, and the
+/// store node keeps its data in `book`.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
     /// The last fencing token issued.
     pub given: u64,
-    /// With durable leases: the client that holds lock `given`, and when it asked by its own clock.
+    /// The client that holds the lock, and when it requested the lock by its own clock. Its fencing token is `given`. Set only
+    /// with the `durable_leases` setting.
     pub holder: Option<(ActorId, Time)>,
     /// The store's list and fencing state.
     pub book: StoreState,
@@ -31,7 +33,8 @@ pub enum DiskRecord {
     /// The store served a request. Records the highest fencing token seen, and the new list if the request
     /// was a write.
     Served { client: ActorId, number: u64, newest: u64, list: Option<ShoppingList> },
-    /// With durable leases: the lock was granted to this request, or is free.
+    /// The lock's new holder and the time of its request, or `None` if the lock is now free. Written only with the
+    /// `durable_leases` setting.
     Holder(Option<(ActorId, Time)>),
 }
 
@@ -58,7 +61,7 @@ pub struct StoreState {
     pub list: ShoppingList,
     /// The highest fencing token seen.
     pub newest: u64,
-    /// The number of each client's last served request, and whether it was a write.
+    /// For each client, the sequence number of its last served request, and whether that request was a write.
     last_served_by_client: SortedMap<ActorId, (u64, bool)>,
 }
 
@@ -74,7 +77,8 @@ pub enum FencingDecision {
 }
 
 impl StoreState {
-    /// Decides whether to serve a request.
+    /// Decides whether the store serves, rejects or deduplicates `client`'s request `ask`, or ignores it as outdated. `number` is
+    /// the request's sequence number, and `pass` is its lock credential.
     pub fn fencing_decision(
         &self,
         client: ActorId,
@@ -112,7 +116,8 @@ impl StoreState {
         })
     }
 
-    /// The disk write that records a served request.
+    /// Builds the record that the store writes to disk after serving `client`'s request `ask`, which has sequence number `number`
+    /// and carries the credential `pass`.
     pub fn disk_record_for(
         &self,
         client: ActorId,

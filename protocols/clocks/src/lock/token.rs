@@ -29,7 +29,7 @@ pub enum Caveat {
 /// A macaroon: a signed credential that states what its holder may do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Macaroon {
-    /// The fencing token that it was issued with.
+    /// The fencing token that this macaroon was issued with.
     id: u64,
     caveats: Vec<Caveat>,
     signature: Signature,
@@ -78,7 +78,7 @@ impl Macaroon {
         &self.caveats
     }
 
-    /// Formats the token as `33 newest≤33 op=read`.
+    /// Formats the token as its ID followed by its caveats, as in `33 newest≤33 op=read`.
     pub fn to_text(&self) -> String {
         let caveats: String = self.caveats.iter().map(|caveat| format!(" {caveat}")).collect();
         format!("{}{caveats}", self.id)

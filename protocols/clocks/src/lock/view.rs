@@ -58,7 +58,7 @@ fn describe_lock_service(service: &LockService, view: &mut ActorView) {
     }
 }
 
-/// `waiting: c1, c3`, or an empty text if no client is queued.
+/// Formats the clients queued for the lock as `waiting: c1, c3`. Returns an empty string if there are none.
 fn describe_wait_queue(service: &LockService) -> String {
     let waiting = join_with(service.queued_clients(), ", ");
     if waiting.is_empty() { waiting } else { format!("waiting: {waiting}") }
@@ -150,7 +150,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     StatePanel::table("Who has the lock", legend, ["holder", "time left", "status"], rows)
 }
 
-/// A table of the stored list and the copies that are about to replace it.
+/// Builds a table that compares the store's shopping list with the edited copies that clients are about to write.
 fn list_copies_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let cell = |list: &ShoppingList, day| {

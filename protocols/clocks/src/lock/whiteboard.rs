@@ -9,7 +9,7 @@ use super::{
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
-/// The most leases that a healthy run shows.
+/// The maximum number of recent leases that the timeline shows. The limit does not apply once there is a violation.
 const MAX_SHOWN_LEASES: usize = 8;
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -43,7 +43,7 @@ struct LeaseTimeline<'a> {
     settings: &'a Settings,
     past: &'a TraceSoFar<'a>,
     diagram: Swimlanes,
-    /// The actor of each lane, its current lease, and when it last sent a write.
+    /// For each lane of the diagram: its actor, that actor's current lease, and when the actor last sent a write.
     lane_states: Vec<(ActorId, Option<LeaseInterval>, Time)>,
     max_token: u64,
     /// The entries that a stale write erased, as in `tue tea`.
@@ -105,7 +105,8 @@ impl<'a> LeaseTimeline<'a> {
         }
     }
 
-    /// Adds what the store did with a request.
+    /// Draws a fact reported by the store on its lane, such as an accepted write, a rejected request or a lost update. Ignores
+    /// other facts.
     fn add_store_fact(&mut self, at: Time, lane: usize, fact: &'a Fact) {
         let (client, item) = match fact {
             Fact::Took { client, text, lock } => (*client, self.record_accepted_write(*client, text, *lock)),
@@ -165,7 +166,8 @@ impl<'a> LeaseTimeline<'a> {
         DiagramItem::new(&format!("stale token {token} accepted"), Violation)
     }
 
-    /// Marks a lane at an instant, if that is when the invariant was violated.
+    /// If the run violated `invariant` at exactly `at`, adds a marker with `label` to the lane and sets `note` as the diagram's
+    /// note. Otherwise does nothing.
     fn mark_violation(&mut self, invariant: Invariant, lane: usize, at: Time, label: &str, note: &str) {
         if self.past.violation().is_some_and(|it| it.at == at && it.id == invariant.name()) {
             self.diagram.lanes[lane].points.push((at, DiagramItem::new(label, Violation)));
@@ -173,7 +175,7 @@ impl<'a> LeaseTimeline<'a> {
         }
     }
 
-    /// Draws a lane's current lease, which ends at `at`, and starts the next.
+    /// Ends the lane's current lease at `at` and draws it, if there is one. `next` becomes the lane's current lease.
     fn replace_lease(&mut self, lane: usize, at: Time, next: Option<LeaseInterval>) {
         let (actor, lease, _) = &mut self.lane_states[lane];
         if let Some(lease) = std::mem::replace(lease, next) {

@@ -27,7 +27,7 @@ pub struct LocalSnapshotRecording {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct GlobalSnapshot {
     pub id: SnapshotId,
-    /// The reports received so far: each node's balance, and the money in flight to it.
+    /// The reports received so far, as `(balance, coins in flight to the node)` for each reporting node.
     pub parts: SortedMap<ActorId, (u64, u64)>,
     /// The clients waiting for the result, with their request numbers.
     waiting_requests: Vec<(ActorId, u64)>,
@@ -264,8 +264,8 @@ impl BankBranch {
         self.record_state(snapshot, None, context);
     }
 
-    /// Records the local state and sends the markers. `sender` is the channel whose marker triggered this, if
-    /// any.
+    /// Records this branch's balance for `snapshot` and sends a marker on every outgoing channel. `sender` is the node whose
+    /// marker triggered this, or `None` on the initiator.
     fn record_state(&mut self, snapshot: SnapshotId, sender: Option<ActorId>, context: &mut Context<'_>) {
         let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != sender).collect();
         let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };

@@ -32,7 +32,7 @@ impl ChannelSender {
         }
     }
 
-    /// The messages to retransmit.
+    /// The oldest unacknowledged messages, at most `RETRANSMIT_WINDOW` of them, each with its sequence number.
     pub fn messages_to_retransmit(&self) -> impl Iterator<Item = &(u64, ChannelPayload)> {
         self.unacknowledged_messages.iter().take(RETRANSMIT_WINDOW)
     }
@@ -53,8 +53,8 @@ pub struct ChannelReceiver {
 }
 
 impl ChannelReceiver {
-    /// Returns whether to deliver an arriving message. Duplicates are rejected, and so are out-of-order
-    /// messages unless `unordered` is set.
+    /// Returns whether the message with sequence number `number` should be delivered, and if so records it as delivered.
+    /// Duplicates are rejected, and so are out-of-order messages unless `unordered` is set.
     pub fn accept_for_delivery(&mut self, number: u64, unordered: bool) -> bool {
         if number <= self.delivered_up_to || self.delivered_out_of_order.contains(&number) {
             return false;

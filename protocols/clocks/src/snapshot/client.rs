@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// The largest amount in a generated transfer.
 const MAX_TRANSFER_COINS: u64 = 30;
 
-/// An operation and the node to send it to. If `node` is `None`, a random node is used.
+/// A client operation and the branch to send it to. If `target_branch` is `None`, a random branch is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TargetedRequest {
     pub request: ClientRequest,
@@ -112,7 +112,8 @@ fn parse_user_command(verb: &str, args: &[Arc<str>]) -> Result<TargetedRequest, 
     }
 }
 
-/// The command that would issue the same operation.
+/// Returns the command that a user would type to repeat this operation, such as `send c1 20 from n1 to n2`, or `None` if there is
+/// none.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let client = operation.client;
     match (operation.function, &operation.input[..]) {

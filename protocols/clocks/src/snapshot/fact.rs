@@ -9,7 +9,8 @@ use std::sync::Arc;
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);
 pub(super) const RECORDING_BRANCH_ROLE: Role = Role::new(RoleCategory::Candidate, "recording", 0);
 
-/// An event in a snapshot run. `waits` says whether the node is still waiting for markers of any snapshot.
+/// An event that a branch or a client reports in the snapshot lab. In the variants that have it, `waits` is true if the branch
+/// still expects a marker for any snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} starts with a balance of {}", pluralize(*coins, "coin"))]
@@ -30,7 +31,8 @@ pub enum Fact {
     #[values(coins, snapshot.to_string())]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]
     Records { snapshot: SnapshotId, coins: u64, waits: bool },
-    /// A node finished recording the channel from `from`, with `coins` in flight.
+    /// A node finished recording its incoming channel from `from`, on which `coins` were in flight. `waits` is true if the node
+    /// still expects a marker for any snapshot.
     #[says("{me} records {} in flight from {from} for snapshot {snapshot}", pluralize(*coins, "coin"))]
     #[values(coins, from)]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]

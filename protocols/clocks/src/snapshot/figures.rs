@@ -23,7 +23,7 @@ sim::figures! {
     }
 }
 
-/// Counts the markers sent for one snapshot among `part + 2` nodes.
+/// Computes data point number `part` of the figure: the number of markers sent for one snapshot in a cluster of `part + 2` nodes.
 fn marker_count_points(part: u32) -> Vec<CurvePoint> {
     let nodes = part + 2;
     let measures = Experiment::new(&super::LAB)

@@ -27,8 +27,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("snapshot", "snapshot c1 at n1", "The client asks a node to initiate a snapshot."),
 ];
 
-/// The faults that the algorithm tolerates, and that chaos mode injects. The paper assumes that processes do
-/// not crash.
+/// The faults that the algorithm tolerates, and that chaos mode injects. Chandy and Lamport assume that processes do not crash.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().without(&[FaultClass::Crash]).without_disk_faults()
 }

@@ -18,7 +18,7 @@ pub struct SnapshotId {
 pub enum ChannelPayload {
     #[says("{}", pluralize(*coins, "coin"))]
     Money { coins: u64 },
-    /// Separates the channel's messages from before the snapshot from those after it.
+    /// A Chandy-Lamport marker. It separates the messages sent before the sender recorded its state from those sent afterwards.
     #[says("marker {it}")]
     Marker(SnapshotId),
     /// Asks for the balance. Used only by the `just_ask` bug, which sends no markers.
@@ -66,7 +66,7 @@ pub enum Response {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(48)]
 pub enum Message {
-    /// A message on a channel. Sequence numbers start at 1.
+    /// A message on the channel between two branches, with its sequence number (starting at 1) and its payload.
     #[named(cargo.kind())]
     #[says("{}", cargo.label())]
     #[detail("message {number}: {}", cargo.detail())]

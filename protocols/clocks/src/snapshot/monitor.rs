@@ -18,13 +18,13 @@ type MoneyPerChannel = SortedMap<(ActorId, ActorId), u64>;
 struct TrackedSnapshot {
     /// Each node's recorded balance.
     recorded_balances: SortedMap<ActorId, u64>,
-    /// The total sent on each channel when its sender recorded its state.
+    /// The total coins sent on each channel up to the moment when its sender recorded its state.
     sent_before_cut: MoneyPerChannel,
-    /// The total received on each channel when its receiver recorded its state.
+    /// The total coins received on each channel up to the moment when its receiver recorded its state.
     received_before_cut: MoneyPerChannel,
-    /// The channel states that the snapshot recorded.
+    /// The coins that the snapshot recorded as in flight on each channel.
     in_flight: MoneyPerChannel,
-    /// The number of balance changes before the first node recorded its state.
+    /// The value of `Monitor::balance_version` when the first node recorded its state for this snapshot.
     start_version: u64,
 }
 
@@ -37,15 +37,16 @@ pub struct Monitor {
     money_sent: MoneyPerChannel,
     money_received: MoneyPerChannel,
     open_snapshots: Arc<SortedMap<SnapshotId, TrackedSnapshot>>,
-    /// All balances after each of the latest changes.
+    /// The recent history of `balances`, oldest first, with one copy per change.
     past_balances: VecDeque<Arc<SortedMap<ActorId, u64>>>,
     /// How many times any balance has changed so far.
     balance_version: u64,
 }
 
-/// The maximum number of past states that the monitor retains.
+/// The maximum number of entries in `Monitor::past_balances`, the history of all nodes' balances.
 const MAX_PAST_BALANCE_STATES: usize = 200;
-/// The maximum number of unfinished snapshots tracked. Any beyond that are assumed never to complete.
+/// The maximum number of unfinished snapshots that the monitor tracks. To make room for another, it drops the one with the lowest
+/// ID and assumes that it never completes.
 const MAX_OPEN_SNAPSHOTS: usize = 32;
 
 impl sim::Monitor<ChandyLamport> for Monitor {
@@ -146,8 +147,8 @@ impl Monitor {
         self.report_if_never_existed(&tracked, report);
     }
 
-    /// Reports the `HypotheticalStateObserved` coverage goal if the recorded balances never all held at one instant during the
-    /// snapshot.
+    /// Reports the `HypotheticalStateObserved` coverage goal if the snapshot recorded a combination of balances that the cluster
+    /// never had at any single instant while the snapshot was being taken.
     fn report_if_never_existed(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
         // One state per change since the snapshot began, plus the state before them.
         let wanted = self.balance_version - tracked.start_version + 1;

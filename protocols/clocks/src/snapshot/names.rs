@@ -3,7 +3,8 @@
 use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
-/// Returns the display wording of a text that must stay as it is because it is hashed.
+/// Converts text from its originally released wording to the wording shown to users. The original cannot be changed because it is
+/// part of the trace hash.
 pub(super) fn modernize_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

@@ -3,7 +3,7 @@
 use super::Settings;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that another setting makes ineffective.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let potholes = Settings::read(parameters).potholes;
     let mut notes = Vec::new();

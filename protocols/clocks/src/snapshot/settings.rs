@@ -82,8 +82,8 @@ impl Settings {
         self.work * (8 * u64::from(self.nodes + self.clients)) <= self.resend
     }
 
-    /// How long a client may wait for a response after all faults have healed. This covers retransmission,
-    /// clearing the backlog, and three more hops for a snapshot.
+    /// The longest that a client should have to wait for a response after all faults have healed. This covers retransmission,
+    /// clearing the backlog, and three more message hops for a snapshot.
     pub fn recovery_time_bound(&self) -> Span {
         self.resend * 12 + self.latency_max * 12 + self.timeout * 4 + self.think * 2 + Span::secs(1)
     }

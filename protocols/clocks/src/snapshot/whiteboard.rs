@@ -5,28 +5,30 @@ use super::{ChandyLamport, Fact, SnapshotId};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 
-/// How far back to look for a snapshot.
+/// How far back in the trace the whiteboard looks for a snapshot to draw.
 const SNAPSHOT_LOOKBACK_WINDOW: Span = Span::secs(8);
 
-/// A transfer between two branches, by their indices.
+/// A money transfer between two bank branches. `sender` and `receiver` are zero-based branch indices.
 struct Transfer {
     sender: usize,
     receiver: usize,
     coins: u64,
     sent_at: Time,
     received_at: Option<Time>,
-    /// Whether the sender, and then the receiver, had already recorded its balance.
+    /// Whether the sender had recorded its balance before it sent this transfer (index 0), and whether the receiver had before it
+    /// received it (index 1). Index 1 is true for a transfer that has not arrived.
     had_recorded: [bool; 2],
 }
 
-/// One snapshot, and the transfers around it.
+/// The data that the whiteboard draws for one snapshot: what each branch recorded, and the transfers made around that time.
 #[derive(Default)]
 struct SnapshotCut {
     id: Option<SnapshotId>,
-    /// When each branch recorded its balance, and the balance.
-    records: Vec<Option<(Time, u64)>>,
+    /// For each branch, by index: when it recorded its balance and that balance, or `None` if it has not recorded it yet.
+    recorded_balances: Vec<Option<(Time, u64)>>,
     /// The money that each branch recorded as in flight to it.
     in_flight: Vec<u64>,
+    /// The coins that the snapshot adds up to, or `None` until it is complete.
     total: Option<u64>,
     transfers: Vec<Transfer>,
 }
@@ -53,7 +55,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
     let earlier = Time(start.0.saturating_sub(Span::secs(2).0));
     let id = shown.map(|(_, id)| id);
     let cut = SnapshotCut::new(past, (earlier, focus + margin), id, settings.nodes.into());
-    let last = cut.records.iter().flatten().map(|(at, _)| *at).max();
+    let last = cut.recorded_balances.iter().flatten().map(|(at, _)| *at).max();
     let period = (start, last.map_or(start + margin * 6, |at| at + margin));
     let totals = cut.recorded_state_panel(settings.total_money());
     Whiteboard { panels: vec![cut.space_time_panel(past, period), totals] }
@@ -61,16 +63,16 @@ pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) 
 
 impl SnapshotCut {
     fn new(past: &TraceSoFar<'_>, period: (Time, Time), id: Option<SnapshotId>, branches: usize) -> Self {
-        let (records, in_flight) = (vec![None; branches], vec![0; branches]);
-        let mut cut = SnapshotCut { id, records, in_flight, ..SnapshotCut::default() };
+        let (recorded_balances, in_flight) = (vec![None; branches], vec![0; branches]);
+        let mut cut = SnapshotCut { id, recorded_balances, in_flight, ..SnapshotCut::default() };
         // The transfers before this index have all arrived.
         let mut settled = 0;
         for (at, actor, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| actor.is_node()) {
             let me = branch_index(actor);
-            let has_recorded = cut.records[me].is_some();
+            let has_recorded = cut.recorded_balances[me].is_some();
             match *fact {
                 Fact::Records { snapshot, coins, .. } if Some(snapshot) == id => {
-                    cut.records[me] = Some((at, coins))
+                    cut.recorded_balances[me] = Some((at, coins))
                 }
                 Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => cut.in_flight[me] += coins,
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
@@ -103,8 +105,9 @@ impl SnapshotCut {
         cut
     }
 
-    /// How a transfer relates to the cut: what the snapshot does with its coins, and the style for that.
-    fn verdict(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
+    /// Returns the label suffix and the style of a transfer's arrow. They show how the snapshot accounts for the coins: " in
+    /// flight", " counted twice", " not counted", or no suffix otherwise.
+    fn transfer_label_and_style(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
         match transfer.had_recorded {
             _ if self.total.is_none() => ("", Plain),
             [true, false] => (" counted twice", Violation),
@@ -118,19 +121,19 @@ impl SnapshotCut {
 
     fn space_time_panel(&self, past: &TraceSoFar<'_>, period: (Time, Time)) -> Panel {
         let mut lanes = Swimlanes::new(period);
-        for (number, balance) in (1..).zip(&self.records) {
+        for (number, balance) in (1..).zip(&self.recorded_balances) {
             let branch = ActorId::node(number);
             let mut lane = past.lane_with_downtime(&format!("bank branch {branch}"), branch, period);
             let point = |(at, coins)| (at, DiagramItem::new(&format!("records {coins}"), Leader));
             lane.points.extend(balance.map(point));
             lanes.lanes.push(lane);
         }
-        let recorded = (0..).zip(&self.records).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
+        let recorded = (0..).zip(&self.recorded_balances).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", Leader).tooltip("The cut") });
         }
         for transfer in &self.transfers {
-            let (verdict, style) = self.verdict(transfer);
+            let (verdict, style) = self.transfer_label_and_style(transfer);
             let end = transfer.received_at.unwrap_or(past.now());
             if style == Violation || end >= period.0 && transfer.sent_at <= period.1 {
                 let item =
@@ -148,7 +151,7 @@ impl SnapshotCut {
     fn recorded_state_panel(&self, expected: u64) -> Panel {
         let mut grid = Grid::with_columns("", ["balance", "in flight"]);
         let cell = |coins: u64, style| DiagramItem::new(&coins.to_string(), style);
-        for ((number, balance), channel) in (1..).zip(&self.records).zip(&self.in_flight) {
+        for ((number, balance), channel) in (1..).zip(&self.recorded_balances).zip(&self.in_flight) {
             let branch = ActorId::node(number);
             let style = if *channel > 0 { InTransition } else { Faint };
             let cells = balance.iter().flat_map(|(_, coins)| [cell(*coins, Leader), cell(*channel, style)]);
