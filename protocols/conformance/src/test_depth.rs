@@ -12,7 +12,8 @@ pub(crate) fn are_deep_tests_requested() -> bool {
     }
 }
 
-/// Picks the value for the current depth.
+/// Returns `deep` if the environment variable `POTHOLES_DEPTH` asks for deep (longer, more thorough) tests, and otherwise
+/// `quick`.
 pub(crate) fn select_by_test_depth<T>(quick: T, deep: T) -> T {
     if are_deep_tests_requested() { deep } else { quick }
 }

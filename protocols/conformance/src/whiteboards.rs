@@ -11,13 +11,14 @@ use crate::golden_files::GoldenFilesFolder;
 use crate::run_helpers::high_chaos_run;
 use crate::test_depth::select_by_test_depth;
 
-/// A picture with more items than this would be unreadable, and slow to draw.
+/// The maximum number of items in a lab's whiteboard diagram. More would be unreadable, and slow to draw.
 const MAX_WHITEBOARD_ITEMS: usize = 700;
-/// The maximum length of a node's role name in the cast, in characters.
+/// The maximum length of the name that a lab gives to a node's role, in UTF-8 bytes.
 const MAX_ROLE_NAME_CHARS: usize = 18;
 
-/// Asserts that the picture is well formed under any settings and faults, and depends only on the moment shown. It must mark
-/// nothing as wrong in a healthy run, and must mark something when a pothole causes a violation.
+/// Asserts that `lab`'s whiteboard diagram is well formed under random settings and faults, and depends only on the moment shown.
+/// It must mark no violation in a healthy run, and must mark one for at least one of the lab's potholes (injected bugs).
+/// `records` supplies the seed that triggers each pothole.
 pub fn check_whiteboard(lab: &'static dyn Lab, records: GoldenFilesFolder) {
     let mut healthy = Playback::new(Run::new(lab));
     for second in 0..4 {
@@ -83,7 +84,8 @@ fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard 
     picture
 }
 
-/// Whether every index refers to something that exists, and every number is finite.
+/// Whether every index in `diagram` refers to an existing column, lane or card, and its numbers can be drawn (for example, none
+/// is NaN).
 fn is_well_formed(diagram: &Diagram) -> bool {
     match diagram {
         Diagram::Grid(grid) => {

@@ -3,27 +3,31 @@
 use sim::Span;
 use std::fmt::Display;
 
-/// The assignment that a run uses, such as `batch=1`, if it differs from the one requested.
+/// Returns `id=used`, such as `batch=1`, if a run uses a different value for setting `id` than was requested. Otherwise returns
+/// `None`.
 pub(crate) fn format_if_changed<T: PartialEq + Display>(id: &str, requested: T, used: T) -> Option<String> {
     (requested != used).then(|| format!("{id}={used}"))
 }
 
-/// Like [`format_if_changed`], for a duration.
+/// Returns `id=used`, such as `heartbeat=1s`, if a run uses a different duration for setting `id` than was requested. Otherwise
+/// returns `None`.
 pub(crate) fn format_span_if_changed(id: &str, requested: Span, used: Span) -> Option<String> {
     format_if_changed(id, requested.to_command_syntax(), used.to_command_syntax())
 }
 
-/// Returns `on` or `off`, as a switch's value is written in an assignment.
+/// Returns `"on"` for true and `"off"` for false, as in the setting `thrifty=on`.
 pub(crate) fn format_on_off(on: bool) -> &'static str {
     if on { "on" } else { "off" }
 }
 
-/// Like [`format_if_changed`], for a switch.
+/// Returns `id=on` or `id=off`, according to `used`, if a run uses a different value for the boolean setting `id` than was
+/// requested. Otherwise returns `None`.
 pub(crate) fn format_switch_if_changed(id: &str, requested: bool, used: bool) -> Option<String> {
     format_if_changed(id, format_on_off(requested), format_on_off(used))
 }
 
-/// A note that `cause` overrides other settings, or `None` if it changes none of them.
+/// Returns a note such as “Because of `cause`, the run uses batch=1.” Each `Some` in `changes` is one overridden setting. Returns
+/// `None` if there are none.
 pub(crate) fn overrides_note(
     cause: &str,
     changes: impl IntoIterator<Item = Option<String>>,
@@ -32,7 +36,8 @@ pub(crate) fn overrides_note(
     (!changes.is_empty()).then(|| format!("Because of {cause}, the run uses {}.", changes.join(", ")))
 }
 
-/// The assignments of the potholes that are on, joined with “and”.
+/// Lists the enabled potholes (injected bugs) in the form `a=on and b=on`. Each pair in `potholes` is a name and whether it is
+/// enabled.
 pub(crate) fn format_enabled_potholes(potholes: &[(&str, bool)]) -> String {
     let on = potholes.iter().filter(|(_, on)| *on).map(|(id, _)| format!("{id}=on"));
     on.collect::<Vec<_>>().join(" and ")

@@ -171,7 +171,8 @@ impl Miner {
         }
     }
 
-    /// Mounts an eclipse attack: connects to every miner under many identities, if peer tables are unprotected.
+    /// Mounts an eclipse attack: connects to every other miner under enough fake identities to fill its peer table. Does nothing
+    /// unless this miner is a double-spender and the `neighbours_who_call` pothole is on.
     pub fn launch_eclipse_attack(&self, context: &mut Context<'_>) {
         let settings = context.settings();
         let is_thief = || MiningStrategy::current(context) == MiningStrategy::DoubleSpend;

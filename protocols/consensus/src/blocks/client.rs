@@ -8,7 +8,7 @@ use std::sync::Arc;
 /// The maximum length of an item's name, in characters.
 const MAX_ITEM_NAME_CHARS: usize = 20;
 
-/// A client whose requests are item names, such as `tea`. Every generated name is unique.
+/// A client that orders items, such as `tea`, from the shop. Every item name that it generates is unique.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Buyer {
     item_name_generator: UniqueValues,

@@ -3,7 +3,8 @@
 use sim::Span;
 use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 
-/// Rosenfeld's success rates, in percent, by confirmation depth, for an attacker with 30 % of the hash rate.
+/// How often a double spend succeeds for an attacker with 30 % of the hash rate, according to Rosenfeld (2014). Each pair is
+/// (confirmations that the shop waits for, success rate in percent).
 const DOUBLE_SPEND_PCT_BY_DEPTH_AT_30_PCT_HASH_RATE: &[(f64, f64)] =
     &[(1.0, 60.0), (2.0, 43.2), (3.0, 32.616), (4.0, 25.207), (5.0, 19.762), (6.0, 15.645), (10.0, 6.511)];
 /// The fault script for the double-spending figure's runs: miner n1 attempts double spends from the start.

@@ -23,9 +23,9 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] =
     &[CommandSpec::request("buy", "buy c1 tea", "The client orders an item from the shop and pays for it.")];
 
-/// The faults that these settings tolerate, from which chaos picks. When other miners are partitioned, down or paused, an
-/// attacker has more than a tenth of the remaining hash rate. Settings that tolerate a double-spender therefore allow only
-/// faults that leave every miner's hash rate intact.
+/// Returns the kinds of fault that these settings tolerate, which random fault injection picks from. If the settings tolerate a
+/// double-spending miner, this excludes faults that stop or isolate other miners, because the attacker would then have more than
+/// a tenth of the remaining hash rate.
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     let mut faults = ToleratedFaults::standard().to_vec();
     if settings.tolerates_double_spender() {

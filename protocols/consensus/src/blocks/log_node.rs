@@ -22,7 +22,8 @@ pub struct SignedLogNode {
     pub(super) forked_log_shown_to_victims: Option<PaymentLog>,
     /// The last signed tree head that this node verified.
     pub head: Option<SignedTreeHead>,
-    /// Proof of a split view: two signed tree heads that conflict.
+    /// Two conflicting signed tree heads, if this node has seen such a pair. They prove that the operator has shown different
+    /// logs to different nodes (a split view).
     pub proof: Option<[SignedTreeHead; 2]>,
     pub shop: Shop,
     /// At the shop: for each witness, how many entries from the start of the shop's log it has confirmed as matching

@@ -34,7 +34,8 @@ impl OrderOutcome {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(64)]
 pub enum Message {
-    /// A buyer's order and payment, sent to the shop.
+    /// A buyer's order and payment, sent to the shop. `number` identifies the request, so that the buyer can match the reply to
+    /// it.
     #[says("order {}", payment.text)]
     #[detail("request {number}: {payment}")]
     #[asks]

@@ -161,7 +161,7 @@ impl Miner {
         self.publish_or_withhold_block(strategy, context);
     }
 
-    /// Sends every other node the main-chain blocks from height `above + 1` to height `max_height`, inclusive.
+    /// Sends every other node the main-chain blocks from height `above_height + 1` to height `max_height`, inclusive.
     pub(super) fn broadcast_blocks(&self, above_height: u64, max_height: u64, context: &mut Context<'_>) {
         let blocks = self.chain.blocks_between(above_height, max_height).cloned().collect();
         send_to_peers(&Message::Blocks(blocks), context);

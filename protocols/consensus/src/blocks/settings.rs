@@ -108,7 +108,8 @@ impl Potholes {
 }
 
 impl Settings {
-    /// Reads the settings, then overrides the ledger type and any other setting that an enabled pothole needs to take effect.
+    /// Builds the settings from `parameters`, then overrides the ledger type and any other setting that would keep an enabled
+    /// pothole (injected bug) from showing.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -129,7 +130,7 @@ impl Settings {
         ActorId::node(self.nodes + 1)
     }
 
-    /// All nodes, the shop last.
+    /// Returns the IDs of all nodes in ascending order. The last one is the shop.
     pub fn node_ids(&self) -> impl Iterator<Item = ActorId> + Clone + use<> {
         (1..=self.nodes + 1).map(ActorId::node)
     }

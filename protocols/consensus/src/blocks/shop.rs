@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// How many of its latest sales the shop keeps, to list them in the “Orders” table.
 const MAX_REMEMBERED_RECENT_SALES: usize = 5;
 
-/// An open order and its payment.
+/// A buyer's order that the shop has received but not yet delivered or declined.
 #[derive(Clone, Debug, Serialize)]
 pub struct PurchaseOrder {
     pub payment: Payment,

@@ -5,7 +5,8 @@ use super::{Ballot, Context, DiskRecord, Fact, Message, PaxosNode, Slot, SlotVal
 use sim::prelude::*;
 
 impl PaxosNode {
-    /// Phase 1b. A repeated prepare request is answered again, because the first response may have been lost.
+    /// Handles proposer `by`'s prepare request (phase 1b). Unless `ballot` is stale, promises it and reports the values accepted
+    /// from `slot` on. A repeated request is answered again, because the first response may have been lost.
     pub(super) fn on_prepare(&mut self, by: ActorId, ballot: Ballot, slot: Slot, context: &mut Context<'_>) {
         if self.reject_if_ballot_stale("promise", by, ballot, context) {
             return;
@@ -22,7 +23,8 @@ impl PaxosNode {
         self.unsynced_writes.send_after_sync(by, Message::Promise { ballot, votes }, context);
     }
 
-    /// Phase 2b. Accepting a value also raises the promise. Otherwise a lower ballot could overwrite the accepted value.
+    /// Handles proposer `from`'s accept request (phase 2b). Unless `ballot` is stale, accepts `payload` for `slot` and replies
+    /// once that is on disk. It also promises `ballot`, because a lower ballot could otherwise overwrite the value.
     pub(super) fn on_accept(
         &mut self,
         from: ActorId,
@@ -48,7 +50,8 @@ impl PaxosNode {
         self.unsynced_writes.send_after_sync(from, Message::Accepted { ballot, slot }, context);
     }
 
-    /// Raises the promise to a ballot that the node accepts in or learns a value from, even without a prepare request.
+    /// Treats accepting or learning a value in `ballot` as a promise to reject lower ballots, even if no prepare request arrived.
+    /// The `last_overwrites` pothole skips this step.
     pub(super) fn imply_promise(&mut self, from: ActorId, ballot: Ballot, context: &mut Context<'_>) {
         if !context.settings().potholes.last_overwrites {
             self.raise_promise(from, ballot, context);
@@ -62,7 +65,8 @@ impl PaxosNode {
         }
     }
 
-    /// Rejects `ballot` and returns true if it is below the promise. `rule` is the rule on the card that makes this check.
+    /// If `ballot` is lower than the one that this node has promised, sends `from` a refusal and returns true. `rule` is the ID
+    /// of the protocol rule, as listed in the app, under which the refusal is reported.
     pub(super) fn reject_if_ballot_stale(
         &mut self,
         rule: &'static str,

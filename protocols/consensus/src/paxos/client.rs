@@ -14,7 +14,8 @@ pub struct PaxosClient {
 }
 
 impl PaxosClient {
-    /// Starts each client at a different node.
+    /// Creates a client's initial state. Clients are spread over the nodes in round-robin order: c1 first contacts n1, c2
+    /// contacts n2, and so on.
     pub fn start(context: &Context<'_>) -> Self {
         let preferred_node = ActorId::node((context.me().number() - 1) % context.node_count().max(1) + 1);
         Self { preferred_node, workload: WorkloadGenerator::default() }

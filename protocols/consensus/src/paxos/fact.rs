@@ -23,7 +23,7 @@ pub enum Fact {
     /// A proposer has received the promise of acceptor `by`.
     #[says("{me} {}", if me == *by { format!("counts itself towards the majority that it needs for ballot {ballot}") } else { format!("receives {by}'s promise for ballot {ballot}") })]
     Granted { ballot: Ballot, by: ActorId },
-    /// A majority has promised.
+    /// A proposer becomes the leader, because a majority of acceptors has promised its `ballot`.
     #[says("{me} becomes the leader of ballot {ballot} with promises from a majority")]
     #[role(Role::new(RoleCategory::Leader, LEADER_LABEL, ballot.0))]
     Leads { ballot: Ballot },
@@ -39,14 +39,15 @@ pub enum Fact {
     #[values(payload, slot, before)]
     #[matters]
     Keeps { payload: SlotValue, slot: Slot, before: Ballot },
-    /// No acceptor in the new leader's majority reported a value for the slot.
+    /// A new leader proposes a no-op for `slot`, because none of the acceptors that promised its ballot reported a value there.
     #[says("{me} fills the gap at slot {slot} by proposing a no-op")]
     #[matters]
     Fills { slot: Slot },
     #[says("{me} accepts {} for slot {slot} in ballot {ballot}", payload.quoted_label())]
     #[values(payload, slot, ballot)]
     Accepts { payload: SlotValue, slot: Slot, ballot: Ballot },
-    /// `counted` is true if the node counted a majority itself, and false if another node told it.
+    /// A node learns that `payload` is chosen for `slot`. `counted` is true if it counted a majority of votes itself, and false
+    /// if another node told it.
     #[says(
         "{me} learns that {} is chosen for slot {slot}{}",
         payload.quoted_label(), if *counted { ", because a majority has accepted it" } else { "" }

@@ -23,7 +23,8 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] =
     &[PUT_COMMAND, GET_COMMAND, CAS_COMMAND, APPEND_COMMAND, PUSH_COMMAND];
 
-/// The faults that Paxos tolerates, from which chaos picks. Clocks affect only timeouts.
+/// Returns the kinds of fault that Paxos tolerates, which random fault injection picks from. Clock faults are safe, because Paxos
+/// uses clocks only for timeouts.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[
         // Force leader changes, sometimes with one other node on the old leader's side.

@@ -9,7 +9,7 @@ use crate::store::ClientCommand;
 use sim::ActorId;
 use std::sync::Arc;
 
-/// Limits how many chosen slots one catch-up response carries.
+/// The maximum number of log slots in a response to a lagging node, not counting the first slot that it asked for.
 const MAX_CATCH_UP_SLOTS: u64 = 100;
 
 impl PaxosNode {
@@ -48,8 +48,9 @@ impl PaxosNode {
 
     // --- chosen values ---
 
-    /// Learns chosen values, and raises the promise to their ballot as a majority already has. Otherwise a late message from a
-    /// lower ballot could overwrite a value here, and other nodes ask this node what was chosen.
+    /// Records the values that node `from` reports as chosen, and promises the highest of their ballots, as a majority already
+    /// has. Without that promise, a late accept request from a lower ballot could overwrite a chosen value, which this node could
+    /// then pass on to others.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
         self.imply_promise(from, ballot, context);

@@ -5,7 +5,8 @@ use sim::prelude::*;
 use sim::timeline_data::ToValue;
 use std::sync::Arc;
 
-/// A ballot number, where 0 means none. Each node owns a disjoint set (PMS 2.5): with five nodes, n1 has 1, 6, 11 and so on.
+/// A ballot (proposal) number, where 0 means none. No two nodes use the same number (“Paxos Made Simple”, section 2.5): with five
+/// nodes, n1 uses 1, 6, 11 and so on.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, sim::Display, sim::ToValue,
 )]
@@ -27,7 +28,7 @@ impl Ballot {
     }
 }
 
-/// A position in the log, from 1. Each slot is a separate instance of Paxos (PMS 3).
+/// A position in the log, counting from 1. Each slot is a separate instance of Paxos (“Paxos Made Simple”, section 3).
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, sim::Display, sim::ToValue,
 )]
@@ -44,13 +45,15 @@ impl Slot {
 /// A value that can be chosen for a slot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum SlotValue {
-    /// A no-op. It fills a gap so that later slots can be applied (PMS 3).
+    /// A command that does nothing. A new leader proposes it to fill a gap in the log, so that later slots can be applied (“Paxos
+    /// Made Simple”, section 3).
     NoOp,
     Command(Arc<ClientCommand>),
 }
 
 impl SlotValue {
-    /// A short label: `milk`, `x=1`, `read` or `no-op`. A compare-and-set that creates the list is labelled like a write.
+    /// Returns a short label for diagrams, such as `milk`, `x=1`, `read` or `no-op`. A compare-and-set that creates the default
+    /// key is labelled like a write, with just the new value.
     pub fn short_label(&self) -> String {
         let SlotValue::Command(command) = self else { return "no-op".to_owned() };
         match &command.operation {
@@ -60,7 +63,7 @@ impl SlotValue {
         }
     }
 
-    /// Describes the payload in a sentence: `“milk”`, `“swap milk→tea”`, `a no-op`.
+    /// Returns a label for use inside a sentence, such as `“milk”`, `“swap milk→tea”` or `a no-op`.
     pub(super) fn quoted_label(&self) -> String {
         let SlotValue::Command(command) = self else { return "a no-op".to_owned() };
         match &command.operation {
@@ -76,7 +79,7 @@ impl ToValue for SlotValue {
     }
 }
 
-/// The value that a node holds for a slot.
+/// The value that a node has accepted, or learned to be chosen, for one log slot, with its ballot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct AcceptedValue {
     /// The ballot in which the node accepted the value, or in which it learned that the value was chosen.
@@ -86,7 +89,7 @@ pub struct AcceptedValue {
     pub chosen: bool,
 }
 
-/// One write to the disk.
+/// A change to a Paxos node's persistent state, as written to its disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     /// The node promises to reject lower ballots.
@@ -107,7 +110,7 @@ pub enum DiskRecord {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
     pub promised: Ballot,
-    /// The vote for each slot, starting at slot 1. Gaps are `None`.
+    /// The value that this node has accepted or learned for each log slot, or `None` if it has none. Index 0 holds slot 1.
     votes_by_slot: ChunkedVec<Option<AcceptedValue>>,
 }
 
@@ -141,7 +144,7 @@ impl Durable {
         self.vote_in_slot(slot).filter(|vote| vote.chosen).map(|vote| &vote.payload)
     }
 
-    /// The highest slot that has a value.
+    /// The highest log slot for which this node holds an accepted or chosen value, or slot 0 if there is none.
     pub fn last_slot(&self) -> Slot {
         Slot(self.votes_by_slot.len())
     }

@@ -70,7 +70,8 @@ pub enum Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// The backoff timer. When it fires, the node stops waiting for another proposer and pursues its requests again.
+    /// Fires when a node has waited long enough for another proposer to get its pending requests chosen. The node then forwards
+    /// them again or starts its own ballot.
     #[shown]
     #[named("propose")]
     ProposerBackoff,

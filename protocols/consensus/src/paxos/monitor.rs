@@ -11,11 +11,12 @@ pub struct Monitor {
     /// The first value reported as chosen for each slot, starting at slot 1.
     chosen_by_slot: ChunkedVec<Option<SlotValue>>,
     vote_tally: AcceptorVoteTally,
-    /// Each acceptor's highest promise that a proposer has received.
+    /// For each acceptor, the highest ballot that it has promised, counting only promises that have reached a proposer.
     highest_promise_by_node: SortedMap<ActorId, Ballot>,
     current_leaders: SortedSet<ActorId>,
     crashed_nodes: SortedSet<ActorId>,
-    /// The latest node to become leader, and when. Values that it learns at that instant came from the acceptors' promises.
+    /// The node that most recently became leader, and when. The monitor uses it to recognise chosen values that a new leader
+    /// learns from the acceptors' promises, which happens at that same instant.
     latest_election: Option<(ActorId, Time)>,
 }
 
@@ -84,7 +85,8 @@ impl sim::Monitor<PaxosStore> for Monitor {
 }
 
 impl Monitor {
-    /// Checks that `node` has promised no ballot above `ballot`. `action` says what it has just done in that ballot.
+    /// Reports a violation if `node` has just acted in `ballot` although a proposer has received its promise for a higher one.
+    /// `action` is the verb phrase for the report, such as “promised”.
     fn check_promise_kept(&self, node: ActorId, ballot: Ballot, action: &str, report: &mut MonitorReport) {
         let Some(&promised) = self.highest_promise_by_node.get(&node) else { return };
         report.violation_if(promised > ballot, PromisesNeverDecrease, || {
@@ -92,7 +94,8 @@ impl Monitor {
         });
     }
 
-    /// Every value that a majority has accepted for the slot must be the same, and must be the one that was learned.
+    /// Reports a violation if majorities of acceptors have accepted different values for `slot`, or if a majority has accepted a
+    /// value other than the one that a node learned.
     fn check_majorities_agree(&self, slot: Slot, report: &mut MonitorReport) {
         let learned = self.chosen_by_slot.get(slot.0 - 1).and_then(Option::as_ref);
         let accepted = || self.vote_tally.chosen_values(slot, self.node_count);

@@ -6,13 +6,15 @@ use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The node's role as a proposer, with the state that only that role needs. It accepts and learns in every role.
+/// Whether a node is only an acceptor, is running phase 1 or is the leader, with the state that this role needs. A node also
+/// accepts and learns values in every role.
 #[derive(Clone, Debug, Serialize)]
 pub enum ProposerRole {
     Acceptor,
     /// Phase 1: the node is collecting promises.
     Preparing(PrepareState),
-    /// Phase 2: a majority has promised, for all slots at once (PMS 3).
+    /// Phase 2: the node is the leader, because a majority has promised its ballot for all slots at once (“Paxos Made Simple”,
+    /// section 3).
     Leading(LeaderState),
 }
 
@@ -21,11 +23,12 @@ pub struct PrepareState {
     pub ballot: Ballot,
     /// The first slot that the node did not know to be chosen when the ballot started.
     pub from: Slot,
-    /// The fsync after which the node's own promise counts.
+    /// The fsync that must finish before the proposer may count its own promise, or `None` if it is not waiting for one.
     pub own: Option<SyncId>,
     /// The acceptors that have promised this ballot.
     pub promised: SortedSet<ActorId>,
-    /// For each slot, the reported vote that the proposer must adopt.
+    /// For each slot, the best value that the promises have reported so far: one known to be chosen, or else the one with the
+    /// highest ballot. The proposer must adopt it.
     pub found: SortedMap<Slot, super::log::AcceptedValue>,
 }
 
@@ -44,9 +47,11 @@ pub struct OpenProposal {
     pub payload: SlotValue,
     /// The acceptors that have accepted the proposal.
     pub accepted: SortedSet<ActorId>,
-    /// The fsync after which the leader's own vote counts.
+    /// The fsync that must finish before the leader may count its own vote for this proposal, or `None` if it is not waiting for
+    /// one.
     pub own: Option<SyncId>,
-    /// Whether the proposal was already open at the last heartbeat, which suggests that a message was lost.
+    /// Whether the proposal was already waiting for a majority at the last heartbeat. That suggests a lost message, so the next
+    /// heartbeat resends the proposal.
     pub late: bool,
 }
 
@@ -71,7 +76,7 @@ pub struct PaxosNode {
     /// The last slot applied. All slots up to it are known to be chosen.
     pub(super) last_applied_slot: Slot,
     pub(super) store: KeyValueStore,
-    /// The pending requests. Each client has at most one outstanding.
+    /// The client requests that this node has received but not yet applied, keyed by client. Each client has at most one.
     pub(super) pending_requests: SortedMap<ActorId, PendingRequest>,
     /// How many times in a row the node was preempted or timed out. It determines the backoff.
     pub(super) failed_ballot_attempts: u32,
@@ -130,7 +135,8 @@ impl PaxosNode {
         }
     }
 
-    /// Counts the node's own promise or votes, now that they are durable.
+    /// Handles the completion of fsync `sync`. If this node is a proposer, its own promise or votes that are now on disk start to
+    /// count towards its majority.
     fn on_synced(&mut self, sync: SyncId, context: &mut Context<'_>) {
         self.unsynced_writes.on_synced(sync);
         let is_done = |own: &mut Option<SyncId>| own.take_if(|own| *own <= sync).is_some();
@@ -186,7 +192,7 @@ impl PaxosNode {
         }
     }
 
-    /// The persistent state, including writes that are not yet durable.
+    /// Returns the in-memory copy of the node's persistent state, which includes writes that have not been synced to disk yet.
     pub fn durable_state(&self) -> &Durable {
         &self.durable_state
     }

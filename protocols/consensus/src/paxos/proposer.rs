@@ -9,7 +9,8 @@ use crate::store::ClientCommand;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// After this many failed attempts, a node stops forwarding requests, because the leader may be able to send but not receive.
+/// The number of consecutive failed attempts after which a node stops forwarding requests to the leader and starts its own
+/// ballot. The leader may be able to send heartbeats but not receive requests.
 const MAX_FORWARDING_ATTEMPTS: u32 = 3;
 
 impl PaxosNode {
@@ -44,8 +45,8 @@ impl PaxosNode {
         }
     }
 
-    /// Marks the pending requests that were neither proposed nor forwarded as sent, and returns them. The node's own clients go
-    /// first.
+    /// Returns the pending requests that have been neither proposed nor forwarded, and marks them as sent. Requests from this
+    /// node's own clients come first.
     fn take_unsent_requests(&mut self) -> Vec<Arc<ClientCommand>> {
         let mut unsent: Vec<_> = self.pending_requests.values_mut().filter(|pending| !pending.sent).collect();
         unsent.sort_by_key(|pending| !pending.mine);
@@ -53,7 +54,8 @@ impl PaxosNode {
         unsent.iter().map(|pending| Arc::clone(&pending.command)).collect()
     }
 
-    /// Another node that has proposed recently and to which this node may forward requests, if there is one.
+    /// Returns the presumed leader, to which this node can forward requests: the owner of the highest ballot seen from a peer.
+    /// Returns `None` if that ballot was not seen recently, after too many failed attempts, or with the `no_waiting` pothole.
     pub fn forwarding_target(&self, context: &Context<'_>) -> Option<ActorId> {
         let (ballot, at) = self.highest_peer_ballot_seen?;
         let (owner, settings) = (ballot.owner(context.settings().nodes), context.settings());
@@ -62,8 +64,9 @@ impl PaxosNode {
         (owner != self.id && trusts && recent).then_some(owner)
     }
 
-    /// Starts the backoff timer, because duelling proposers could otherwise preempt each other forever (PMS 2.4, PMMC 3). The
-    /// wait grows exponentially and has random jitter.
+    /// Starts the timer that delays this node's next ballot, because duelling proposers could otherwise preempt each other
+    /// forever (“Paxos Made Simple”, section 2.4; “Paxos Made Moderately Complex”, section 3). The wait grows exponentially and
+    /// has random jitter.
     fn start_backoff_timer(&self, context: &mut Context<'_>) {
         if context.settings().potholes.no_waiting {
             context.rule("preempted", || "will start a higher ballot without backing off".to_owned());
@@ -79,7 +82,8 @@ impl PaxosNode {
         }
     }
 
-    /// Retries the pending requests, which were not applied during the backoff.
+    /// Handles the end of the backoff wait. Unless this node is already proposing, counts a failed attempt, and then forwards its
+    /// pending requests again or starts its own ballot.
     pub(super) fn on_backoff_expired(&mut self, context: &mut Context<'_>) {
         if matches!(self.role, ProposerRole::Acceptor) {
             self.failed_ballot_attempts += 1;
@@ -88,8 +92,8 @@ impl PaxosNode {
         }
     }
 
-    /// Notes that another node is using `ballot`. A proposer with a lower ballot steps down, and pending requests are
-    /// forwarded.
+    /// Records that another node is using `ballot`. If that is the highest ballot seen from a peer so far, this node abandons any
+    /// ballot of its own, backs off, and tries to forward its pending requests.
     pub(super) fn observe_ballot(&mut self, ballot: Ballot, context: &mut Context<'_>) {
         let known = self.highest_peer_ballot_seen.map_or(Ballot(0), |(known, _)| known);
         if ballot >= known {
@@ -113,7 +117,8 @@ impl PaxosNode {
         }
     }
 
-    /// Abandons the node's current ballot, which `from` has refused.
+    /// Handles acceptor `from`'s refusal of this node's ballot: abandons that ballot, because `from` has promised the higher
+    /// ballot `promised`.
     pub(super) fn on_refused(&mut self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
         let Some(ballot) = self.own_ballot() else { return };
         context.rule("preempted", || {
@@ -124,8 +129,8 @@ impl PaxosNode {
 
     // --- phase 1 ---
 
-    /// Starts phase 1 with a ballot above all that the node has seen. The ballot is persisted before it is sent, because a
-    /// reused ballot could carry two different values (PMS 2.5).
+    /// Starts phase 1 with a ballot above all that the node has seen. The ballot is persisted before it is sent, because a ballot
+    /// reused after a crash could carry two different values (“Paxos Made Simple”, section 2.5).
     pub(super) fn start_ballot(&mut self, context: &mut Context<'_>) {
         let heard = self.highest_peer_ballot_seen.map_or(Ballot(0), |(ballot, _)| ballot);
         let highest = self.durable_state.promised.max(heard);
@@ -201,9 +206,9 @@ impl PaxosNode {
         }
     }
 
-    /// Starts phase 2 after a majority has promised. For each slot, the leader adopts the value with the highest ballot,
-    /// because it may have been chosen (PMS 2.2, phase 2a). If no acceptor reported a value, none was chosen, so it proposes a
-    /// no-op.
+    /// Starts phase 2 after a majority has promised. For each slot, the leader adopts the reported value with the highest ballot,
+    /// because it may have been chosen (“Paxos Made Simple”, section 2.2). If no acceptor reported a value, none was chosen, so
+    /// it proposes a no-op.
     fn become_leader(&mut self, context: &mut Context<'_>) {
         let role = std::mem::replace(&mut self.role, ProposerRole::Acceptor);
         let ProposerRole::Preparing(PrepareState { ballot, from, found, .. }) = role else { return };
@@ -260,7 +265,8 @@ impl PaxosNode {
         }
     }
 
-    /// Whether the command is in an open proposal. A new leader may have adopted it from other acceptors.
+    /// Whether this node is the leader and has proposed `command` in a slot that still awaits a majority. That includes commands
+    /// that it adopted from other acceptors in phase 1.
     pub(super) fn is_proposed(&self, command: &ClientCommand) -> bool {
         let ProposerRole::Leading(leading) = &self.role else { return false };
         leading.open.values().any(|open| matches!(&open.payload, SlotValue::Command(it) if **it == *command))

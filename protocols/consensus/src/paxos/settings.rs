@@ -81,7 +81,8 @@ pub struct Potholes {
 const MAX_BACKOFF_DOUBLINGS: u32 = 2;
 
 impl Settings {
-    /// Reads the settings, then overrides any that an enabled pothole needs to take effect.
+    /// Builds the settings from `parameters`, then overrides those that would keep an enabled pothole (injected bug) from
+    /// showing.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let Potholes { last_overwrites, stale_promises, .. } = settings.potholes;
@@ -107,7 +108,8 @@ impl Settings {
         usize::from(self.nodes) / 2 + 1
     }
 
-    /// The backoff before jitter, after `failed_attempts` consecutive failures.
+    /// Returns how long a proposer waits before it retries after `failed_attempts` consecutive failures, before random jitter is
+    /// added. The wait doubles with each failure, up to a limit.
     pub fn backoff_after(&self, failed_attempts: u32) -> Span {
         self.patience * (1 << failed_attempts.min(MAX_BACKOFF_DOUBLINGS))
     }
@@ -117,8 +119,9 @@ impl Settings {
         self.backoff_after(MAX_BACKOFF_DOUBLINGS) * 2
     }
 
-    /// An upper bound on a request's latency with no faults and no leader yet. It covers the request, forwarding, both phases,
-    /// three fsyncs, the announcement and the response, plus the heartbeats that `thrifty` or a delayed announcement waits for.
+    /// An upper bound on a request's latency in a fault-free cluster that has no leader yet. It covers the request, its
+    /// forwarding, both Paxos phases, three fsyncs, announcing the chosen value and the response. It adds the heartbeat intervals
+    /// spent waiting if `thrifty` is on or `eager` is off.
     pub fn max_request_latency(&self) -> Span {
         let waits = u64::from(self.thrifty) * 4 + u64::from(!self.eager);
         self.latency_max * 8 + self.sync_max * 3 + self.work * 12 + self.heartbeat * waits

@@ -10,15 +10,16 @@ use smallvec::SmallVec;
 struct TalliedProposal {
     ballot: Ballot,
     payload: SlotValue,
-    /// The acceptors that accepted it, as one bit per node number.
+    /// The set of acceptors that accepted this proposal. Bit `i` is set if node number `i` did.
     acceptor_bitmask: u32,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct AcceptorVoteTally {
-    /// The proposals for each slot, starting at slot 1.
+    /// For each log slot, every proposal that an acceptor has voted for. Index 0 holds slot 1.
     proposals_by_slot: ChunkedVec<SmallVec<[TalliedProposal; 1]>>,
-    /// Each acceptor's votes since it last started. A crash can lose only these.
+    /// The slot and ballot of each vote that each acceptor has cast since it last started. Only these votes can be lost in a
+    /// crash.
     votes_since_restart: SortedMap<ActorId, ChunkedVec<(Slot, Ballot)>>,
 }
 
@@ -40,8 +41,8 @@ impl AcceptorVoteTally {
         self.votes_since_restart.entry(acceptor).or_default().push((slot, ballot));
     }
 
-    /// Withdraws the votes that did not reach a restarted acceptor's disk. `stored` returns the ballot of the vote that its
-    /// disk holds for a slot.
+    /// Removes from the tally the votes that `acceptor` lost in a crash because they had not reached its disk. `stored` returns
+    /// the ballot of the vote that its disk holds for a slot.
     pub(super) fn drop_unsynced_votes(&mut self, acceptor: ActorId, stored: impl Fn(Slot) -> Option<Ballot>) {
         let Some(recent) = self.votes_since_restart.remove(&acceptor) else { return };
         for (slot, ballot) in recent.iter().filter(|(slot, ballot)| stored(*slot) < Some(*ballot)) {
@@ -53,7 +54,8 @@ impl AcceptorVoteTally {
         }
     }
 
-    /// The values that a majority of `nodes` acceptors has accepted for a slot, each with its ballot.
+    /// Returns each value that a majority of the acceptors has accepted for `slot` in a single ballot, with that ballot. `nodes`
+    /// is the total number of acceptors.
     pub(super) fn chosen_values(&self, slot: Slot, nodes: u16) -> impl Iterator<Item = (Ballot, &SlotValue)> {
         let proposals = self.proposals_by_slot.get(slot.0 - 1).into_iter().flatten();
         let chosen = proposals.filter(move |it| it.acceptor_bitmask.count_ones() * 2 > u32::from(nodes));

@@ -11,7 +11,7 @@ use super::{AcceptedValue, Actor, Ballot, Durable, PaxosNode, PaxosStore, Propos
 use sim::kit::inspector::*;
 use sim::timeline_data::Role;
 
-/// The maximum number of cells in a row. The newest are shown.
+/// How many of each node's newest log slots the “Slots” panel shows.
 const MAX_CELLS_PER_ROW: u64 = 200;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
@@ -74,7 +74,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
     view.add_field("values", "stored values", paxos.store.describe_values(), "chosen");
 }
 
-/// The strip that shows each node's slots, one row per node.
+/// Builds the “Slots” panel, which shows each node's log as a row of cells.
 pub(super) fn state_panels(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel> {
     let rows = cluster.nodes_with_disks(Actor::server).map(|(actor, server, durable)| {
         let (disk, applied) =

@@ -7,17 +7,19 @@ use sim::prelude::drawing::*;
 
 /// The maximum number of slots shown for each acceptor.
 const MAX_SHOWN_SLOTS: u64 = 10;
-/// The maximum number of ballots shown.
+/// The maximum number of ballots, one per row, in the whiteboard's table of votes.
 const MAX_SHOWN_BALLOTS: usize = 5;
 
-/// What the acceptors did in one ballot, for one slot.
+/// One row of the whiteboard's table of votes: which acceptors promised a ballot, and which accepted its value for the slot
+/// shown.
 #[derive(Default)]
 struct BallotRound<'a> {
     ballot: Ballot,
     value: Option<&'a SlotValue>,
     promised_by: Vec<ActorId>,
     accepted_by: Vec<ActorId>,
-    /// Acceptors whose promise for another ballot was counted towards this one, each with that ballot.
+    /// The acceptors whose promise for another ballot the proposer wrongly counted towards this one, each with the ballot that it
+    /// really promised.
     miscounted_promises: Vec<(ActorId, Ballot)>,
 }
 
@@ -37,7 +39,8 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     Whiteboard { panels: vec![ballots, slots_panel(cluster, on_violation.then_some(slot))] }
 }
 
-/// The last ballots that concern a slot, lowest first.
+/// Summarises from `facts` how the acceptors voted on slot `wanted` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]
+/// rounds, lowest ballot first.
 fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted: Slot) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut ballot_by_proposer = SortedMap::new();
@@ -117,7 +120,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
     panel
 }
 
-/// What one acceptor did in a ballot.
+/// Returns the table cell that shows whether `acceptor` promised or accepted in `round`, or `None` if it did neither.
 fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> {
     let is_stale = round.miscounted_promises.iter().any(|(id, _)| *id == acceptor);
     let (status, style) = match is_stale {
@@ -131,7 +134,8 @@ fn vote_cell(round: &BallotRound<'_>, acceptor: ActorId) -> Option<DiagramItem> 
     }
 }
 
-/// Each acceptor's promise and slots, around the slot of a recent violation if there is one.
+/// Builds the whiteboard panel that shows each acceptor's promised ballot and log. It shows the slots around `focus`, the slot of
+/// an invariant violation, or the newest slots if that is `None`.
 fn slots_panel(cluster: &Cluster<'_, PaxosStore>, focus: Option<Slot>) -> Panel {
     let nodes = cluster.nodes_with_disks(Actor::server);
     let nodes = nodes.map(|(id, paxos, disk)| (id, paxos, paxos.map_or(disk, PaxosNode::durable_state)));

@@ -50,12 +50,14 @@ pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
     "quantum",
 ];
 
-/// How many of the first [`BYZANTINE_BEHAVIOURS`] chaos picks from with the default signatures and no signature pothole.
+/// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that random fault injection uses by default. The remaining
+/// entries attack signatures, and matter only with other signature schemes or a signature pothole.
 const DEFAULT_BEHAVIOUR_COUNT: usize = 10;
-/// How many of the first [`BYZANTINE_BEHAVIOURS`] need no quantum computer.
+/// The number of entries at the start of [`BYZANTINE_BEHAVIOURS`] that an attacker can carry out without a quantum computer.
 const NON_QUANTUM_BEHAVIOUR_COUNT: usize = 12;
 
-/// The lies that chaos picks from: those that PBFT tolerates and that can make a difference under these settings.
+/// Returns the names of the Byzantine behaviours that random fault injection picks from: those that PBFT tolerates and that can
+/// have an effect under these settings.
 pub(super) fn chaos_byzantine_behaviours(settings: &Settings) -> &'static [&'static str] {
     let potholes = settings.potholes;
     let has_signature_pothole = potholes.scheme_from_message || potholes.count_signatures;
@@ -69,20 +71,22 @@ pub(super) fn chaos_byzantine_behaviours(settings: &Settings) -> &'static [&'sta
     &BYZANTINE_BEHAVIOURS[..count]
 }
 
-/// The lies that these settings do not tolerate. With Ed25519, an attacker with a quantum computer can sign for every replica.
+/// Returns the names of the Byzantine behaviours that can break PBFT under these settings. That is `quantum` with Ed25519,
+/// because an attacker with a quantum computer can then sign for every replica, and otherwise none.
 pub(super) fn untolerated_behaviours(settings: &Settings) -> &'static [&'static str] {
     let is_breakable = settings.signers.scheme() == SignatureScheme::Ed25519;
     if is_breakable { &BYZANTINE_BEHAVIOURS[NON_QUANTUM_BEHAVIOUR_COUNT..] } else { &[] }
 }
 
-/// The value that appears in false results and states. No generated request writes it.
+/// The value that a Byzantine replica puts in its false replies and snapshots. No generated client request writes it.
 const FABRICATED_VALUE: &str = "lies";
-/// 2f+1 for the largest supported f.
+/// The quorum size, 2f+1, in the largest supported cluster, which tolerates f = 3 faulty replicas.
 const MAX_QUORUM_SIZE: u64 = 7;
-/// How many sequence numbers the `skip` lie leaves out.
+/// How much a Byzantine replica with the `skip` behaviour adds to each sequence number, leaving a gap in the log.
 const SEQUENCE_NUMBERS_TO_SKIP: u64 = 3;
 
-/// Picks the lie that `whim` uses for one message. `truth` leaves the message unchanged.
+/// Picks the Byzantine behaviour to apply to one message when a replica misbehaves at random (`whim`). The result `truth` means
+/// that the message is sent unchanged.
 fn random_byzantine_behaviour(random: u64) -> &'static str {
     const RANDOM_BEHAVIOUR_CHOICES: [&str; 10] =
         ["swap", "skip", "silent", "forge", "contradict", "falsify", "rewrite", "truth", "truth", "truth"];
@@ -90,7 +94,8 @@ fn random_byzantine_behaviour(random: u64) -> &'static str {
     RANDOM_BEHAVIOUR_CHOICES[usize::try_from((random >> 8) % 10).unwrap_or_default()]
 }
 
-/// Tampers with an outgoing message according to the lie `lie`. Returns `None` if the lie leaves the message unchanged.
+/// Returns what a replica with the Byzantine behaviour `lie` sends to `to` instead of `message`, or `None` if it sends the
+/// message unchanged. `random` decides any random choices.
 pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, random: u64) -> Option<Message> {
     use SignatureScheme::{Ed25519, ForgeableKeyedHash};
     let lie = if lie == "whim" { random_byzantine_behaviour(random) } else { lie };
@@ -121,8 +126,9 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, ran
     }
 }
 
-/// Whether the Byzantine replica drops an outgoing message. `silent` drops all. The reordering lies drop relays and status
-/// messages, which would reveal to their targets what the other replicas were told.
+/// Whether a replica with the Byzantine behaviour `lie` drops its outgoing `message` to `to`. `silent` drops everything. The
+/// behaviours that change sequence numbers drop `Relay` and `Status` messages, which would reveal to their victims what the other
+/// replicas were told.
 pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId, random: u64) -> bool {
     let tells = matches!(message, Message::Relay(_) | Message::Status(_));
     match if lie == "whim" { random_byzantine_behaviour(random) } else { lie } {
@@ -133,7 +139,8 @@ pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId,
     }
 }
 
-/// If the lie `lie` may ignore this incoming request, returns the client that sent it.
+/// Returns the client that sent `message` if it is a request and the Byzantine behaviour `lie` is `ignore`, which drops one
+/// client's requests. Otherwise returns `None`.
 pub(super) fn censored_client(message: &Message, lie: &str) -> Option<ActorId> {
     let Message::Request(request) = message else { return None };
     (lie == "ignore").then_some(request.client)
@@ -153,7 +160,8 @@ fn with_own_signature(vote: Vote) -> Vote {
     Vote { signature: sign_uncached(vote.by, vote.signature.scheme(), &vote.signed_statement()), ..vote }
 }
 
-/// The same pre-prepare, prepare or commit for a different sequence number.
+/// Returns a re-signed copy of a pre-prepare, prepare or commit with `renumber` applied to its sequence number. Returns `None`
+/// for any other message.
 fn renumber_message(message: &Message, renumber: fn(SequenceNumber) -> SequenceNumber) -> Option<Message> {
     let renumbered = |vote: &Vote| with_own_signature(Vote { number: renumber(vote.number), ..vote.clone() });
     match message {
@@ -165,8 +173,8 @@ fn renumber_message(message: &Message, renumber: fn(SequenceNumber) -> SequenceN
     }
 }
 
-/// Builds a relay that claims that every replica prepared and committed the request at the swapped sequence number. `sign`
-/// produces the signature for each claimed signer.
+/// Forges a `Relay` message in which every replica appears to have prepared and committed `vote`'s request at the wrong sequence
+/// number (1 and 2 swapped, 3 and 4, and so on). `sign` produces the signature for each claimed signer.
 fn impersonate_replicas(
     vote: &Vote,
     to: ActorId,
@@ -184,7 +192,8 @@ fn impersonate_replicas(
     Message::Relay([ResentSlot { number, pre_prepare: None, request: None, votes: votes.into() }].into())
 }
 
-/// Impersonates all replicas using the Byzantine replica's own key, the only one that it has.
+/// Forges a message with prepare and commit votes in every replica's name. All are signed with the Byzantine sender's own key,
+/// the only one that it has, so only its own votes are valid.
 fn forge_with_own_key(vote: &Vote, to: ActorId) -> Message {
     let number = swap_with_adjacent(vote.number);
     let both = [Prepare, Commit].map(|phase: VotePhase| {
@@ -194,7 +203,8 @@ fn forge_with_own_key(vote: &Vote, to: ActorId) -> Message {
     impersonate_replicas(vote, to, |_, statement| both[usize::from(both[0].0 != *statement)].1.clone())
 }
 
-/// A false state for a future sequence number, with a quorum of different signatures that all come from one replica.
+/// Builds a state-transfer message with a false snapshot for a future sequence number. Its proof looks like a quorum of different
+/// signatures, but the sender of `vote` made them all.
 fn forge_state_alone(vote: &Vote) -> Message {
     let number = SequenceNumber(vote.number.0 * 2);
     let snapshot = falsified_snapshot(number, &KeyValueStore::default());
@@ -243,8 +253,9 @@ fn tamper_with_view_change(change: &ViewChange, random: u64) -> Message {
     Message::ViewChange(Arc::new(tampered))
 }
 
-/// Tampers with a NEW-VIEW. It replaces every carried-over request with the null request, or keeps only the VIEW-CHANGE
-/// messages that have no prepared certificates.
+/// Returns a falsified NEW-VIEW that drops the requests carried over from earlier views, or `None` if that changes no proposal.
+/// Depending on `random`, it replaces them with null requests, or keeps only the VIEW-CHANGE messages without prepared
+/// certificates.
 fn tamper_with_new_view(new_view: &NewView, random: u64) -> Option<Message> {
     let null = |vote: &Vote| with_own_signature(Vote { digest: Digest::NULL, ..vote.clone() });
     let mut tampered = new_view.clone();
@@ -259,7 +270,8 @@ fn tamper_with_new_view(new_view: &NewView, random: u64) -> Option<Message> {
     (tampered.proposals != new_view.proposals).then(|| Message::NewView(Arc::new(tampered)))
 }
 
-/// Sends clients false results and replicas false states, whether or not they asked for a state.
+/// Returns a falsified replacement for `message`, or `None` to leave it unchanged. A reply to a client gets a false result. A
+/// checkpoint or state-transfer message becomes a bogus state transfer, even if the receiver asked for none.
 fn falsify_reply_or_state(message: &Message) -> Option<Message> {
     match message {
         Message::Reply(reply) => falsify_reply(reply),
@@ -280,7 +292,8 @@ fn falsify_reply_or_state(message: &Message) -> Option<Message> {
     }
 }
 
-/// A state transfer for sequence number `number` that contains an invented value.
+/// Builds a state-transfer message for sequence number `number` whose snapshot is `store` with a fabricated value written into
+/// it. `proof` is attached unchanged.
 fn false_state(proof: &Arc<[Vote]>, number: SequenceNumber, store: &KeyValueStore) -> Message {
     Message::State { proof: Arc::clone(proof), snapshot: Arc::new(falsified_snapshot(number, store)) }
 }

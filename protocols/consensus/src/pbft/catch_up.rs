@@ -12,7 +12,7 @@ use super::{
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The maximum number of sequence numbers in one relay message.
+/// The maximum number of sequence numbers whose messages a replica resends to a lagging peer in one `Relay` message.
 const MAX_RESENT_SLOTS: usize = 8;
 /// While a replica makes no progress, its status interval doubles, up to this multiple of the configured interval.
 const MAX_STATUS_BACKOFF_FACTOR: u64 = 4;
@@ -92,7 +92,8 @@ impl Replica {
         }
     }
 
-    /// The pre-prepare, request and votes that this replica holds for `number`, if any.
+    /// Collects the pre-prepare, request and votes that this replica holds for sequence number `number`, to resend to a lagging
+    /// peer. Returns `None` if it has neither a pre-prepare nor votes.
     fn build_resent_slot(&self, number: SequenceNumber) -> Option<ResentSlot> {
         let slot = self.votes_by_slot.get(&number);
         let pre_prepare = self.durable_state.accepted.get(&number).cloned();
@@ -148,8 +149,9 @@ impl Replica {
         }
     }
 
-    /// Records the votes of one relay. A set of 2f+1 matching commits replaces earlier votes by the same signers. Otherwise a
-    /// conflicting vote from a Byzantine replica would block the quorum, because normally a signer's first vote wins.
+    /// Records the `votes` that a peer has resent for sequence number `number`. Normally only a signer's first vote counts, but a
+    /// set of 2f+1 matching commits replaces earlier votes. Otherwise a Byzantine replica's earlier, conflicting vote could block
+    /// the quorum.
     fn record_resent_votes(&mut self, number: SequenceNumber, votes: &[Vote], context: &mut Context<'_>) {
         let (settings, quorum) = (context.settings(), usize::from(context.settings().quorum_size()));
         let commits = || votes.iter().filter(|vote| vote.phase == VotePhase::Commit);

@@ -25,7 +25,8 @@ fn proves_digest(proof: &[Vote], number: SequenceNumber, digest: Digest, setting
         && signer_count >= usize::from(settings.quorum_size())
 }
 
-/// Whether `proof` shows that some state at sequence number `number` is stable.
+/// Whether `proof` shows that the checkpoint at sequence number `number` is stable: 2f+1 replicas have signed the same state
+/// digest for it.
 pub(super) fn is_checkpoint_proof(proof: &[Vote], number: SequenceNumber, settings: &Settings) -> bool {
     proof.first().is_some_and(|first| proves_digest(proof, number, first.digest, settings))
 }
@@ -80,7 +81,8 @@ impl Replica {
         }
     }
 
-    /// Handles a checkpoint proof that another replica has relayed.
+    /// Handles `proof`, a set of CHECKPOINT messages that replica `from` has forwarded. If it proves a newer stable checkpoint,
+    /// adopts that checkpoint.
     pub(super) fn on_proof(&mut self, from: ActorId, proof: Arc<[Vote]>, context: &mut Context<'_>) {
         let Some(first) = proof.first().filter(|vote| vote.number > self.stable_checkpoint()) else { return };
         if is_checkpoint_proof(&proof, first.number, context.settings()) {
@@ -92,7 +94,7 @@ impl Replica {
 
     // --- state transfer ---
 
-    /// Asks one other replica for the stable state. Successive calls ask the replicas in turn.
+    /// Asks one other replica for a snapshot of the state at the stable checkpoint. Successive calls ask the replicas in turn.
     pub(super) fn request_state_transfer(&mut self, context: &mut Context<'_>) {
         let others: Vec<ActorId> = context.settings().replica_ids().filter(|to| *to != self.id).collect();
         let turn = usize::from(self.next_state_transfer_peer) % others.len().max(1);
@@ -101,7 +103,8 @@ impl Replica {
         context.send(to, Message::Fetch(self.stable_checkpoint()));
     }
 
-    /// Sends the state of this replica's stable checkpoint, if it has that state and the checkpoint is at `number` or later.
+    /// Handles a request for a state transfer: sends `from` the snapshot and proof of this replica's stable checkpoint. Sends
+    /// nothing if it lacks that snapshot, or if the checkpoint is before sequence number `number`.
     pub(super) fn on_fetch(&mut self, from: ActorId, number: SequenceNumber, context: &mut Context<'_>) {
         let (disk, stable) = (&self.durable_state, self.stable_checkpoint());
         let Some(snapshot) = disk.snapshots.get(&stable).filter(|_| stable >= number).cloned() else {

@@ -27,9 +27,10 @@ pub struct PbftClient {
 #[derive(Clone, Debug, Serialize)]
 pub struct ReceivedReply {
     pub response: Response,
-    /// For a direct read, the sequence number at which the key was last written.
+    /// For a direct read (one that skips consensus), the sequence number at which the key was last written. It tells two writes
+    /// of the same value apart. It is 0 for other requests.
     last_write_number: u64,
-    /// The replica's view.
+    /// The view number that the replica reported in its reply, from which the client works out the current primary.
     view: View,
 }
 
@@ -47,19 +48,20 @@ impl Default for PbftClient {
 }
 
 impl PbftClient {
-    /// The replies that have this response and this last write.
+    /// Returns the received replies that carry `response` and whose `last_write_number` equals `written`.
     fn matching_replies(&self, response: &Response, written: u64) -> impl Iterator<Item = &ReceivedReply> {
         self.replies.values().filter(move |one| (&one.response, one.last_write_number) == (response, written))
     }
 
-    /// The size of the largest group of matching replies.
+    /// The largest number of replicas whose replies to the current request agree with each other.
     pub fn max_matching_reply_count(&self) -> usize {
         let groups =
             self.replies.values().map(|it| self.matching_replies(&it.response, it.last_write_number));
         groups.map(Iterator::count).max().unwrap_or(0)
     }
 
-    /// Completes the outstanding request, because enough replies match.
+    /// Completes the client's outstanding request with the result in `reply`. Call it once enough replicas have sent that result;
+    /// `replies` is how many have.
     fn accept_result(client: &mut Client<Self>, reply: &Reply, replies: u16, context: &mut Context<'_>) {
         let Some(open) = client.take_request_if_current(reply.timestamp, context) else { return };
         let memory = &mut client.memory;

@@ -12,20 +12,20 @@ use super::{Digest, NewView, PreparedCertificate, Request, SequenceNumber, Snaps
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// One write to the disk.
+/// A change to a PBFT replica's persistent state, as written to its disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// The replica asks for this view, and stops taking part in earlier views.
+    /// The replica starts a view change to this view, and stops taking part in earlier views.
     Change(View),
     /// The replica accepts this pre-prepare and its request.
     Accept { vote: Vote, request: Arc<Request> },
-    /// A request that the replica knew only by its digest.
+    /// Stores a request that the replica previously knew only by its digest, and has now received from a peer.
     Body { number: SequenceNumber, digest: Digest, request: Arc<Request> },
-    /// A prepared certificate.
+    /// Stores a prepared certificate: a pre-prepare and the matching prepares that show that its request is prepared.
     Prepared(Arc<PreparedCertificate>),
     /// The replica enters this view, as its primary or as a backup.
     Enter(Arc<NewView>),
-    /// The replica's state at a checkpoint.
+    /// Stores a snapshot of the replica's state at a checkpoint.
     Checkpoint(Arc<Snapshot>),
     /// The proof that a checkpoint is stable. The log up to the checkpoint is discarded.
     Stable(Arc<[Vote]>),
@@ -35,7 +35,8 @@ pub enum DiskRecord {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
-    /// The view that the replica is in or is changing to. The initial value 0 means view 1.
+    /// The view that the replica is in or is changing to. Views count from 1, but this field is 0 until the first view change, so
+    /// read it through `view()`.
     view: View,
     /// Whether the replica has asked for `view` but not yet entered it.
     pub changing: bool,
@@ -49,7 +50,8 @@ pub struct Durable {
     pub accepted: Arc<SortedMap<SequenceNumber, Vote>>,
     /// The newest prepared certificate for each sequence number.
     pub prepared: Arc<SortedMap<SequenceNumber, Arc<PreparedCertificate>>>,
-    /// With direct reads, the last sequence number executed. The replica must not serve a direct read from an older state.
+    /// The last sequence number that the replica has executed, recorded only if direct reads (reads that skip consensus) are on.
+    /// After a restart, the replica must not serve such a read from an older state.
     pub reached: SequenceNumber,
     /// Requests by digest, each with the highest sequence number assigned to it.
     requests_by_digest: Arc<SortedMap<Digest, (SequenceNumber, Arc<Request>)>>,
@@ -61,7 +63,7 @@ impl Durable {
         self.view.max(View(1))
     }
 
-    /// The number of the last stable checkpoint: h, the low watermark.
+    /// The sequence number of the last stable checkpoint, or 0 before the first. The PBFT paper calls it h, the low watermark.
     pub fn stable_checkpoint_number(&self) -> SequenceNumber {
         self.proof.first().map_or(SequenceNumber(0), |vote| vote.number)
     }
@@ -118,7 +120,8 @@ impl Durable {
         entry.0 = entry.0.max(number);
     }
 
-    /// Discards the log up to the stable checkpoint (section 4.3).
+    /// Discards the pre-prepares, certificates and requests up to the stable checkpoint, and the snapshots before it (PBFT paper,
+    /// section 4.3).
     fn collect_garbage(&mut self) {
         let stable = self.stable_checkpoint_number();
         self.snapshots.retain(|number, _| *number >= stable);
