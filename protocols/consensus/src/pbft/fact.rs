@@ -28,7 +28,7 @@ pub enum RejectionReason {
     MalformedCertificate,
     /// A NEW-VIEW's pre-prepares do not follow from its certificates.
     InvalidNewView,
-    /// A transferred state does not have the proven digest.
+    /// The snapshot received in a state transfer does not match the digest in its checkpoint proof.
     StateDigestMismatch,
 }
 
@@ -71,12 +71,13 @@ pub enum Fact {
         /// Whether the replica was the primary until now.
         led: bool,
     },
-    /// The replica has stopped taking part in earlier views.
+    /// The replica has started a view change to `view`, and no longer takes part in earlier views.
     #[says("{me} {}", describe_view_change(*view, *why))]
     #[values(view)]
     #[role(Role::new(RoleCategory::Candidate, "changing view", view.0))]
     Changing { view: View, why: ViewChangeReason },
-    /// `order` lists the requests carried over from earlier views.
+    /// The replica has entered `view`. `order` lists the sequence number, digest and label of each request carried over from
+    /// earlier views.
     #[says("{}", describe_view_entry(me, *view, order))]
     #[values(view, from, order.len() as u64)]
     #[matters(!order.is_empty())]
@@ -98,7 +99,8 @@ pub enum Fact {
     #[says("{me} commits {} at sequence number {number}", describe_request(text, *digest))]
     #[values(number, text)]
     Committed { number: SequenceNumber, digest: Digest, text: Arc<str> },
-    /// `view` is the view in which the request committed. `done` is `None` for a null request.
+    /// The replica has executed the request at sequence number `number`, which committed in `view`. `done` holds the result, or
+    /// `None` for a null request.
     #[says("{}", describe_execution(me, *number, done.as_ref()))]
     #[values(number, done.as_ref().map_or("null", |done| &done.text))]
     Executed { number: SequenceNumber, view: View, digest: Digest, done: Option<ExecutionResult> },
@@ -131,7 +133,7 @@ pub enum Fact {
     )]
     #[values(number)]
     Recovered { number: SequenceNumber, torn: bool },
-    /// `node` is the recipient, or `None` if the request went to all replicas.
+    /// The client has sent a request to `node`, or to all replicas if `node` is `None`.
     #[says("{me} sends the request “{text}” to {}", node.map_or_else(|| "all replicas".to_owned(), |node| node.to_string()))]
     Asked { text: Arc<str>, node: Option<ActorId> },
     #[says("{me} times out and resends the request “{text}” to all replicas")]
@@ -146,11 +148,12 @@ pub enum Fact {
     Answered {
         text: Arc<str>,
         response: Response,
-        /// The client's number for the request, or `None` for a direct read.
+        /// The number that the client gave the request (PBFT's timestamp), or `None` for a read that replicas answered without
+        /// ordering it.
         timestamp: Option<u64>,
         replies: u16,
     },
-    /// `node` sent the reply that revealed the conflict.
+    /// The client has received conflicting replies to one request. `node` sent the reply that revealed the conflict.
     #[says("{me} receives a conflicting reply from {node} to its request “{text}”")]
     #[matters]
     Differ { text: Arc<str>, node: ActorId },
@@ -176,7 +179,8 @@ fn describe_view_change(view: View, reason: ViewChangeReason) -> String {
     }
 }
 
-/// Describes the start of a view, with the requests that keep their sequence numbers from earlier views.
+/// Returns a sentence saying that `replica` enters `view`. It lists the requests in `order` (sequence number, digest, label),
+/// which are carried over from earlier views.
 fn describe_view_entry(replica: ActorId, view: View, order: &[(SequenceNumber, Digest, Arc<str>)]) -> String {
     if order.is_empty() {
         return format!("{replica} enters view {view}, with no requests to carry over");
@@ -189,7 +193,8 @@ fn describe_view_entry(replica: ActorId, view: View, order: &[(SequenceNumber, D
     format!("{replica} enters view {view}, carrying over {requests}")
 }
 
-/// Spells out and quotes the hashed text by which replicas name a request: `“read”`, `“write milk”`, `“swap milk→tea”`.
+/// Expands a request's short label, as recorded in the trace, and quotes it for display. For example, `milk` becomes `“write
+/// milk”` and `milk→tea` becomes `“swap milk→tea”`.
 pub(super) fn quote_request(text: &str) -> String {
     match text {
         "read" => "“read”".to_owned(),
@@ -198,7 +203,8 @@ pub(super) fn quote_request(text: &str) -> String {
     }
 }
 
-/// Like [`quote_request`], for a request that may be null or known only by its digest.
+/// Names a request for use in a sentence: "a null request", "the request with digest …" if `text` is only the digest, or else the
+/// quoted form from [`quote_request`].
 pub(super) fn describe_request(text: &str, digest: Digest) -> String {
     if digest == Digest::NULL {
         "a null request".to_owned()
@@ -209,7 +215,8 @@ pub(super) fn describe_request(text: &str, digest: Digest) -> String {
     }
 }
 
-/// Describes what a replica does with the request at a committed sequence number.
+/// Returns a sentence saying that `replica` executes the request at `number`, or skips it as a duplicate. `done` is `None` for a
+/// null request.
 fn describe_execution(replica: ActorId, number: SequenceNumber, done: Option<&ExecutionResult>) -> String {
     let Some(ExecutionResult { client, text, again, .. }) = done else {
         return format!("{replica} executes a null request at sequence number {number}");

@@ -23,7 +23,7 @@ sim::plots! {
     }
 }
 
-const NAMES: &[&str] = &["f = 1", "f = 2", "f = 3"];
+const CLUSTER_SIZE_LABELS: &[&str] = &["f = 1", "f = 2", "f = 3"];
 
 const MESSAGE_COUNT_LABELS: &[&str] = &["request", "pre-prepare", "prepare", "commit", "reply", "total"];
 
@@ -51,7 +51,7 @@ sim::figures! {
             bars!("f = 2" => 1.0, 6.0, 36.0, 42.0, 7.0, 92.0),
             bars!("f = 3" => 1.0, 9.0, 81.0, 90.0, 10.0, 191.0),
         ],
-        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: message_count_points },
+        ours: FigureMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: message_count_points },
         tolerance: "equal",
     }
 
@@ -69,7 +69,7 @@ sim::figures! {
             bars!("f = 2" => 7.0, 4.0, 5.0, 3.0, 5.0, 5.0, 3.0),
             bars!("f = 3" => 10.0, 6.0, 7.0, 4.0, 7.0, 7.0, 4.0),
         ],
-        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: quorum_size_points },
+        ours: FigureMethod::Computed { names: CLUSTER_SIZE_LABELS, parts: 3, part: quorum_size_points },
         tolerance: "equal",
     }
 
@@ -119,9 +119,9 @@ sim::figures! {
         y: Axis::linear("share", "%"),
         published: &[
             bars!(raft_comparison::PBFT_DIVERGENCE_CURVE_NAME => 0.0, 0.0, 0.0, 0.0, 0.0),
-            bars!(raft_comparison::NAMES[0] => 0.0, 0.0, 100.0, 100.0),
+            bars!(raft_comparison::CURVE_NAMES[0] => 0.0, 0.0, 100.0, 100.0),
         ],
-        ours: FigureMethod::Computed { names: &raft_comparison::NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
+        ours: FigureMethod::Computed { names: &raft_comparison::CURVE_NAMES, parts: raft_comparison::COMPARISON_CASE_COUNT, part: raft_comparison::raft_pbft_comparison_points },
         tolerance: "equal: PBFT never diverges, and Raft always does when its leader sends false entries",
     }
 }
@@ -130,7 +130,8 @@ const PUT_COMMAND: &str = "100ms put c1 list=milk";
 
 const SIGNATURE_SCHEME_NAMES: &[&str] = &["ed25519", "ml-dsa-44", "ml-dsa-65", "slh-dsa-128s"];
 
-/// A cluster that tolerates `f` faults, with one idle client, cheap signatures and instantaneous disks.
+/// An experiment on a cluster that tolerates `f` faults. It has one client that sends only when told to, simulated signatures and
+/// instantaneous fsyncs.
 fn idle_cluster_experiment(f: u32) -> Experiment {
     let settings = format!("clients=1 load=off signatures=tags sync_min=0s sync_max=0s f={f}");
     Experiment::new(&super::LAB).set(&settings)
@@ -143,7 +144,8 @@ fn run_for(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
     (world, trace)
 }
 
-/// The total size in kB of the messages for one write, with signature scheme number `part`.
+/// Measures the total size, in kB, of all the messages that one write causes, and returns it as a single chart point. `part` is
+/// the index of the signature scheme in `SIGNATURE_SCHEME_NAMES`.
 fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
     let Some(scheme) = SIGNATURE_SCHEME_NAMES.get(part as usize) else { return Vec::new() };
     let experiment = idle_cluster_experiment(1).set(&format!("signatures={scheme}")).command(PUT_COMMAND);
@@ -159,7 +161,8 @@ fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(part), f64::from(bytes) / 1_000.0)]
 }
 
-/// Counts the messages of each kind that one write causes, for f = `part` + 1.
+/// Counts the messages that one write causes in a cluster that tolerates f = `part` + 1 faults. Returns a chart point for each
+/// kind of message, and one for the total.
 fn message_count_points(part: u32) -> Vec<CurvePoint> {
     let trace = idle_cluster_experiment(part + 1).command(PUT_COMMAND).run(Span::secs(2));
     let count = |kind| match kind {
@@ -171,12 +174,13 @@ fn message_count_points(part: u32) -> Vec<CurvePoint> {
     labels.map(|(index, kind)| (part as usize, f64::from(index), count(*kind))).collect()
 }
 
-/// The persistent state of the replica with this number.
+/// The persistent state of the replica with node number `number` (2 for n2), or `None` if it is not running.
 fn disk_of(world: &World<Pbft>, number: u16) -> Option<&Durable> {
     world.actor(ActorId::node(number)).and_then(Actor::replica).map(Replica::durable_state)
 }
 
-/// Measures each quorum size in runs with f = `part` + 1.
+/// Measures how many replicas or messages each protocol step needs in a cluster that tolerates f = `part` + 1 faults. Returns a
+/// chart point for each step in `QUORUM_FIGURE_LABELS`.
 fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let f = part + 1;
     let idle = || idle_cluster_experiment(f);
@@ -204,7 +208,8 @@ fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     (0u32..).zip(sizes).map(|(index, size)| (part as usize, f64::from(index), size)).collect()
 }
 
-/// How many commits n2 had, including its own, when it committed the request.
+/// The number of COMMIT messages that replica n2 held, including its own, when it first committed a request. Returns `None` if it
+/// never did.
 fn commit_messages_received(trace: &Trace) -> Option<usize> {
     let n2 = ActorId::node(2);
     let mut at_n2 = trace.facts.iter().filter(|record| record.actor == n2);
@@ -215,7 +220,9 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
     Some(heard.count() + 1)
 }
 
-/// Measures how long n7, the last replica to become primary, waits for each view when every NEW-VIEW is lost. The unit is T.
+/// Computes the points of the timeout backoff figure: for each view, how long replica n7 waits for it to start when every
+/// NEW-VIEW is lost. Times are multiples of the initial view-change timeout T. The figure uses n7 because it is the last to
+/// become primary.
 fn view_change_wait_points(_part: u32) -> Vec<CurvePoint> {
     // n1 is silent, and no later primary's NEW-VIEW arrives.
     let trace = idle_cluster_experiment(2)

@@ -101,7 +101,7 @@ pub(super) fn u64s_to_bytes(words: &[u64; 8]) -> [u8; 64] {
     bytes
 }
 
-/// Reads the first `N` little-endian words.
+/// Decodes the start of `bytes` as `N` little-endian `u64` values. Panics if there are too few bytes.
 pub(super) fn bytes_to_words<const N: usize>(bytes: &[u8]) -> [u64; N] {
     let (chunks, _) = bytes.as_chunks();
     std::array::from_fn(|index| u64::from_le_bytes(chunks[index]))
@@ -126,7 +126,7 @@ struct SignatureCache {
     key_pairs: SortedMap<(ActorId, SignatureScheme), KeyPair>,
     /// Signatures that their owners created through this cache.
     created_signatures: SortedMap<SignerAndStatement, Signature>,
-    /// Other signatures that were presented, and whether each is valid.
+    /// The cached result (true if valid) of verifying each signature that was not found in `created_signatures`.
     verifications: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
 }
 
@@ -148,8 +148,10 @@ impl SignatureCache {
 #[derive(Clone, Default)]
 pub struct Keyring {
     scheme: SignatureScheme,
-    /// Set by potholes: also accept Ed25519, or whichever scheme a message names.
+    /// Whether Ed25519 signatures are accepted even when `scheme` is a different one. The `old_scheme_accepted` pothole sets
+    /// this.
     accepts_ed25519: bool,
+    /// Whether a signature is accepted whichever scheme it names. The `scheme_from_message` pothole sets this.
     accepts_any_scheme: bool,
     cache: Arc<Mutex<SignatureCache>>,
 }
@@ -161,12 +163,13 @@ impl fmt::Debug for Keyring {
 }
 
 impl Keyring {
-    /// Creates keys that sign with `scheme`, with an empty cache and no potholes.
+    /// Creates a keyring that signs with `scheme`. Its cache is empty, and the deliberate bugs that accept other schemes are off.
     pub fn new(scheme: SignatureScheme) -> Self {
         Self { scheme, ..Self::default() }
     }
 
-    /// Also accepts Ed25519 signatures if `accepts_ed25519` is set, and any scheme that a signature names if `accepts_any_scheme` is set.
+    /// Returns this keyring, set to accept signatures of schemes other than its own: Ed25519 if `accepts_ed25519` is set, and
+    /// every scheme if `accepts_any_scheme` is set.
     #[must_use]
     pub fn with_other_schemes_accepted(self, accepts_ed25519: bool, accepts_any_scheme: bool) -> Self {
         Self { accepts_ed25519, accepts_any_scheme, ..self }

@@ -37,8 +37,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that PBFT tolerates, from which chaos picks. A crash loses no votes, so it is not a Byzantine fault. Any number
-/// of replicas may crash in addition to the f Byzantine ones.
+/// The faults that PBFT is expected to tolerate. Random fault injection (chaos) chooses among them. A replica remembers its votes
+/// across a crash, so a crash is not a Byzantine fault, and any number of replicas may crash in addition to the f Byzantine ones.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(MAX_CLOCK_DRIFT_PPB).with(&[
         FaultClass::Lies { limit: settings.f },

@@ -12,9 +12,9 @@ pub struct ReplicaStatus {
     pub view: View,
     /// Whether the replica has asked for `view` but not yet entered it.
     pub changing: bool,
-    /// The sequence number of its last stable checkpoint.
+    /// The sequence number of the replica's last stable checkpoint.
     pub stable: SequenceNumber,
-    /// The last sequence number that it has executed.
+    /// The last sequence number that the replica has executed.
     pub executed: SequenceNumber,
 }
 
@@ -105,7 +105,8 @@ pub const UNSIGNED_VOTE_BYTES: u32 = 64;
 const HEADER_BYTES: u32 = 32;
 
 impl Message {
-    /// The size on the wire in bytes, most of which is signatures. All signatures in a message count as the size of the first.
+    /// The message's size on the wire in bytes, most of which is signatures. Every signature in a message is assumed to use the
+    /// same scheme as the first.
     fn wire_size_bytes(&self) -> u32 {
         let count = |some: usize| u32::try_from(some).unwrap_or(u32::MAX);
         let first = |votes: &[Vote]| votes.first().map(|vote| vote.signature.scheme());
@@ -134,7 +135,8 @@ impl Message {
     }
 }
 
-/// Labels a pre-prepare: "PRE-PREP 7: milk", or "PRE-PREPARE 7" if the request is too long for a pill.
+/// The on-screen label of a pre-prepare message: "PRE-PREP 7: milk", or just "PRE-PREPARE 7" if the label `request` is too long
+/// to fit.
 fn pre_prepare_label(number: SequenceNumber, request: &str) -> String {
     const MAX_REQUEST_LABEL_CHARS: usize = 6;
     if request.chars().count() <= MAX_REQUEST_LABEL_CHARS {

@@ -56,7 +56,8 @@ type FirstPreparedRequest = (Digest, Arc<str>, ActorId);
 /// A sequence number in one view.
 type Slot = (View, SequenceNumber);
 
-/// Identifies a read, by its label, together with its result.
+/// Hashes the label of a read request, which names the key, together with a value. The monitor uses these hashes to check that a
+/// read returns a value that was once stored under its key.
 fn hash_read_result(read: &str, value: &str) -> u64 {
     sim::digest::hash_of(&(read, value))
 }

@@ -51,7 +51,8 @@ impl Replica {
         self.arm_view_change_timer(context);
     }
 
-    /// Returns the request's digest if its client really signed it. Otherwise reports that `by` sent an invalid one.
+    /// Returns the request's digest if its client's signature is valid. Otherwise reports that `by`, which sent or forwarded the
+    /// request, sent an invalid message, and returns `None`.
     pub(super) fn authenticate(by: ActorId, request: &Request, context: &mut Context<'_>) -> Option<Digest> {
         let Request { client, timestamp, direct, signature, .. } = request;
         let digest = request.digest();
@@ -112,7 +113,8 @@ impl Replica {
         self.reply(request, Response::Value(value), Some(written), context);
     }
 
-    /// Replies to a request. `written` is `Some` for a direct read: the sequence number of the key's last write.
+    /// Signs a reply to the request `to` and sends it to the client. For a direct (unordered) read, `written` is the sequence
+    /// number of the last write to the key; otherwise it is `None`.
     fn reply(&mut self, to: &Request, response: Response, written: Option<u64>, context: &mut Context<'_>) {
         let Request { client, timestamp, .. } = *to;
         // The signature is a placeholder until the reply is complete.

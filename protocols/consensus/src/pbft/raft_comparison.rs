@@ -11,7 +11,8 @@ use sim::figure::CurvePoint;
 use sim::kit::Experiment;
 use sim::prelude::*;
 
-/// Each leader behaviour, with the IDs of the corresponding lie in Raft and in PBFT.
+/// The leader behaviours that the figure compares. Each has a label and the arguments of the `lie` command that produce it in
+/// Raft and in PBFT, or `None` for an honest leader.
 const BYZANTINE_LEADER_BEHAVIOURS: [(&str, Option<(&str, &str)>); 5] = [
     ("is honest", None),
     ("goes silent", Some(("silent", "silent"))),
@@ -28,26 +29,30 @@ pub(super) const BYZANTINE_BEHAVIOUR_LABELS: [&str; BYZANTINE_LEADER_BEHAVIOURS.
     BYZANTINE_LEADER_BEHAVIOURS[4].0,
 ];
 
-/// The curve whose reference values follow from the paper's safety proof.
+/// The name of the data series for the share of runs in which PBFT replicas diverge. Its reference values, all zero, follow from
+/// the paper's safety proof.
 pub(super) const PBFT_DIVERGENCE_CURVE_NAME: &str = "PBFT differs";
-pub(super) const NAMES: [&str; 4] =
+pub(super) const CURVE_NAMES: [&str; 4] =
     ["Raft differs", "Raft answers", PBFT_DIVERGENCE_CURVE_NAME, "PBFT answers"];
-/// One part for each combination of lab and behaviour.
+/// The number of cases in the comparison: one for each combination of protocol (Raft or PBFT) and leader behaviour.
 pub(super) const COMPARISON_CASE_COUNT: u32 = 2 * BYZANTINE_LEADER_BEHAVIOURS.len() as u32;
 
-/// The number of runs for each combination of lab and behaviour.
+/// The number of simulation runs, each with its own seed, for each combination of protocol and leader behaviour.
 const RUNS_PER_LAB_AND_BEHAVIOUR: u32 = 12;
-/// When the leader turns Byzantine.
+/// The simulated time at which the leader turns Byzantine in each run of the comparison.
 const BYZANTINE_START_TIME: Time = Time::millis(2_000);
 
-/// The settings that both labs share.
+/// The client and network settings of both the Raft and the PBFT runs in the comparison.
 const SHARED_RAFT_PBFT_SETTINGS: &str = "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
 
-/// Each lab, with the setting that only it needs and its name for the leader's role.
+/// How the comparison runs Raft: the lab, its own extra setting, and the role name by which a command selects the leader.
 const RAFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes=5", "leader");
+/// How the comparison runs PBFT: the lab, its own extra setting, and the role name by which a command selects the primary.
 const PBFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=tags", "primary");
 
-/// Computes the divergence and response rates for one combination of lab and behaviour.
+/// Runs one case of the comparison and returns two chart points, in percent: the runs in which nodes diverged, and the requests
+/// answered after `BYZANTINE_START_TIME`. `part / 2` selects the leader's behaviour; an even `part` runs Raft and an odd one
+/// PBFT.
 pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurvePoint> {
     let (behaviour_index, is_pbft) = (part as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), part % 2 == 1);
     let ((lab, own_setting, _), same) = if is_pbft {
@@ -72,7 +77,8 @@ pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurvePoint> {
     vec![(curve, x, diverged), (curve + 1, x, percent(answered.into(), ended.into()))]
 }
 
-/// The command that makes the leader Byzantine, or `None` for the honest row.
+/// The simulator command that gives the leader the behaviour at `behaviour_index` in `BYZANTINE_LEADER_BEHAVIOURS`, or `None` if
+/// that behaviour is honest. The command is for PBFT if `is_pbft` is set, and otherwise for Raft.
 fn byzantine_leader_command(is_pbft: bool, behaviour_index: usize) -> Option<String> {
     let (raft, pbft) = BYZANTINE_LEADER_BEHAVIOURS[behaviour_index].1?;
     let (leads, lie) =

@@ -24,12 +24,12 @@ pub enum Role {
     Changing,
 }
 
-/// The primary's state.
+/// The state that only the primary keeps, in order to assign sequence numbers to requests.
 #[derive(Clone, Debug, Serialize)]
 pub struct PrimaryState {
     /// The next sequence number to assign.
     pub next: SequenceNumber,
-    /// For each client, the timestamp of its latest request that has a sequence number in this view.
+    /// For each client, the timestamp of its latest request that has been assigned a sequence number in this view.
     pub proposed: SortedMap<ActorId, u64>,
 }
 
@@ -75,25 +75,28 @@ pub struct Replica {
     pub(super) early_pre_prepares: SortedMap<SequenceNumber, (Vote, Arc<Request>)>,
     /// Requests that have been received but not executed, at most one per client.
     pub(super) pending_requests: SortedMap<ActorId, PendingRequest>,
-    /// The queue position for the next pending request.
+    /// The position in the queue of pending requests that the next new request will get. Positions record the order of arrival.
     pub(super) next_queue_position: u64,
-    /// The queue position of the request for which the view-change timer is running.
+    /// Identifies the pending request that the view-change timer is waiting for, by its position in the queue of pending
+    /// requests.
     pub(super) timed_queue_position: Option<u64>,
     /// The latest VIEW-CHANGE from each replica.
     pub(super) view_change_by_sender: SortedMap<ActorId, Arc<ViewChange>>,
-    /// The current view-change timeout: T, doubled after each view that made no progress.
+    /// The current view-change timeout. It starts at the configured value (the paper's T) and doubles after each view in which no
+    /// request was executed.
     pub(super) view_change_timeout: Span,
     /// Whether a request has been executed since the replica last started a view change.
     pub(super) executed_since_view_change: bool,
     /// A round-robin counter that picks the replica to ask for a state transfer.
     pub(super) next_state_transfer_peer: u16,
-    /// The replica's progress when it last set the status timer. If that changes in time, it needs no retransmission.
+    /// The replica's progress when it last set the status timer. If it has advanced by the time the timer fires, the replica does
+    /// not ask for retransmissions.
     pub(super) last_checked_progress: Option<ReplicaStatus>,
     /// How many status messages the replica has sent since it last made progress.
     pub(super) statuses_since_progress: u32,
     /// Whether the replica has just restarted, and so does not know what it missed.
     pub(super) just_restarted: bool,
-    /// Whether the `three_f` pothole excludes this node from the replica group.
+    /// Whether this node is left out of the replica group, because the `three_f` pothole uses only 3f of the 3f+1 nodes.
     is_excluded_from_group: bool,
     pending_syncs: VecDeque<PendingSync>,
     /// Whether anything has been written since the last fsync was requested.
@@ -359,7 +362,8 @@ impl Replica {
         &self.role
     }
 
-    /// Whether the `three_f` pothole excludes this node from the replica group.
+    /// Whether this node is left out of the replica group. That happens only with the `three_f` pothole, a deliberate bug that
+    /// uses 3f replicas instead of 3f+1.
     pub fn is_excluded_from_group(&self) -> bool {
         self.is_excluded_from_group
     }

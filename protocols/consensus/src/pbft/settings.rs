@@ -226,12 +226,13 @@ pub struct Potholes {
     pub count_signatures: bool,
 }
 
-/// A link's capacity in votes per second with [`Potholes::timers_for_small_messages`], if no bandwidth is set. It corresponds
-/// to 125 kB/s with ML-DSA-44.
+/// The link bandwidth, in signed votes per second, that is used when [`Potholes::timers_for_small_messages`] is on and no
+/// bandwidth is set. With ML-DSA-44 signatures, it corresponds to 125 kB/s.
 const SLOW_LINK_VOTES_PER_SEC: u64 = 50;
 
 impl Settings {
-    /// Reads the settings, fills in the derived values, and overrides any setting that an enabled pothole needs to take effect.
+    /// Builds the settings from the lab's parameters and computes the derived values. If an enabled pothole (a deliberate bug)
+    /// needs a particular setting to take effect, that setting is overridden.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -277,9 +278,9 @@ impl Settings {
         u64::from(UNSIGNED_VOTE_BYTES + self.signatures.signature_bytes())
     }
 
-    /// The time for a link to transmit the largest VIEW-CHANGE, and the time for that plus the largest NEW-VIEW. A VIEW-CHANGE
-    /// has a checkpoint proof and a certificate for each sequence number in the window. A NEW-VIEW has 2f+1 of those and its
-    /// pre-prepares.
+    /// Returns two transmission times on one link: for the largest possible VIEW-CHANGE, and for that message plus the largest
+    /// possible NEW-VIEW. The former holds a checkpoint proof and a certificate for each sequence number between the watermarks.
+    /// The latter holds 2f+1 VIEW-CHANGE messages and the new view's pre-prepares.
     fn view_change_send_times(&self) -> (Span, Span) {
         let quorum = u64::from(self.quorum_size());
         let change = quorum * (1 + self.window);
@@ -287,8 +288,8 @@ impl Settings {
         (self.transmission_time(change), self.transmission_time(all))
     }
 
-    /// The time that timeouts allow for a link to transmit `votes` votes. It is zero if links are unlimited or a pothole
-    /// ignores it.
+    /// The time that a link takes to transmit `vote_count` signed votes, which timeouts must allow for. Returns zero if bandwidth
+    /// is unlimited or the `timers_for_small_messages` pothole is on.
     pub fn transmission_time(&self, vote_count: u64) -> Span {
         if self.link == 0 || self.potholes.timers_for_small_messages {
             return Span::ZERO;
@@ -358,7 +359,8 @@ impl Settings {
         }
     }
 
-    /// The primary of a view: v mod n, where the last replica has number 0 (section 4).
+    /// The primary of `view`. Replicas take turns: n1 in view 1, n2 in view 2, and so on, wrapping around. This is the paper's v
+    /// mod n (section 4), with the last replica as number 0.
     pub fn primary(&self, view: View) -> ActorId {
         let count = u64::from(self.replica_count());
         let index = (view.0 + count - 1) % count;

@@ -64,7 +64,7 @@ pub enum Signature {
     Played(SignatureScheme, [u64; 2]),
 }
 
-/// The bytes of a large signature. Hashing and comparisons use their digest.
+/// The bytes of a large signature, stored with their digest. Hashing and comparisons use the digest instead of the bytes.
 #[derive(Clone, Debug)]
 pub struct LargeSignature {
     bytes: Arc<[u8]>,
@@ -112,14 +112,16 @@ impl Signature {
     }
 }
 
-/// Computes actor `owner`'s keyed hash of `statement`.
+/// Hashes `statement` with a key derived from the ID of `owner`. Simulated signatures are built from this fast, non-cryptographic
+/// hash.
 pub(super) fn keyed_hash(owner: ActorId, statement: &SignedStatement) -> u64 {
     let secret = finalize_hash(mix_word(0x7461_6773, u64::from(owner.raw())));
     finalize_hash(statement.0.iter().fold(secret, |hash, word| mix_word(hash, *word)))
 }
 
-/// The keyed hash that stands in for a signature of `scheme`.
-fn simulate(signer: ActorId, scheme: SignatureScheme, statement: &SignedStatement, salt: u64) -> Signature {
+/// Creates a simulated signature of `scheme` from a keyed hash, with no real cryptography. Each `salt` gives a different valid
+/// signature.
+fn simulated_signature(signer: ActorId, scheme: SignatureScheme, statement: &SignedStatement, salt: u64) -> Signature {
     let hash = keyed_hash(signer, statement);
     if scheme == SignatureScheme::SimulatedEd25519 && salt == 0 {
         return Signature::Tag(hash);
@@ -169,7 +171,7 @@ impl KeyPair {
                 let signature = key.expanded_key().sign_internal(&[&[0, 0], &bytes], &randomness.into());
                 Signature::MlDsa44(LargeSignature::new(&signature.encode()))
             }
-            KeyPair::Simulated(owner, scheme) => simulate(*owner, *scheme, statement, salt),
+            KeyPair::Simulated(owner, scheme) => simulated_signature(*owner, *scheme, statement, salt),
         }
     }
 
@@ -189,7 +191,7 @@ impl KeyPair {
                 *scheme == SignatureScheme::SimulatedEd25519 && *word == keyed_hash(*owner, statement)
             }
             (KeyPair::Simulated(owner, scheme), Signature::Played(_, [salt, _])) => {
-                *signature == simulate(*owner, *scheme, statement, *salt)
+                *signature == simulated_signature(*owner, *scheme, statement, *salt)
             }
             _ => false,
         }

@@ -57,7 +57,7 @@ pub enum VotePhase {
     Prepare,
     /// The sender has a prepared certificate for the request.
     Commit,
-    /// The sender's state after the sequence number has this digest.
+    /// The vote's digest is that of the sender's state after executing all requests up to the vote's sequence number.
     Checkpoint,
 }
 
@@ -170,7 +170,8 @@ impl Request {
         if self.operation.is_read() { "read".into() } else { self.operation.short_label().into() }
     }
 
-    /// The statement that the client signs.
+    /// Builds the statement that a client signs for a request. `digest` is the request's digest, and `direct` marks a read that
+    /// replicas answer without ordering it.
     pub fn statement_to_sign(
         client: ActorId,
         timestamp: u64,
@@ -234,7 +235,7 @@ fn hash_response(response: &Response, hasher: &mut DigestBuilder) {
 pub struct Snapshot {
     pub number: SequenceNumber,
     pub store: KeyValueStore,
-    /// The digest, as computed by the replica that created or verified the snapshot.
+    /// The digest of the snapshot's sequence number and store, as computed by the replica that created or verified the snapshot.
     pub digest: Digest,
 }
 
@@ -264,7 +265,7 @@ impl Snapshot {
     }
 }
 
-/// Proof that a request prepared: the set P_m of section 4.4, a pre-prepare and 2f matching prepares.
+/// Proof that a request was prepared: its pre-prepare and 2f matching prepares (the set P_m of section 4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct PreparedCertificate {
     /// The primary's pre-prepare.
@@ -273,15 +274,17 @@ pub struct PreparedCertificate {
     pub prepares: Arc<[Vote]>,
 }
 
-/// `⟨VIEW-CHANGE, v+1, n, C, P, i⟩` (section 4.4).
+/// A replica's signed request to move to a new view, with its last stable checkpoint and the requests that it has prepared since.
+/// The paper writes it as `⟨VIEW-CHANGE, v+1, n, C, P, i⟩` (section 4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ViewChange {
     pub view: View,
-    /// The sender's last stable checkpoint.
+    /// The sequence number of the sender's last stable checkpoint (n in the paper).
     pub stable: SequenceNumber,
-    /// C: 2f+1 checkpoint messages that prove it; none are needed for 0.
+    /// The 2f+1 CHECKPOINT messages that prove the checkpoint `stable` (C in the paper). None are needed if `stable` is 0.
     pub proof: Arc<[Vote]>,
-    /// P: a certificate for each later number that prepared at the sender, by number.
+    /// A certificate for each request that the sender has prepared after the checkpoint `stable`, in order of sequence number (P
+    /// in the paper).
     pub prepared: Arc<[Arc<PreparedCertificate>]>,
     /// The replica that asks for the view.
     pub by: ActorId,
@@ -289,7 +292,8 @@ pub struct ViewChange {
 }
 
 impl ViewChange {
-    /// Builds the statement to sign from the message's fields.
+    /// Builds the statement that a replica signs for a VIEW-CHANGE to `view`. It covers the stable checkpoint, that checkpoint's
+    /// proof and the prepared certificates.
     pub fn statement_to_sign(
         view: View,
         stable: SequenceNumber,
@@ -319,13 +323,15 @@ impl ViewChange {
     }
 }
 
-/// `⟨NEW-VIEW, v+1, V, O⟩` (section 4.4).
+/// The message with which a primary starts its view: 2f+1 VIEW-CHANGE messages and the pre-prepares that follow from them. The
+/// paper writes it as `⟨NEW-VIEW, v+1, V, O⟩` (section 4.4).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NewView {
     pub view: View,
-    /// V: the 2f+1 VIEW-CHANGE messages for this view.
+    /// The 2f+1 VIEW-CHANGE messages for this view (V in the paper).
     pub changes: Arc<[Arc<ViewChange>]>,
-    /// O: the new view's pre-prepares for the carried-over requests, by sequence number.
+    /// The new view's pre-prepares for the requests carried over from earlier views, in order of sequence number (O in the
+    /// paper).
     pub proposals: Arc<[Vote]>,
     /// The new view's primary.
     pub by: ActorId,
@@ -333,7 +339,8 @@ pub struct NewView {
 }
 
 impl NewView {
-    /// Builds the statement to sign from the message's fields.
+    /// Builds the statement that the new primary signs for a NEW-VIEW: the view, and a digest of the VIEW-CHANGE messages
+    /// (`changes`) and the pre-prepares (`proposals`).
     pub fn statement_to_sign(view: View, changes: &[Arc<ViewChange>], proposals: &[Vote]) -> SignedStatement {
         let mut hasher = DigestBuilder::new(kind::NEW_VIEW_DOMAIN_TAG);
         for change in changes {

@@ -138,7 +138,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     has_queues.then(|| send_queues_panel(cluster)).into_iter().chain([requests, said]).collect()
 }
 
-/// The strip that shows the bytes queued on each link between replicas.
+/// Builds a bar chart of the data that is waiting to be sent on each link between replicas, in kB.
 fn send_queues_panel(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     let members = || cluster.settings.replica_ids();
     let links = members().flat_map(|from| members().filter(move |to| *to != from).map(move |to| (from, to)));
@@ -160,7 +160,8 @@ fn send_queues_panel(cluster: &Cluster<'_, Pbft>) -> StatePanel {
     }
 }
 
-/// One replica's row: its stable checkpoint, and the state of each later sequence number.
+/// Builds one replica's row in the log display: its stable checkpoint, and the request and its stage at each later sequence
+/// number. `replica` is `None` if the replica is down, in which case `disk` is shown.
 fn request_row(actor: ActorId, disk: &Durable, replica: Option<&Replica>, labels: &RequestLabels) -> LogRow {
     let durable = replica.map_or(disk, Replica::durable_state);
     let stable = durable.stable_checkpoint_number();
@@ -197,7 +198,8 @@ fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<Sequence
     Some(heard.map(|(number, _)| *number).min().unwrap_or(*last))
 }
 
-/// The rows of the vote table for that sequence number: for each replica, the latest vote that it has from each sender.
+/// Builds the rows of the vote table for the sequence number that `sequence_number_in_focus` picks. Each running replica has a
+/// row, which shows the latest vote that it holds from each sender.
 fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow> {
     let replicas: Vec<_> =
         cluster.running(Actor::replica).filter(|(id, _)| cluster.settings.is_member(*id)).collect();

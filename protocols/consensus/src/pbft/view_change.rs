@@ -20,14 +20,14 @@ use super::{
 };
 use sim::prelude::*;
 use std::sync::Arc;
-/// The request for each sequence number, in order.
+/// The digest of the request that a new view assigns to each sequence number, in ascending order of sequence number.
 type Assignments = Vec<(SequenceNumber, Digest)>;
-/// Why a message is invalid, and the explanation.
+/// The reason why a message is invalid, with a human-readable explanation.
 type Rejection = (RejectionReason, String);
 
-/// Computes a new view's starting point from 2f+1 VIEW-CHANGE messages. Returns the latest stable checkpoint (min-s) and a
-/// request for each later sequence number up to the last one that prepared anywhere (max-s). That request is the one with the
-/// newest certificate, or the null request.
+/// Computes which request each sequence number gets in a new view, from 2f+1 VIEW-CHANGE messages. Returns the latest stable
+/// checkpoint (the paper's min-s) and an assignment for each later number up to the highest one that has a prepared certificate
+/// (max-s). A number gets the request whose certificate has the highest view, or the null request if it has no certificate.
 fn new_view_assignments(changes: &[Arc<ViewChange>]) -> (SequenceNumber, Assignments) {
     let stable = changes.iter().map(|change| change.stable).max().unwrap_or_default();
     let mut newest: SortedMap<SequenceNumber, (View, Digest)> = SortedMap::new();
@@ -58,7 +58,7 @@ impl Replica {
         self.start_view_change(view.next(), reason, context);
     }
 
-    /// Handles the user's `suspect` command.
+    /// Handles the user's `suspect` command by starting a view change to the next view, as if the primary had failed.
     pub(super) fn on_suspect_primary_command(&mut self, context: &mut Context<'_>) {
         self.start_view_change(self.view().next(), UserSuspectedPrimary, context);
     }

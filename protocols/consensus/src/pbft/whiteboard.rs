@@ -9,13 +9,14 @@ use sim::prelude::drawing::*;
 use sim::timeline_data::{MessageOutcome, TimelineState};
 use sim::trace::EventKind;
 
-/// The maximum number of sequence numbers shown.
+/// The maximum number of sequence numbers (columns) in the grid that shows each replica's order of requests.
 const MAX_SHOWN_SLOTS: u64 = 8;
-/// The phases, in order. Each is the ID of a kind of message, except the first.
+/// The names of the protocol's phases, in order. "request" stands for any message from a client; every other name is also the ID
+/// of a kind of message.
 const PHASE_NAMES: [&str; 7] =
     ["request", "pre-prepare", "prepare", "commit", "reply", "view-change", "new-view"];
 
-/// Recent facts, newest first.
+/// The most recent facts (events that actors reported), newest first, each with its time and the actor that reported it.
 type RecentFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +26,7 @@ enum RequestStage {
     Executed,
 }
 
-/// A replica reaching one stage for the request at a sequence number.
+/// A record that one replica has pre-prepared, prepared or executed a request at a sequence number.
 #[derive(Clone, Copy)]
 struct SlotProgress<'a> {
     replica: ActorId,
@@ -37,7 +38,8 @@ struct SlotProgress<'a> {
 }
 
 impl SlotProgress<'_> {
-    /// Whether the other step has a different request at a sequence number that this step has already fixed.
+    /// Whether `other` has a different request at the same sequence number in a way that violates safety: both prepared in the
+    /// same view, or `self` executed and `other` either executed or is from the same or a later view.
     fn conflicts_with(&self, other: &Self) -> bool {
         let binds = match self.stage {
             RequestStage::Executed => other.stage == RequestStage::Executed || other.view >= self.view,
@@ -63,7 +65,8 @@ pub(super) fn draw(cluster: &Cluster<'_, Pbft>, past: &TraceSoFar<'_>) -> Whiteb
     Whiteboard { panels: vec![request_order_panel(cluster.settings, past, &facts), phases] }
 }
 
-/// Whether a command has recently made this replica Byzantine.
+/// Whether a `lie` command is in effect for `replica` at the time being drawn, which makes it Byzantine. Only recent commands are
+/// searched.
 fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     let marks = &past.trace().story.marks;
     let count = marks.partition_point(|mark| mark.event < past.event_count() && mark.at <= past.focus_time());
@@ -79,7 +82,7 @@ fn is_byzantine(past: &TraceSoFar<'_>, replica: ActorId) -> bool {
     is_lying == Some(true)
 }
 
-/// A replica's role and view at the time that the picture is about.
+/// Builds the heading of a replica's row in the request grid, with its role and view at the time being drawn.
 fn replica_heading(past: &TraceSoFar<'_>, id: ActorId) -> DiagramItem {
     let (role, state, style) = match past.actor_states(id, (past.focus_time(), past.focus_time())).last() {
         Some((.., TimelineState::Role(Role { rank, version, .. }))) => match rank {
@@ -164,7 +167,8 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     panel
 }
 
-/// The messages of the latest request, or of the latest view change if that is newer.
+/// Builds the panel with a sequence diagram of the messages for the latest request, or for the latest view change if that is more
+/// recent.
 fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<'_>) -> Panel {
     let step = settings.latency_max + settings.sync_max + Span::millis(1);
     let latest = facts.iter().find_map(|(at, actor, fact)| match fact {
@@ -184,7 +188,8 @@ fn phases_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &RecentFacts<
     Panel::new(&title, Diagram::Lanes(message_lanes(settings, past, period, request)))
 }
 
-/// The messages for the sequence number that the primary assigned at a time, or else those of view changes.
+/// Builds a sequence diagram of the messages sent during `period`. If `request` is given, as the time of the primary's
+/// pre-prepare and its sequence number, the diagram shows that request's messages. Otherwise it shows view-change messages.
 fn message_lanes(
     settings: &Settings,
     past: &TraceSoFar<'_>,
@@ -235,15 +240,16 @@ fn message_lanes(
     lanes
 }
 
-/// When a replica decided on the messages that leave during an event. Those that waited for an fsync date from its start.
+/// The time at which a replica decided to send the messages that it sent during `event`. If the event is the completion of an
+/// fsync that held them back, this is when the fsync was requested; otherwise it is the time of the event.
 fn send_decision_time(past: &TraceSoFar<'_>, event: EventId) -> Option<Time> {
     let record = |event: EventId| past.trace().events.get(event.0 as usize);
     let event = record(event)?;
     Some(if matches!(event.kind, EventKind::DiskSynced) { record(event.trigger)?.at } else { event.at })
 }
 
-/// The kind of message about a sequence number that a replica sends when it reports this fact. A pre-prepare counts as the
-/// primary's prepare.
+/// The kind of message that a replica sends when it reports `fact` about `wanted_number`: "prepare", "commit" or "reply". The
+/// primary's pre-prepare counts as "prepare". Returns `None` for any other fact.
 fn sent_message_kind(fact: &Fact, wanted_number: SequenceNumber) -> Option<&'static str> {
     match fact {
         Fact::PrePrepared { number, .. } if *number == wanted_number => Some("prepare"),

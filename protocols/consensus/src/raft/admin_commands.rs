@@ -13,13 +13,14 @@ use super::{
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The maximum number of catch-up rounds before the leader gives up on a new server.
+/// The maximum number of replication rounds in which a new server's log must catch up before the leader gives up on adding it.
 const MAX_CATCH_UP_ROUNDS: u32 = 10;
 
 /// `Err` holds the reason why the leader refuses a command.
 type AdminResult = Result<(), String>;
 
-/// The rule on the card that covers an operator's command.
+/// The ID of the rule that explains `command` on Raft's rule card, the protocol summary shown to the user: "transfer" or
+/// "membership".
 fn rule_card_id_for(command: AdminCommand) -> &'static str {
     if matches!(command, AdminCommand::TransferLeadership) { "transfer" } else { "membership" }
 }
@@ -56,7 +57,8 @@ impl RaftNode {
 
     // --- members ---
 
-    /// Checks that the membership may change. The reasons in this file are hashed; `names.rs` rewords them for display.
+    /// Checks that this node is the leader and may start a membership change now, and otherwise returns the reason. The wording
+    /// of the reasons in this file is part of the trace's hash, so `names.rs` rewords them for display.
     fn check_can_reconfigure(&self, context: &mut Context<'_>) -> AdminResult {
         let Role::Leader(leader) = &self.role else { return Err("it does not lead".to_owned()) };
         if leader.transfer.is_some() {
@@ -149,7 +151,7 @@ impl RaftNode {
         self.propose_configuration(self.configuration().with_voter(node), context);
     }
 
-    /// Abandons the addition of a new server that has stopped responding.
+    /// Gives up on adding a new server to the cluster if it has stopped responding while its log catches up.
     pub(super) fn abandon_stalled_join(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let timeout = context.settings().election_max * u64::from(MAX_CATCH_UP_ROUNDS);

@@ -20,10 +20,11 @@ use std::sync::Arc;
 pub(super) const BYZANTINE_BEHAVIOURS: &[&str] =
     &["equivocate", "swap", "vote-twice", "higher-term", "silent"];
 
-/// How much the `higher-term` lie adds to the term.
+/// How much a Byzantine node with the `higher-term` behaviour adds to the term in its outgoing messages.
 const FORGED_TERM_INCREMENT: u64 = 10;
 
-/// Tampers with an outgoing message according to the lie `lie`. Returns `None` if the lie leaves the message unchanged.
+/// Returns the message that a node with the Byzantine behaviour named `lie` sends to `to` in place of `message`, or `None` if
+/// that behaviour leaves it unchanged.
 pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId) -> Option<Message> {
     use MessageBody::{Append, PreVoteReply, VoteReply};
     let with = |body| Some(Message { term: message.term, body });
@@ -44,7 +45,7 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId) -> 
     }
 }
 
-/// Whether the Byzantine node drops its outgoing messages.
+/// Whether a node with the Byzantine behaviour named `lie` drops its outgoing messages. Only "silent" does.
 pub(super) fn should_withhold_message(lie: &str) -> bool {
     lie == "silent"
 }

@@ -17,7 +17,8 @@ pub struct RaftClient {
 }
 
 impl RaftClient {
-    /// Handles a response that the node asked is not the leader, which may name the node that is.
+    /// Handles a `NotLeader` response. The client follows the hint `leader` if it can, and otherwise retries after a heartbeat
+    /// interval.
     fn on_redirect(client: &mut Client<Self>, leader: Option<ActorId>, context: &mut Context<'_>) {
         let Some(open @ &OpenRequest { node: from, .. }) = client.open_request() else { return };
         let leader = leader.filter(|leader| *leader != from);
@@ -117,7 +118,8 @@ impl Requests for RaftClient {
 
 // --- the operator ---
 
-/// Sets the timer for the next membership change if `churn` is on. The first client acts as the operator.
+/// Sets the timer for the next random membership change, if the `churn` interval is not zero. Only the first client does so,
+/// because it plays the cluster's operator.
 pub(super) fn schedule_membership_change(context: &mut Context<'_>) {
     let Span(churn) = context.settings().churn;
     if context.me() == ActorId::client(1) && churn > 0 {

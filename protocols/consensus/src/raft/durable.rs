@@ -9,12 +9,13 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// The state machine after a log entry. It replaces all entries up to that one (§7).
+/// The state machine's contents after applying the log up to some entry. It replaces all entries up to and including that one
+/// (§7).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Snapshot {
     /// The last log entry that the snapshot includes.
     pub last: EntryId,
-    /// The configuration as of that entry.
+    /// The cluster configuration as of the last log entry that the snapshot includes.
     pub members: Configuration,
     pub store: KeyValueStore,
 }
@@ -31,7 +32,8 @@ pub enum DiskRecord {
     Truncate(LogIndex),
     /// Stores a snapshot and discards the entries that it covers.
     Snapshot(Arc<Snapshot>),
-    /// Stores a snapshot, but discards entries only up to the given one. Later entries are kept for lagging followers.
+    /// Stores a snapshot, but discards log entries only up to the given `EntryId`, which may be earlier than the snapshot's last
+    /// entry. The rest are kept for lagging followers.
     SnapshotAfter(Arc<Snapshot>, EntryId),
 }
 

@@ -95,9 +95,9 @@ impl RaftNode {
 
     // --- as a voter ---
 
-    /// Whether to deny a vote without adopting its term, because this node has recently heard from a leader (§6, disruptive
-    /// servers). This applies even if a late response has already moved the node to that term, because the leader's lease
-    /// relies on it.
+    /// Whether to deny `from` a vote in `term`, without adopting that term, because this node has recently heard from a leader
+    /// (leader stickiness; §6, disruptive servers). The vote is denied even if a late response has already moved this node to
+    /// `term`, because the leader's lease relies on the denial.
     pub(super) fn should_deny_vote(&self, from: ActorId, term: Term, context: &mut Context<'_>) -> bool {
         let is_sticky = context.settings().sticky && term >= self.term();
         let protects = is_sticky && self.has_recent_leader_contact(context);
@@ -114,7 +114,8 @@ impl RaftNode {
         protects
     }
 
-    /// Denies a vote for `term`, which this node may not have entered.
+    /// Tells candidate `from` that its vote request for `term` is denied. This node's own term does not change, and may be lower
+    /// than `term`.
     pub(super) fn deny_vote(&mut self, from: ActorId, term: Term, context: &mut Context<'_>) {
         context.report_fact(Fact::Denied { term, candidate: from });
         self.send(from, MessageBody::VoteReply { granted: false }, context);
@@ -183,7 +184,8 @@ impl RaftNode {
 
     // --- as a candidate ---
 
-    /// Counts the response of `by` to the pre-vote for term `about`.
+    /// Records whether node `by` granted this node's pre-vote request for term `about`, and starts the real election once a
+    /// majority has granted it.
     pub(super) fn on_prevoted(&mut self, by: ActorId, about: Term, granted: bool, context: &mut Context<'_>) {
         let next = self.term().next();
         let Role::PreCandidate(votes) = &mut self.role else {
@@ -234,7 +236,8 @@ impl RaftNode {
     }
 }
 
-/// Explains that a candidate's log is up to date (§5.4.1).
+/// Returns a phrase that explains why the log of `candidate`, which ends with `last_entry`, is at least as up to date as the
+/// voter's, which ends with `own_last_entry` (§5.4.1).
 fn explain_up_to_date(candidate: ActorId, last_entry: EntryId, own_last_entry: EntryId) -> String {
     let (candidate_end, own_end) = (describe_log_end(last_entry), describe_log_end(own_last_entry));
     if last_entry == own_last_entry {
@@ -244,7 +247,8 @@ fn explain_up_to_date(candidate: ActorId, last_entry: EntryId, own_last_entry: E
     }
 }
 
-/// Explains that a candidate's log is not up to date.
+/// Returns a phrase that explains why a candidate whose log ends with `last` is less up to date than a voter whose log ends with
+/// `own`.
 fn explain_stale_log(last: EntryId, own: EntryId) -> String {
     if last.term < own.term {
         format!("the candidate's last log term, {}, is older than its own, {}", last.term, own.term)

@@ -12,7 +12,7 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum FollowerReason {
     NodeStarted,
-    /// A message from this node carried a higher term.
+    /// A message from the given node carried a higher term.
     NewerTerm(ActorId),
     /// The node received a message from this leader of its current term.
     HeardLeader(ActorId),
@@ -35,7 +35,8 @@ pub enum ReadConfirmation {
     Unconfirmed,
 }
 
-/// An event at a node or client. Fields with `serde(skip)` are left out of the trace's hash, because they follow from the rest.
+/// An event reported by a Raft node or client. Fields marked `serde(skip)` can be derived from the rest of the trace, so they are
+/// left out of its hash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{}", describe_became_follower(me, *term, *why, *led))]
@@ -48,12 +49,13 @@ pub enum Fact {
     #[named("precandidate")]
     #[minor]
     PreCandidate { term: Term },
-    /// `transfer` is true if the leader asked the node to start the election.
+    /// The node has started an election for `term`. `transfer` is true if the leader asked it to, as part of a leadership
+    /// transfer.
     #[says("{me} starts an election for term {term}{}", if *transfer { " at the leader's request" } else { "" })]
     #[values(term)]
     #[role(Role::new(RoleCategory::Candidate, "candidate", term.0))]
     Candidate { term: Term, transfer: bool },
-    /// `last` is the node's last log entry when it was elected.
+    /// The node has been elected leader of `term`. `last` was its last log entry at that moment.
     #[says("{me} becomes the leader of term {term}")]
     #[values(term)]
     #[role(Role::new(RoleCategory::Leader, "leader", term.0))]
@@ -93,9 +95,10 @@ pub enum Fact {
         /// The first newly committed index.
         from: LogIndex,
         index: LogIndex,
-        /// Whether the node is the leader and committed the entry by counting replicas.
+        /// Whether this node, as the leader, committed the entry at `index` by counting the nodes that store it.
         counted: bool,
-        /// If the leader counted replicas for an entry of an older term: that term, and the leader's term.
+        /// Set if the leader committed an entry from an earlier term by counting replicas, which is unsafe (§5.4.2). Holds the
+        /// entry's term and the leader's term.
         #[serde(skip)]
         older: Option<(Term, Term)>,
     },
@@ -136,7 +139,8 @@ pub enum Fact {
     #[says("{me} {} {sure}", describe_read_response(*client, text))]
     #[values(client, text)]
     Read { client: ActorId, text: Arc<str>, sure: ReadConfirmation },
-    /// The session table stopped a request from being applied.
+    /// The node did not apply a request from `client`, because its session table shows that this request or a later one has
+    /// already been applied.
     #[says("{me} {}", if *late {
         format!("skips a request from {client}, because it has already applied a later one")
     } else {
@@ -160,7 +164,7 @@ pub enum Fact {
     #[says("{node} responds to {me}'s request “{text}” with {}", quote_result(&DisplayNames::new(DISPLAY_NAMES).current_wording(answer)))]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    /// `node` is not the leader. `leader` is its hint, if it has one.
+    /// The client was told that `node` is not the leader. `leader` is the node that it suggested instead, if any.
     #[says("{node} {}", match leader {
         Some(leader) => format!("redirects {me}'s request “{text}” to the leader, {leader}"),
         None => format!("rejects {me}'s request “{text}”, because no leader is available"),
@@ -177,12 +181,14 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// Describes a refused command, given the hashed reason: "cannot add n5, because …".
+/// Converts the reason for refusing an operator command from the wording recorded in the trace to the wording shown to the user,
+/// such as "cannot add n5, because …".
 pub(super) fn describe_refusal(reason: &str) -> String {
     DisplayNames::new(DISPLAY_NAMES).current_wording(reason).into_owned()
 }
 
-/// Describes the response to a read, given the hashed text `REQUEST: VALUE`.
+/// Returns a phrase saying that a node responds to a read from `client`. `text` is the read as recorded in the trace, in the form
+/// `REQUEST: VALUE`.
 fn describe_read_response(client: ActorId, text: &str) -> String {
     let (request, value) = text.split_once(": ").unwrap_or(("read", text));
     format!("responds to {client}'s request “{request}” with {}", quote_result(value))

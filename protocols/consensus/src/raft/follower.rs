@@ -73,8 +73,9 @@ impl RaftNode {
         true
     }
 
-    /// Deletes the log from `index` on, and returns whether that was allowed. A committed entry never conflicts unless
-    /// there is a pothole or a Byzantine node.
+    /// Deletes the entry at `index` and all later ones. Returns false, deleting nothing, if that entry is committed, which
+    /// happens only with a pothole (a deliberate bug) or a Byzantine node. `matches_leader` affects only the report: it says that
+    /// the entry did not conflict with the leader's.
     fn truncate_log(&mut self, index: LogIndex, matches_leader: bool, context: &mut Context<'_>) -> bool {
         let committed = self.commit_index;
         // An implementation that truncates without checking for a conflict would not check the commit index either.

@@ -35,7 +35,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::operator("transfer", "transfer n2", "The leader transfers its leadership to the node."),
 ];
 
-/// The faults that Raft tolerates, from which chaos picks.
+/// The faults that Raft is expected to tolerate. Random fault injection (chaos) chooses among them.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.max_drift_ppb()).with(&[
         FaultClass::Verb("add {node}"),
@@ -86,7 +86,7 @@ fn max_response_time(settings: &Settings) -> Span {
     settings.latency_max * 6 + settings.sync_max * 2 + settings.work * 10 + waits + max_fsync_stall(settings)
 }
 
-/// The longest that a healthy disk holds back a leader's message.
+/// The longest time for which an fsync on a healthy disk can delay a leader's message. It is zero unless `blocking_fsync` is on.
 fn max_fsync_stall(settings: &Settings) -> Span {
     if settings.blocking_fsync { settings.sync_max } else { Span::ZERO }
 }

@@ -105,8 +105,9 @@ impl RaftNode {
         }
     }
 
-    /// Sends one AppendEntries. It carries entries if `with_entries` is set and the window is open, and is a heartbeat
-    /// otherwise.
+    /// Sends one AppendEntries to follower `to`. It carries entries if `with_entries` is set and not too many are already in
+    /// flight; otherwise it is a heartbeat. Sends the snapshot instead if the entries that the follower needs have been
+    /// compacted.
     fn send_append(&mut self, to: ActorId, with_entries: bool, context: &mut Context<'_>) {
         let (batch, committed) = (context.settings().batch, self.commit_index);
         let Role::Leader(leader) = &mut self.role else { return };
@@ -179,9 +180,10 @@ impl RaftNode {
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
 
-    /// The quorum check (Ongaro 2014, §6.2). A leader that has not heard from a majority steps down and returns true, so that
-    /// its clients try other nodes. With leader stickiness, a leader that can send but not receive would otherwise block every
-    /// election (Howard and Abraham 2020).
+    /// Steps down if `check_quorum` is on and the leader has not heard from a majority within the maximum election timeout, so
+    /// that its clients try other nodes (Ongaro 2014, §6.2). Returns whether it stepped down. Without this check, a leader that
+    /// can send but not receive would block every election, because followers deny votes while they hear from a leader (Howard
+    /// and Abraham 2020).
     fn step_down_if_quorum_lost(&mut self, context: &mut Context<'_>) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         let (now, timeout) = (context.monotonic_time(), context.settings().election_max);
@@ -199,8 +201,9 @@ impl RaftNode {
 
     // --- responses ---
 
-    /// Records that `from` has responded to `round` at `now`, and returns its progress. Any response in this term shows that it still
-    /// follows.
+    /// Records that follower `from` responded to heartbeat round `round` at `now`. Even a rejection counts, because any response
+    /// in this term shows that it still accepts the leader. Returns its replication state, or `None` if this node is not
+    /// replicating to it.
     fn record_reply(&mut self, from: ActorId, round: u64, now: Time) -> Option<&mut FollowerProgress> {
         let Role::Leader(leader) = &mut self.role else { return None };
         let progress = leader.progress.get_mut(&from)?;
@@ -242,7 +245,8 @@ impl RaftNode {
         self.on_follower_progress(by, context);
     }
 
-    /// Handles a rejected AppendEntries by backing up the follower's next index, a whole term at a time (§5.3).
+    /// Handles a follower's rejection of the AppendEntries that followed index `previous`. The leader moves the follower's next
+    /// index back, using the hints `conflict_term` and `conflict_index` to skip a whole term at a time (§5.3).
     pub(super) fn on_append_rejected(
         &mut self,
         from: ActorId,
@@ -278,8 +282,8 @@ impl RaftNode {
         self.confirm_acked_round(context);
     }
 
-    /// Finds the latest round that a majority has answered. It confirms the reads waiting for that round, and extends the lease
-    /// from the time at which the round was sent.
+    /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
+    /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
     fn confirm_acked_round(&mut self, context: &mut Context<'_>) {
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
@@ -300,7 +304,8 @@ impl RaftNode {
 
     // --- committing ---
 
-    /// The highest value that a majority of the voters has reached. The leader's is `own`, and `of` reads a follower's.
+    /// The highest value, such as a match index, that a majority of the voters has reached. `own` is the leader's value, and `of`
+    /// extracts a follower's from its replication state. Returns `None` if this node is not the leader or there are no voters.
     fn majority_value<T: Ord + Copy + Default>(&self, own: T, of: fn(&FollowerProgress) -> T) -> Option<T> {
         let Role::Leader(leader) = &self.role else { return None };
         self.configuration().majority_value(|node| match leader.progress.get(&node) {
@@ -338,7 +343,8 @@ impl RaftNode {
         });
     }
 
-    /// Sets the commit index, applies the newly committed entries, and responds to the clients waiting for them.
+    /// Advances the commit index to `index`, applies the newly committed entries, and responds to the clients waiting for them.
+    /// `counted_replicas` is true if this node committed them as the leader, by counting the nodes that store them.
     pub(super) fn commit_to(&mut self, index: LogIndex, counted_replicas: bool, context: &mut Context<'_>) {
         let before = std::mem::replace(&mut self.commit_index, index);
         let (mine, theirs) = (self.term(), self.durable_state.log.term_at(index));
@@ -385,7 +391,8 @@ impl RaftNode {
         waiting.reply(ClientResponse::Response(response), context);
     }
 
-    /// Takes a snapshot once enough entries have been applied (§7). It keeps `trailing` entries for slightly lagging followers.
+    /// Takes a snapshot and compacts the log once `snapshot_every` entries have been applied since the last snapshot (§7). The
+    /// last `trailing` applied entries stay in the log, so that slightly lagging followers do not need the snapshot.
     pub(super) fn compact_log_if_due(&mut self, context: &mut Context<'_>) {
         let (every, trailing) = (context.settings().snapshot_every, context.settings().trailing);
         if every == 0 || self.last_applied.0 - self.durable_state.snapshot_index().0 < every {
@@ -409,7 +416,8 @@ impl RaftNode {
         context.report_fact(Fact::Compacted { last });
     }
 
-    /// The initial progress for a follower that the leader has just started to replicate to.
+    /// The leader's initial replication state for a follower: nothing is known to match, and probing starts just after the
+    /// leader's last entry. The follower counts as last heard from at `now`.
     pub(super) fn initial_follower_progress(&self, now: Time) -> FollowerProgress {
         let next = self.last_entry_id().index.next();
         FollowerProgress { matched: LogIndex(0), next, flow: Probe { waiting: false }, heard: now, round: 0 }

@@ -28,7 +28,8 @@ pub struct LogIndex(pub u64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, sim::Display)]
 #[display("{index}@{term}")]
 pub struct EntryId {
-    /// Declared first, so that the derived ordering is the rule of §5.4.1.
+    /// The entry's term. This field comes first so that the derived ordering compares terms before indexes, which is Raft's rule
+    /// for which log is more up to date (§5.4.1).
     pub term: Term,
     pub index: LogIndex,
 }
@@ -79,7 +80,8 @@ pub enum EntryPayload {
 }
 
 impl EntryPayload {
-    /// The text in a log cell: `no-op`, `milk`, `x=1`, `n1 n2 n3`.
+    /// A short label for the entry in the log display: `no-op`, a written value such as `milk` or `x=1`, or a configuration such
+    /// as `n1 n2 n3`.
     pub fn short_label(&self) -> Arc<str> {
         match self {
             EntryPayload::NoOp => "no-op".into(),
@@ -155,7 +157,8 @@ impl Log {
         self.entries.truncate(from.0.saturating_sub(self.last_compacted.index.0 + 1));
     }
 
-    /// Discards the entries up to `last`. Later entries are kept only if the log contains `last` itself (figure 13, step 6).
+    /// Discards the entries up to and including `last`. If the log has no entry with that index and term, all later entries are
+    /// discarded too (Raft paper, figure 13, step 6).
     pub fn compact_up_to(&mut self, last: EntryId) {
         if last.index < self.last_compacted.index {
             return;
@@ -168,7 +171,8 @@ impl Log {
         *self = Self { last_compacted: last, entries };
     }
 
-    /// At most `limit` entries from `from` on.
+    /// Copies up to `limit` consecutive entries, starting at index `from`. If that entry has been compacted, starts at the first
+    /// one that has not.
     pub fn entries_from(&self, from: LogIndex, limit: u64) -> Arc<[Entry]> {
         let start = from.0.saturating_sub(self.last_compacted.index.0 + 1);
         if start >= self.entries.len() {

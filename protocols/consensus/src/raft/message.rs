@@ -20,7 +20,7 @@ pub enum MessageBody {
     #[named("prevote")]
     #[asks]
     PreVote { last: EntryId },
-    /// `about` is the term that the pre-vote was for, so that a late response can be ignored.
+    /// The response to a `PreVote`. `about` is the term that the pre-vote was for, so that a late response can be ignored.
     #[named("prevoted")]
     #[says("{}", if *granted { "pre-vote granted" } else { "pre-vote denied" })]
     #[detail("pre-vote {} for term {about}", if *granted { "granted" } else { "denied" })]
@@ -50,7 +50,8 @@ pub enum MessageBody {
         previous: EntryId,
         entries: Arc<[Entry]>,
         committed: LogIndex,
-        /// The leader's heartbeat round. Responses echo it to confirm the leadership for reads (§8).
+        /// The number of the leader's current heartbeat round. Followers echo it, so that the leader can confirm its leadership
+        /// before it answers a read (§8).
         round: u64,
     },
     /// A successful response: the follower's log durably matches the leader's up to `index`.
@@ -60,10 +61,11 @@ pub enum MessageBody {
     Matched {
         index: LogIndex,
         round: u64,
-        /// Whether it answers a heartbeat.
+        /// Whether this is the response to a heartbeat, an AppendEntries without entries.
         idle: bool,
     },
-    /// A rejection: the follower's log does not contain the previous entry. It has hints for backing up quickly (§5.3).
+    /// A rejected AppendEntries: the follower's log has no matching entry at index `previous`. The hints `term` and `first` let
+    /// the leader skip back a whole term at a time (§5.3).
     #[says("rejected")]
     #[detail("rejects the entries after index {previous}; {}", match term {
         Some(at) if first == previous => format!("the follower's entry {first} is from term {at}"),
@@ -72,9 +74,11 @@ pub enum MessageBody {
     })]
     Refused {
         previous: LogIndex,
-        /// The term of the follower's entry at `previous`, or `None` if its log is shorter.
+        /// The term of the follower's conflicting entry at index `previous`, or `None` if the follower's log ends before that
+        /// index.
         term: Option<Term>,
-        /// The first index of that term, or the end of its log plus one.
+        /// The first index in the follower's log that has the conflicting `term`. If `term` is `None`, the index just after the
+        /// follower's last entry.
         first: LogIndex,
         round: u64,
     },
@@ -204,7 +208,7 @@ pub enum ClientResponse {
     #[says("{}", it.label())]
     #[detail("{}", it.detail())]
     Response(Response),
-    /// The node is not the leader. `leader` is its hint, if it has one.
+    /// The node is not the leader. `leader` is the node that it believes to be the leader, if any.
     #[says("{}", leader.map_or_else(|| "no leader".to_owned(), |leader| format!("try {leader}")))]
     #[detail("{}", leader.map_or_else(|| "no leader is available".to_owned(), |leader| format!("the leader is {leader}")))]
     NotLeader { leader: Option<ActorId> },
