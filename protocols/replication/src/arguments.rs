@@ -7,7 +7,8 @@ use std::sync::Arc;
 /// The maximum length of a key or value, in bytes.
 pub(crate) const MAX_ARGUMENT_BYTES: usize = 200;
 
-/// Splits an optional `to n2` off a request's arguments, and checks the length of the rest.
+/// Splits a trailing target such as `to n2` off a request's arguments. Returns the remaining arguments and the target node, if
+/// any. Fails if the target is not a node ID or a remaining argument exceeds `MAX_ARGUMENT_BYTES`.
 pub(crate) fn split_off_target_node(
     arguments: &[Arc<str>],
 ) -> Result<(&[Arc<str>], Option<ActorId>), String> {
@@ -21,7 +22,7 @@ pub(crate) fn split_off_target_node(
     Ok((arguments, target))
 }
 
-/// Parses `KEY=VALUE`.
+/// Parses an argument such as `list=milk` into its key and value. Fails if there is no `=` or either side is empty.
 pub(crate) fn parse_key_value(argument: &str) -> Result<(Arc<str>, Arc<str>), String> {
     let (key, value) = argument.split_once('=').ok_or("expected KEY=VALUE, as in “put c1 list=milk”")?;
     Ok((require_non_empty(key)?, require_non_empty(value)?))

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 pub(crate) use sim::client::key_value_operation_to_command as to_user_command;
 
-/// A client request. If `only` is set, the request goes to that node and no other.
+/// A client's read or write. If `only` names a node, the request is sent to that node and no other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientRequest {
     /// The read or write to perform.
@@ -121,7 +121,8 @@ impl Requests for ClientState {
     }
 }
 
-/// Parses a command's arguments: `list=milk` or `x`, optionally followed by `to n1`.
+/// Parses the arguments of a `put` command (`list=milk`) or a `get` command (an optional key). A trailing `to n1` directs the
+/// request to that node.
 pub(crate) fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
     let (arguments, only) = split_off_target_node(arguments)?;
     let ask = match (verb, arguments) {

@@ -3,7 +3,8 @@
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A replica configuration. Each new configuration gets the next number.
+/// The servers that currently act as replicas, and their order. The manager issues a new configuration, with the next number,
+/// whenever either changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{}", join_with(members.iter(), " "))]
 pub struct ChainConfig {
@@ -78,7 +79,8 @@ pub enum ReplicaRole {
 }
 
 impl ReplicaRole {
-    /// The word that users see. [`ReplicaRole::id`] is the ID.
+    /// Returns the role's name for display, such as `head`. It equals [`ReplicaRole::id`], except that `only copy` is shown as
+    /// `only replica`.
     pub(super) fn display_name(self) -> &'static str {
         if self == ReplicaRole::OnlyReplica { "only replica" } else { self.id() }
     }
@@ -110,7 +112,7 @@ impl ReplicaRole {
     }
 }
 
-/// The replication topology.
+/// How writes travel between replicas: along a chain, or from a primary to all its standbys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum Topology {
     /// Each replica forwards writes to the next, and the tail replies (van Renesse and Schneider 2004, section 3).

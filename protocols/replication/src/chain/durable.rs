@@ -4,7 +4,7 @@ use super::{ChainConfig, LogEntry, WriteLog};
 use serde::Serialize;
 use std::sync::Arc;
 
-/// A disk write.
+/// A change to a node's [`Durable`] state, as written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     /// Adopts a configuration. `whole` is true if this server has every committed write.

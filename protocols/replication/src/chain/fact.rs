@@ -12,7 +12,8 @@ pub(super) fn manager_role(config_number: u64) -> Role {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// A server started or adopted a configuration. `last` is the last write in its log.
+    /// A server started, or adopted a new configuration. It now has the role `post` in configuration number `config`, and `last`
+    /// is the last write in its log.
     #[says("{me} is {role} in configuration {config}, with {writes} in its log", role = describe_role(*post), writes = format_write_count(last.place))]
     #[values(post.id(), config, last.place, last.config)]
     #[role(post.display_role(*config))]
@@ -51,8 +52,8 @@ pub enum Fact {
     #[says("{me} adds {node} back as the last replica")]
     #[matters]
     Adds { node: ActorId },
-    /// The manager replaced the head or primary. `lacks` is how far `node` lags behind `before`, according to their latest
-    /// heartbeats.
+    /// The manager made `node` the head or primary in place of `before`. `lacks` is the number of writes by which `node` lags
+    /// behind `before`, according to their latest heartbeats.
     #[says("{}", describe_promotion(me, *node, *before, *lacks))]
     #[values(node, before, lacks)]
     #[matters]
@@ -62,7 +63,8 @@ pub enum Fact {
     Asked { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    /// A client received a response. `wrote` identifies the acknowledged write, and is 0 for a read.
+    /// A client received `answer` from `node` in response to the request described by `text`. `wrote` identifies the acknowledged
+    /// write; for a read, its position is 0.
     #[says("{me} receives {} from {node} in response to “{text}”", quote_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config)]
     #[matters]
@@ -70,7 +72,7 @@ pub enum Fact {
     #[says("{me} gives up on the request “{text}” without learning its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },
-    /// A command had no effect.
+    /// The manager rejected a `promote` command, for the given `reason`.
     #[says("{me} rejects the command: {}", DisplayNames::new(super::names::DISPLAY_NAMES).current_wording(reason))]
     #[matters]
     Declined { reason: Arc<str> },

@@ -63,7 +63,7 @@ sim::figures! {
     }
 }
 
-/// A cluster without background load, fsync latency or processing time.
+/// Returns an experiment on this lab with no background load, fsync latency or processing time.
 fn idle_cluster_experiment() -> Experiment {
     Experiment::new(&super::LAB).set("load=off sync_min=0s sync_max=0s work=0s")
 }
@@ -80,7 +80,9 @@ fn measure_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     latencies.filter_map(|(curve, it)| Some((curve, f64::from(replica_count), it?.milliseconds()))).collect()
 }
 
-/// Measures read throughput with twelve clients, each sending reads back to back to one replica.
+/// Measures read throughput with twelve clients that each send reads back to back to one replica. `point_index` selects the
+/// number of replicas and whether all of them or only the tail serve reads. Returns one point, in reads per second, multiplied by
+/// 1,000 to match the paper's faster servers.
 fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
     let (replica_count, curve) = ([3, 5, 7][point_index as usize % 3], point_index as usize / 3);
     let seconds = 2;
@@ -96,7 +98,9 @@ fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
     vec![(curve, f64::from(replica_count), measures.answered * 1_000.0)]
 }
 
-/// Crashes a server during a write, and measures the message delays from the manager's decision until service resumes.
+/// Crashes a server during a write: the head, tail, primary or a standby for `scenario_index` 0 to 3. Returns one point: the time
+/// from the manager's reconfiguration until service resumes, in one-way message delays. Returns no point if service does not
+/// resume.
 fn measure_outage(scenario_index: u32) -> Vec<CurvePoint> {
     let (scheme, victim) =
         [("chain", 1), ("chain", 3), ("primary", 1), ("primary", 3)][scenario_index.min(3) as usize];

@@ -39,7 +39,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Returns the faults that the lab tolerates and that chaos injects. The papers assume only fail-stop failures that are detected.
+/// Returns the faults that the lab tolerates and that chaos injects: the standard set, with clock drift up to `drift_limit`. The
+/// chain replication and CRAQ papers assume less: only fail-stop failures that are detected.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit * 1_000)
 }

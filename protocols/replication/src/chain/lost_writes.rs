@@ -4,29 +4,32 @@ use super::WriteId;
 use sim::prelude::*;
 use std::cmp::Ordering;
 
-/// The maximum number of writes, and of configurations, that are tracked. The lab never loses more than this at once.
+/// The maximum number of acknowledged writes that the detector remembers, and also the maximum number of configurations. Older
+/// ones are forgotten; the lab never loses more writes than this at once.
 const MAX_TRACKED_WRITES: usize = 4_096;
 
-/// Compares acknowledged writes with each new leader's log and with the positions that it overwrites.
+/// Detects acknowledged writes that were lost, either because a new leader's log lacks them or because a leader assigned their
+/// log positions to other writes.
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
     /// The configuration number of each acknowledged write, by log position.
     acked_write_configs: SortedMap<u64, u64>,
-    /// Each configuration's first write, and the leader that ordered it. It supersedes older configurations' writes from that
-    /// position on.
+    /// For each configuration, the leader that ordered its first write, and that write's ID. Writes from older configurations at
+    /// or after that log position count as overwritten.
     first_write_per_config: Vec<(ActorId, WriteId)>,
     newest_config_number: u64,
-    /// `None` once the newest leader has restarted in an older configuration, which means that no other node saw it lead.
+    /// The leader of the newest configuration. `None` before the first leader, and after that leader restarts in an older
+    /// configuration, which means that no other node saw it lead.
     newest_leader: Option<LeaderLogSummary>,
 }
 
-/// A summary of the log of the newest configuration's leader.
+/// The leader (head or primary) of the newest configuration, and where its log ended at its promotion and ends now.
 #[derive(Clone, Copy, Debug)]
 struct LeaderLogSummary {
     node: ActorId,
-    /// The last write in its log when it became leader.
+    /// The last write in the leader's log when it became leader.
     write_at_promotion: WriteId,
-    /// The position of its last write.
+    /// The position of the last write in the leader's log.
     last_position: u64,
 }
 
@@ -42,7 +45,8 @@ impl LostWriteDetector {
         })
     }
 
-    /// Records that a client received an acknowledgement. Returns true if the write is already lost.
+    /// Records that a client received the acknowledgement of write `id`. Returns true if the write is already lost, because the
+    /// newest leader lacks it or a later configuration has overwritten it.
     pub fn is_lost_when_acked(&mut self, id: WriteId) -> bool {
         let overwrites =
             |(_, first): &(ActorId, WriteId)| first.config > id.config && first.place <= id.place;
@@ -56,8 +60,8 @@ impl LostWriteDetector {
         false
     }
 
-    /// Records that a leader ordered a write, and returns how many acknowledged writes that overwrites. A stale leader overwrites
-    /// none.
+    /// Records that the leader `node` appended write `id` to its log. Returns how many acknowledged writes are lost as a result:
+    /// those at the same or a later position. Returns 0 for a write from an outdated configuration.
     pub fn count_lost_on_write(&mut self, node: ActorId, id: WriteId) -> u64 {
         if id.config < self.newest_config_number {
             return 0;
@@ -74,8 +78,9 @@ impl LostWriteDetector {
         self.acked_write_configs.split_off(&id.place).len() as u64
     }
 
-    /// Records that a server restarted or adopted a configuration with a log that ends at `last`. No other node saw any later
-    /// write that it had ordered. If it is the newest leader, returns how many acknowledged writes it lacks.
+    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Forgets any later
+    /// writes that it had ordered, because no other node saw them. If it `leads` the newest configuration, returns how many
+    /// acknowledged writes its log lacks, and otherwise 0.
     pub fn count_lost_on_role_change(&mut self, id: ActorId, leads: bool, config: u64, last: WriteId) -> u64 {
         self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);

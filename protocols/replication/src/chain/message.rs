@@ -50,18 +50,21 @@ pub enum Message {
     #[asks]
     #[routine(updates.is_empty())]
     Updates { config: u64, after: WriteId, updates: Arc<[LogEntry]>, committed: u64 },
-    /// A follower's acknowledgement, with its last write and its commit position. `lacks` requests the following writes.
+    /// A follower's acknowledgement, with its last write and its commit position. If `lacks` is true, it also asks for all writes
+    /// after `last`.
     #[says("ack {}", last.place)]
     #[detail("the sender's log position is {}, and its commit position is {committed}{}", last.place, if *lacks { "; the sender requests the writes that it is missing" } else { "" })]
     Has { config: u64, last: WriteId, committed: u64, lacks: bool },
-    /// A snapshot of the whole history, for a follower that has diverged or needs writes that were compacted.
+    /// A snapshot of the sender's entire log, including the compacted values, for a follower that has diverged or needs writes
+    /// that were compacted.
     #[says("snapshot at {}", history.last_write_id().place)]
     #[detail("a full copy of the data, up to log position {}", history.last_write_id().place)]
     #[asks]
     #[bytes(2_000)]
     Copy { config: u64, history: Arc<WriteLog>, committed: u64 },
 
-    /// A version query. A replica with a dirty version asks the tail or primary for the commit position.
+    /// A version query: a replica whose newest value of a key may be uncommitted asks the tail or primary for the commit
+    /// position. `ticket` is the query's ID, which the response echoes.
     #[says("version query")]
     #[detail("asks which writes are committed")]
     #[asks]
@@ -70,7 +73,8 @@ pub enum Message {
     #[detail("the commit position is {place}")]
     Committed { config: u64, ticket: u64, place: u64 },
 
-    /// A server's heartbeat to the manager. `sent` is the send time on the server's clock.
+    /// A server's heartbeat to the manager, with its configuration number, its last log position (`has`) and whether it has every
+    /// committed write (`whole`). `sent` is the send time on the server's clock.
     #[says("heartbeat")]
     #[detail("heartbeat in configuration {config}, at log position {has}")]
     #[asks]

@@ -13,7 +13,8 @@ pub struct PendingRead {
     client: ActorId,
     request_id: u64,
     key: Arc<str>,
-    /// The ID of the version query. The response to this query or any later one can complete the read.
+    /// The ID of the query for the commit position that was issued for this read. The response to that query or any later one can
+    /// complete the read.
     version_query_id: u64,
 }
 
@@ -100,7 +101,8 @@ impl Server {
         }
     }
 
-    /// Sends or resends a version query if any reads are waiting for one.
+    /// Asks the tail or primary for its commit position, if this is another server and has reads waiting for the answer. Also
+    /// used to retransmit that query.
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
         let Some(committer) = self.config().tail_or_primary(context.settings().copies) else { return };
         if committer != context.me() && !self.pending_reads.is_empty() {
@@ -109,8 +111,8 @@ impl Server {
         }
     }
 
-    /// Completes the reads that were waiting for version query `query` or an earlier one, as of commit position `position`. The
-    /// local commit position is used if it is higher, which is equally valid.
+    /// Replies to the reads that were waiting for the version query with ID `query` or an earlier one, with the values as of
+    /// commit position `position`. If this server's own commit position is higher, it uses that instead, which is equally valid.
     pub(super) fn complete_pending_reads(&mut self, query: u64, position: u64, context: &mut Context<'_>) {
         let max_position = position.max(self.commit_position);
         let due: Vec<_> = self.pending_reads.extract_if(.., |read| read.version_query_id <= query).collect();

@@ -23,7 +23,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Vec<(Invariant
     violations
 }
 
-/// Checks that each server's log has its successor's log as a prefix (section 3.1).
+/// Adds a violation for each server in a chain whose successor's log is not a prefix of its own (van Renesse and Schneider 2004,
+/// section 3.1).
 fn check_log_prefixes(servers: &Servers<'_>, violations: &mut Vec<(Invariant, String)>) {
     for (a, one) in servers.iter().filter(|(a, one)| one.is_caught_up() && one.config().has_member(*a)) {
         let Some(b) = one.config().downstream_of(*a, Topology::Chain).first() else { continue };
@@ -37,7 +38,8 @@ fn check_log_prefixes(servers: &Servers<'_>, violations: &mut Vec<(Invariant, St
     }
 }
 
-/// Checks that the head or primary of the newest adopted configuration has each client's latest acknowledged write.
+/// Returns a violation for each client whose latest acknowledged write lies beyond the end of the leader's log. The leader is the
+/// head or primary of the newest configuration that any of `servers` has adopted.
 fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &Servers<'_>) -> Vec<(Invariant, String)> {
     let configs = servers.iter().map(|(_, server)| server.config());
     let Some(newest) = configs.max_by_key(|it| it.number) else { return Vec::new() };

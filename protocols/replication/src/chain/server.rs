@@ -43,7 +43,7 @@ pub struct Server {
     /// When the read lease expires, on the server's clock. The manager does not remove the server before then.
     pub(super) lease_expires_at: Time,
     pub(super) pending_reads: Vec<PendingRead>,
-    /// The ID of the latest version query.
+    /// The ID of the latest version query, which asks the tail or primary for the commit position on behalf of pending reads.
     pub(super) last_query_id: u64,
 }
 
@@ -164,7 +164,8 @@ impl Server {
         }
     }
 
-    /// Takes on the server's role after a restart or a change of configuration.
+    /// Derives this server's role from its configuration, reports it, and starts resynchronizing logs with its neighbours. Runs
+    /// at startup and after each configuration change.
     fn assume_role(&mut self, context: &mut Context<'_>) {
         let (me, topology) = (context.me(), context.settings().copies);
         self.role = self.config().role_of(me, topology);
@@ -181,7 +182,8 @@ impl Server {
         self.send_version_query(context);
     }
 
-    /// Resets the followers' progress, probes their log positions, and resumes from the end of this server's log.
+    /// Forgets each follower's progress and asks it to report its log position again. Also records the current end of the log in
+    /// `log_end_at_role_change`, and commits what it can.
     fn restart_replication(&mut self, context: &mut Context<'_>) {
         self.log_end_at_role_change = self.log().last_write_id().place;
         self.followers = SortedMap::new();
@@ -206,7 +208,8 @@ impl Server {
         self.is_caught_up() && self.config().tail_or_primary(context.settings().copies) == Some(context.me())
     }
 
-    /// Returns true if this server decides what is committed, and has committed everything that an earlier leader may have.
+    /// Returns true if this server's commit position is authoritative: it is the up-to-date tail or primary, and has committed
+    /// every write that an earlier leader may have acknowledged.
     pub(super) fn can_report_commits(&self, context: &Context<'_>) -> bool {
         self.is_ready_tail_or_primary(context) && self.commit_position >= self.log_end_at_role_change
     }
@@ -285,15 +288,17 @@ impl Server {
         self.forward_writes(context);
     }
 
-    /// Forwards new writes to every follower whose log is known to match.
+    /// Sends each follower the writes that it has not been sent yet. Skips followers whose log is not yet known to be a prefix of
+    /// this server's log.
     fn forward_writes(&mut self, context: &mut Context<'_>) {
         let mut followers = self.follower_ids(context);
         followers.retain(|follower| self.followers.contains_key(follower));
         followers.into_iter().for_each(|follower| self.send_updates(follower, false, context));
     }
 
-    /// Sends a follower the writes not yet sent or, if `resend_unacked` is set, all unacknowledged writes. Sends a snapshot if they were
-    /// compacted, and an empty probe if the follower's position is unknown.
+    /// Sends `follower` the writes that it has not been sent yet, or all that it has not acknowledged if `resend_unacked` is
+    /// true. Sends a snapshot instead if those writes have been compacted. If the follower's log position is unknown, sends an
+    /// empty update, which prompts it to report that position.
     fn send_updates(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (config, committed) = (self.config().number, self.commit_position);
         let (last, mut from) = (self.log().last_write_id(), None);
@@ -375,11 +380,13 @@ impl Server {
         self.ack_upstream(false, context);
     }
 
-    /// Reports this server's log position to its upstream server. `lacks` also requests the following writes.
-    fn ack_upstream(&self, lacks: bool, context: &mut Context<'_>) {
+    /// Sends the upstream server this server's last write ID and commit position. If `request_missing` is true, also asks it to
+    /// send all later writes.
+    fn ack_upstream(&self, request_missing: bool, context: &mut Context<'_>) {
         let (config, last) = (self.config(), self.log().last_write_id());
         let Some(source) = config.upstream_of(context.me(), context.settings().copies) else { return };
-        let ack = Message::Has { config: config.number, last, committed: self.commit_position, lacks };
+        let committed = self.commit_position;
+        let ack = Message::Has { config: config.number, last, committed, lacks: request_missing };
         self.send_after_sync(source, ack, context);
     }
 

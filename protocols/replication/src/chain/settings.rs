@@ -17,7 +17,7 @@ pub enum ReadPolicy {
     TailOrPrimary,
 }
 
-/// How many standbys a primary waits for.
+/// How many standbys must have a write before the primary acknowledges it to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum StandbyAckPolicy {
     /// Every standby in the current configuration.
@@ -45,10 +45,10 @@ pub enum PromotionPolicy {
     NextInConfig,
 }
 
-/// The default key, used when a command names none.
+/// The key that a `get` command reads if it names none. It is also the first key of the automatic workload.
 pub(crate) const DEFAULT_KEY: &str = "list";
 
-/// The settings of a run.
+/// The settings of the chain and primary-backup lab: cluster size, replication policies, timing, workload and injected bugs.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of replicas. The manager runs on an extra node.
@@ -188,8 +188,8 @@ impl Settings {
         self.work * 4 + self.update.max(self.difference).max(self.query)
     }
 
-    /// An upper bound on the response time without faults: to the contacted server, to the head, and down the chain and back,
-    /// with an fsync at each hop.
+    /// Returns an upper bound on a client's response time without faults. It allows for the request to reach any server, then the
+    /// head, and to travel down the chain and back, with an fsync at each hop.
     pub fn max_response_time(&self) -> Span {
         let hops = u64::from(self.nodes) * 2 + 3;
         (self.latency_max + self.sync_max + self.max_service_time()) * hops + self.beat
@@ -218,8 +218,8 @@ impl Settings {
     }
 }
 
-/// Returns a lease duration that expires before another node's clock has measured `span`, if each clock drifts by at most
-/// `drift_limit` ppm.
+/// Returns a lease duration, on the holder's clock, that ends before another node's clock has measured `timeout`, provided that
+/// each clock drifts by at most `max_drift_ppm` parts per million.
 pub(crate) fn drift_safe_lease_duration(timeout: Span, max_drift_ppm: i64) -> Span {
     let (whole, drift) = (1_000_000u128, u128::from(max_drift_ppm.unsigned_abs()));
     let nanos = u128::from(timeout.0) * (whole - drift) / (whole + drift);

@@ -79,7 +79,8 @@ fn servers_in_chain_order(cluster: &Cluster<'_, ChainLab>) -> Vec<ActorId> {
     members.iter().copied().chain(removed).collect()
 }
 
-/// Returns a server's history and its known commit position, read from disk if the server is down.
+/// Returns the log and commit position of server `id`. If the server is down, returns the log on its disk and the last compacted
+/// position, which is known to be committed.
 pub(super) fn log_and_commit<'a>(
     cluster: &'a Cluster<'_, ChainLab>,
     id: ActorId,

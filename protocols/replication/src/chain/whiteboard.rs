@@ -7,10 +7,10 @@ use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// How many writes of each replica are drawn.
+/// The maximum number of recent writes shown on each replica's card on the whiteboard.
 const WRITES_PER_CARD: usize = 3;
 
-/// An acknowledged write that the head or primary lacks, with the text of its request.
+/// The ID and request text of an acknowledged write that the head or primary lacks, or `None` if there is no such write.
 type LostWrite<'a> = Option<(WriteId, &'a str)>;
 
 pub(super) fn draw(cluster: &Cluster<'_, ChainLab>, past: &TraceSoFar<'_>) -> Whiteboard {

@@ -6,12 +6,14 @@ use sim::view::{LogCell, LogCellState, LogRow};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many configurations' first writes a history remembers.
+/// The maximum number of configurations whose first write a [`WriteLog`] remembers. The IDs of writes from older configurations
+/// can no longer be looked up.
 const MAX_REMEMBERED_CONFIGS: usize = 64;
 /// How many entries compaction leaves in the log, for display and for slightly lagging followers.
 const MIN_RETAINED_LOG_ENTRIES: usize = 12;
 
-/// The log length beyond which a leader stops retaining entries for lagging followers.
+/// The number of log entries above which a leader compacts committed entries even if a follower still lacks them. That follower
+/// then gets a snapshot.
 pub(crate) const MAX_RETAINED_LOG_ENTRIES: usize = 200;
 
 /// Identifies a write by its log position, counted from 1, and the configuration in which it was ordered.
@@ -71,7 +73,7 @@ impl WriteLog {
         (position <= self.last_write_id().place).then_some(WriteId { place: position, config: start.config })
     }
 
-    /// Returns how many writes at the end of this history `other` lacks.
+    /// Returns how many of this log's writes come after the last write that it shares with `other`.
     pub fn count_missing_from(&self, other: &WriteLog) -> u64 {
         let last = self.last_write_id().place;
         let common = (0..=last).rev().find(|at| other.write_id_at(*at) == self.write_id_at(*at));
@@ -130,7 +132,8 @@ impl WriteLog {
         self.entries.iter().rfind(|it| &*it.key == key).map_or(0, |it| it.id.place)
     }
 
-    /// Builds the log's row for a strip, marking each entry as committed, durable on `durable_log`, or only written.
+    /// Builds `actor`'s row for the panel that shows the replicas' logs. Each entry is marked as committed (up to
+    /// `commit_position`), durable (present in the on-disk `durable_log`) or merely written.
     pub fn to_view_row(&self, actor: ActorId, commit_position: u64, durable_log: &WriteLog) -> LogRow {
         let state = |update: &LogEntry| match update.id {
             it if it.place <= commit_position => LogCellState::Committed,
@@ -144,7 +147,7 @@ impl WriteLog {
         LogRow { actor, cells: cells.collect(), first: self.last_compacted().place + 1 }
     }
 
-    /// Returns the ID and log position of `client`'s latest request in this history.
+    /// Returns the request ID and log position of `client`'s latest write in this log, or `None` if it has none.
     pub fn last_write_of(&self, client: ActorId) -> Option<(u64, u64)> {
         self.last_write_by_client.get(&client).copied()
     }

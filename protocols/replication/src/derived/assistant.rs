@@ -39,7 +39,7 @@ pub struct CachedAnswer {
 /// The AI assistant node. It answers a question by quoting the document whose search vector equals the question's.
 #[derive(Clone, Debug, Serialize)]
 pub struct RetrievalAugmentedAssistant {
-    /// The assistant's tenant_vectors copy of every document, from which it quotes.
+    /// The assistant's own copy of every document, from which it quotes.
     pub index: SearchIndex,
     /// The vector index that the assistant currently searches to find the document that matches a question.
     pub vectors: EmbeddingIndex,

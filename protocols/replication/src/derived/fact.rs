@@ -114,7 +114,8 @@ pub enum Fact {
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
     #[values(document, why.to_string())]
     Fetches { document: DocumentId, why: StoreReadReason },
-    /// A client received a response. `source` is the document that was actually returned.
+    /// A client received `answer` from `node` in response to the request labelled `text`. `document` is the document that it
+    /// asked for, and `source` is the one that the answer came from.
     #[says("{me} receives {} from {node} in response to “{}”", quote_result(answer), request_as_phrase(text))]
     #[values(text, answer, node)]
     #[matters]
@@ -122,7 +123,8 @@ pub enum Fact {
     #[says("{me} gives up on the request “{}” without learning its outcome", request_as_phrase(text))]
     #[matters]
     GaveUp { text: Arc<str> },
-    /// A command asked for what was already the case. It changes nothing, so it adds nothing to the trace hash.
+    /// The node ignored a redundant command, such as `upgrade` while an upgrade is in progress. The field says why. Nothing
+    /// changed, so this fact does not affect the trace hash.
     #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]
@@ -130,8 +132,8 @@ pub enum Fact {
     RedundantCommandIgnored(#[serde(skip)] Arc<str>),
 }
 
-/// The reason why a client reads from the store instead of a derived copy. Its `Display` form appears in a fact's values,
-/// which goals can match.
+/// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text is
+/// recorded in the trace, where goals can match on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum StoreReadReason {
     /// The document was not cached, so the cache gave the client a lease to fetch it and fill the entry.

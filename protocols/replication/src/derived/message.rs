@@ -14,8 +14,8 @@ pub enum Message {
     #[detail("request {number}: {}", describe_write_request(*document, text, *gone))]
     #[asks]
     Put { number: u64, document: DocumentId, text: Arc<str>, gone: bool },
-    /// The store acknowledges a `Put`. `version` is `None` if there was nothing to delete; `known` is the document's current
-    /// version.
+    /// The store acknowledges the `Put` with request ID `number`. `version` is the version that it created, or `None` if there
+    /// was nothing to delete. `known` is the document's current version, which may be newer.
     #[says("{}", if version.is_some() { "ok" } else { "not found" })]
     #[detail("response to request {number}: {}", match version {
         Some(version) => format!("the write is stored as version {version}"),
@@ -58,13 +58,15 @@ pub enum Message {
     #[asks]
     Keep { document: DocumentId, row: VersionedRow, lease: u64 },
 
-    /// A copy polls the store for changes after position `place`. `asked` is the send time on the copy's clock.
+    /// A derived copy polls the store for the changes after change log position `place`. `asked` is the send time on the copy's
+    /// clock.
     #[says("poll changes")]
     #[detail("requests the changes after position {place} of the change log")]
     #[asks]
     #[routine]
     Since { place: u64, asked: Time },
-    /// The response to a poll: the latest version of each document that changed after position `after`, up to `upto`.
+    /// The store's response to a poll: the latest version of each document that changed after change log position `after`, up to
+    /// `upto`. `asked` echoes the poll's send time.
     #[says("{}", summarize_document_changes(rows))]
     #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", list_document_changes(rows)) })]
     #[routine(rows.is_empty())]

@@ -129,8 +129,9 @@ impl Settings {
         self.work * (8 + 4 * u64::from(self.clients))
     }
 
-    /// An upper bound on a client's response time after all faults have healed. The client may wait for a copy or a lease holder
-    /// and then query the store, where an fsync that began on a 100 times slower disk still takes its full time.
+    /// Returns an upper bound on a client's response time after all faults have healed. It allows for timeouts, for waiting while
+    /// another client fills the cache, and for then querying the store. It also covers an fsync that began while the disk was 100
+    /// times slower, which still takes its full time.
     pub fn max_recovery_time(&self) -> Span {
         let waits = (CACHE_RETRY_INTERVAL + self.latency_max * 2) * u64::from(MAX_LOOKUP_RETRIES);
         let store = self.latency_max * 2 + self.sync_max + self.max_store_queue_delay();

@@ -12,21 +12,21 @@ const MAX_EXAMINED_CHANGES: usize = 200;
 /// Where an anomaly is shown in a device's document.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum AnomalyLocation {
-    /// In place of this item of the list.
+    /// The anomaly is shown in place of the list item with this ID.
     AtListItem(ChangeId),
-    /// On a line of its own.
+    /// The anomaly is shown on a line of its own, instead of replacing a list item.
     SeparateLine,
 }
 
-/// Something that a device shows but should not, or the reverse.
+/// An error in one device's document, such as a lost edit or a deleted item that reappeared, for the whiteboard to highlight.
 pub(super) struct Anomaly {
     pub device: ActorId,
     pub location: AnomalyLocation,
     /// The change that was lost, undone or misplaced.
     pub change_id: ChangeId,
-    /// A short label to show in the document.
+    /// The text that marks the anomaly in the device's document on the whiteboard, such as `milk (lost)`.
     pub label: String,
-    /// The full explanation.
+    /// A sentence that tells the user what went wrong.
     pub explanation: String,
 }
 
@@ -92,14 +92,15 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
     found
 }
 
-/// Whether a change was made well before `time`, so that it cannot still be in flight.
+/// Returns true if `change` was made more than one second before `time`, so that it cannot still be in flight.
 fn should_have_arrived(past: &TraceSoFar<'_>, change: &Change, time: Time) -> bool {
     let since = Time(time.0.saturating_sub(sim::Span::secs(1).0));
     let mut facts = past.facts::<Fact>((since, past.now()));
     !facts.any(|(.., fact)| matches!(fact, Fact::Makes { change: it, .. } if it.id == change.id))
 }
 
-/// The latest changes, newest first, without those whose IDs were reused after a crash.
+/// Returns the latest changes made on any device, newest first, up to `MAX_EXAMINED_CHANGES`. Omits changes that a device lost in
+/// a crash and whose IDs it then reused.
 fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
     let mut lowest = [u64::MAX; MAX_DEVICES + 1];
     let made = past.facts::<Fact>((Time::ZERO, past.now())).rev().filter_map(|(_, author, fact)| {
@@ -111,8 +112,8 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
     made.take(MAX_EXAMINED_CHANGES).collect()
 }
 
-/// Describes how a device's document fails to reflect a change that the device has applied, if it does. `all` holds
-/// the recent changes of all devices.
+/// Returns an anomaly if `device` has applied `change` but its document does not reflect it, such as an inserted item that is
+/// missing although nobody deleted it. `all` holds the recent changes of all devices.
 fn find_invisible(device: ActorId, replica: &Replica, change: &Change, all: &[&Change]) -> Option<Anomaly> {
     use Edit::*;
     let (document, id, author) = (&replica.document, change.id, change.id.device());

@@ -100,10 +100,10 @@ pub struct TreePosition {
 /// An operation on the document.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Edit {
-    /// Inserts a list item. `goes_on` is true if it continues a run, being adjacent to the item that its author had just
-    /// inserted.
+    /// Inserts `text` into the list at the tree position `spot`. `goes_on` is true if the new item is adjacent to the one that
+    /// its author had just inserted.
     Insert { text: Arc<str>, spot: TreePosition, goes_on: bool },
-    /// Turns the item that the change `item` inserted into a tombstone.
+    /// Deletes the list item with the ID `item` and the given `text`, leaving a tombstone.
     Delete { item: ChangeId, text: Arc<str> },
     /// Sets a last-write-wins register. The value with the greatest `stamp` wins.
     Put { key: Arc<str>, value: Arc<str>, stamp: u64 },
@@ -111,12 +111,12 @@ pub enum Edit {
     Tag { tag: Arc<str> },
     /// Removes a tag. `marks` holds the IDs of the additions that the author had observed.
     Untag { tag: Arc<str>, marks: Arc<[ChangeId]> },
-    /// Increments the author's entry in the counter.
+    /// Increments the document's shared counter by `by`. Each device's increments are summed separately.
     Count { by: u64 },
 }
 
 impl Edit {
-    /// The label on the canvas: `add milk`.
+    /// Returns a short label for the edit, such as `add milk`, for the canvas and for explanations.
     pub(super) fn label(&self) -> String {
         match self {
             Edit::Insert { text, .. } => format!("add {text}"),
@@ -128,7 +128,7 @@ impl Edit {
         }
     }
 
-    /// What the author does, as the rest of a sentence: `adds milk to the list`.
+    /// Describes the edit as a verb phrase that can follow the author's name, such as `adds milk to the list`.
     pub(super) fn describe_action(&self) -> String {
         match self {
             Edit::Insert { text, .. } => format!("adds {text} to the list"),
@@ -140,7 +140,7 @@ impl Edit {
         }
     }
 
-    /// The form in a fact's values, which goals can match: `adds milk`.
+    /// Returns the text that represents this edit in the trace, such as `adds milk`. Goals can match on this wording.
     pub fn to_trace_text(&self) -> String {
         match self {
             Edit::Insert { text, .. } => format!("adds {text}"),

@@ -13,12 +13,12 @@ const MAX_WORD_BYTES: usize = 60;
 const WORKLOAD_TARGET_LIST_LEN: usize = 8;
 const WORKLOAD_TAGS: [&str; 3] = ["party", "soon", "cheap"];
 
-type Open = OpenRequest<UserRequest>;
+type PendingOp = OpenRequest<UserRequest>;
 
-/// What a user remembers between requests.
+/// The state that a simulated user keeps between requests: the list that it last saw, and a generator of unique texts.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct UserState {
-    /// The list from the device's latest response.
+    /// The texts of the shared list's items, as of the latest response from the user's device.
     last_seen_list: Arc<[Arc<str>]>,
     value_generator: UniqueValues,
 }
@@ -77,7 +77,7 @@ impl Requests for UserState {
         (id, ActorId::node(context.me().number()))
     }
 
-    fn send(&mut self, pending: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, pending: &mut PendingOp, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (text, node) = (pending.request.label().into(), pending.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
@@ -88,7 +88,7 @@ impl Requests for UserState {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, pending: &Open, context: &mut Context<'_>) {
+    fn gave_up(&mut self, pending: &PendingOp, context: &mut Context<'_>) {
         context.report_fact(Fact::GaveUp { text: pending.request.label().into() });
     }
 

@@ -15,7 +15,8 @@ const MAX_LIST_ITEMS: u64 = 400;
 /// The maximum number of changes in one message, and in the causal delivery buffer.
 pub const MAX_BATCH_CHANGES: usize = 100;
 
-/// What another device has reported as durable: the changes that it has, and those that it knows to be stable.
+/// What another device has reported from its durable state: the changes that it has applied, and the changes that it knows to be
+/// stable (applied by every device).
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct PeerState {
     applied_changes: VersionVector,
@@ -29,8 +30,8 @@ pub struct Device {
     peers: SortedMap<ActorId, PeerState>,
     /// Changes buffered until their causal dependencies arrive.
     buffered_changes: Vec<Arc<Change>>,
-    /// For expiring tombstones by age: the version vector at the latest check, the time of that check, and the vector at the
-    /// check before.
+    /// Two periodic samples of this device's version vector, used to expire tombstones by age: `(latest sample, when it was
+    /// taken, previous sample)`. The changes in the previous sample count as expired.
     tombstone_age_marks: (VersionVector, Time, VersionVector),
 }
 
@@ -100,8 +101,9 @@ impl Device {
         self.send_after_sync(from, Message::Reply { number: request_id, answer }, context);
     }
 
-    /// Executes a request at most once. A request that changes nothing is recorded too. Otherwise a retry could delete an item
-    /// added in the meantime, or add an item after the user was told that the list is full.
+    /// Executes the user request `ask`, unless its ID `request` shows that it is a retry or out of date. The ID is persisted even
+    /// if the request changes nothing. Otherwise a retry could delete an item added in the meantime, or add an item after the
+    /// user was told that the list is full.
     fn execute_once(&mut self, request: u64, ask: &UserRequest, context: &mut Context<'_>) {
         let (latest, list) = (self.replica.request, &self.replica.document.list);
         if request <= latest {
@@ -252,31 +254,32 @@ impl Device {
         self.send_version_vector(from, changes.len() == MAX_BATCH_CHANGES, context);
     }
 
-    /// Merges another device's full document. If that device `wants` it, sends the result back.
-    fn on_snapshot(&mut self, from: ActorId, file: Snapshot, wants: bool, context: &mut Context<'_>) {
+    /// Merges `snapshot`, the full document of device `from`, into this device's document, unless it is not needed. After a
+    /// merge, replies with the resulting document if `wants_reply` is true, and otherwise with this device's version vector.
+    fn on_snapshot(&mut self, from: ActorId, snapshot: Snapshot, wants_reply: bool, context: &mut Context<'_>) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
         let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
-            (true, _) => (LastModifiedWins, !replica.have.dominates(&file.have)),
+            (true, _) => (LastModifiedWins, !replica.have.dominates(&snapshot.have)),
             (_, true) => (UnionIgnoringDeletes, true),
             // The snapshot is not needed while the missing changes are still available individually.
-            _ => (UnionRespectingDeletes, !replica.have.dominates(&file.gone)),
+            _ => (UnionRespectingDeletes, !replica.have.dominates(&snapshot.gone)),
         };
         if !is_needed {
             return;
         }
-        let replaced = how == LastModifiedWins && file.document.edited > replica.document.edited;
+        let replaced = how == LastModifiedWins && snapshot.document.edited > replica.document.edited;
         context.rule("full-document", || match how {
             LastModifiedWins => {
-                let (theirs, own) = (file.document.edited.0, replica.document.edited.0);
+                let (theirs, own) = (snapshot.document.edited.0, replica.document.edited.0);
                 let decision = if replaced { "overwrites its own copy with" } else { "keeps its own copy and discards" };
                 format!("{decision} {from}'s, comparing only their modification times (its own: {own}; {from}'s: {theirs})")
             }
             UnionIgnoringDeletes => format!("merges {from}'s copy, and restores any item for which it has no tombstone"),
             UnionRespectingDeletes => format!("merges {from}'s copy, because the changes that it lacks are no longer in {from}'s log"),
         });
-        self.apply_and_persist(DiskRecord::Merge(file, how), context);
+        self.apply_and_persist(DiskRecord::Merge(snapshot, how), context);
         context.report_fact(Fact::Copied { from, replaced });
-        if wants {
+        if wants_reply {
             let file = self.replica.snapshot().into();
             self.send_after_sync(from, Message::File { file, wants: false }, context);
         } else {
@@ -286,8 +289,8 @@ impl Device {
 
     // --- tombstone garbage collection ---
 
-    /// Runs both phases of garbage collection. Marks the changes that every device has as stable, and removes the tombstones
-    /// whose deletions every device has reported stable.
+    /// Garbage-collects tombstones in two phases. First it marks as stable the changes that every device has applied. Then it
+    /// removes the tombstones whose deletion every device has reported as stable.
     fn collect_tombstones(&mut self, context: &mut Context<'_>) {
         let early = context.settings().potholes.forget_deletes_by_age;
         let (closed, stable_everywhere) = if early {
@@ -317,7 +320,8 @@ impl Device {
         }
     }
 
-    /// Returns the changes that this device has held for at least the tombstone lifetime.
+    /// Returns a version vector of changes that this device has held for at least the tombstone lifetime,
+    /// `settings.forget_after`. To track their age, it samples the device's version vector at most once per lifetime.
     fn poll_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
         let (last, since, _) = self.tombstone_age_marks;
         if now.since(since) >= settings.forget_after {

@@ -8,7 +8,8 @@ use std::sync::Arc;
 /// A register's value, with the timestamp and ID of the change that wrote it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct RegisterEntry {
-    /// The Lamport timestamp of the write, or its wall-clock time with `winner_by_wall_clock`.
+    /// The timestamp that decides between conflicting writes: the write's Lamport timestamp, or its wall-clock time under the
+    /// injected bug `winner_by_wall_clock`.
     pub stamp: u64,
     pub id: ChangeId,
     pub value: Arc<str>,
@@ -20,11 +21,13 @@ pub struct Document {
     pub list: ListCrdt,
     /// Last-write-wins registers. The greater timestamp wins, and the higher device ID breaks ties.
     pub map: SortedMap<Arc<str>, RegisterEntry>,
-    /// An observed-remove set: the IDs of each tag's additions. A tag is present while it has at least one (Spec. 15).
+    /// The document's tags, as an observed-remove set: for each tag, the IDs of the changes that added it and have not been
+    /// removed. A tag is present while it has at least one (Shapiro et al., specification 15).
     addition_ids_by_tag: SortedMap<Arc<str>, Vec<ChangeId>>,
-    /// A grow-only counter: each device increments only its own entry (Spec. 6).
+    /// A grow-only counter: the sum of each device's increments. A device changes only its own entry (Shapiro et al.,
+    /// specification 6).
     counter_by_device: SortedMap<ActorId, u64>,
-    /// The wall-clock time and the author of the latest modification.
+    /// The wall-clock time of the latest modification, and the number of the device that made it.
     pub edited: (Time, u16),
 }
 
@@ -57,7 +60,8 @@ impl Document {
         }
     }
 
-    /// Merges another replica's document into this one. See [`ListCrdt::merge`] for `own_version` and `other_version`.
+    /// Merges another replica's document into this one. `own_version` and `other_version` are the two replicas' version vectors,
+    /// which distinguish an item or tag that a replica has removed from one that it has not yet received.
     pub fn merge(&mut self, other: &Self, own_version: &VersionVector, other_version: &VersionVector) {
         self.list.merge(&other.list, own_version, other_version);
         other.map.iter().for_each(|(key, entry)| self.put_if_newer(key, entry));

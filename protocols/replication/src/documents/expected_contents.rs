@@ -6,7 +6,8 @@ use super::{Change, ChangeId, Edit, Invariant, Replica, VersionVector};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// Changes of one kind, per author and in the order in which they were made.
+/// A value for each change of one kind (such as the additions of one tag), grouped by the device that made the change, oldest
+/// first.
 #[derive(Clone, Debug)]
 struct ChangesByAuthor<T>(SortedMap<ActorId, ChunkedVec<(ChangeId, T)>>);
 
@@ -26,7 +27,8 @@ impl<T: Clone> ChangesByAuthor<T> {
         self.0.entry(id.device()).or_default().push((id, value));
     }
 
-    /// Each author's latest change among those in `applied`. It supersedes that author's earlier ones.
+    /// Returns each author's latest change among those that the version vector `applied` includes. Callers need no earlier ones,
+    /// because the latest supersedes them.
     fn latest_per_author(&self, applied: VersionVector) -> impl Iterator<Item = &(ChangeId, T)> {
         self.0.values().filter_map(move |all| all.get(count_applied_changes(all, &applied).checked_sub(1)?))
     }
@@ -40,13 +42,13 @@ impl<T: Clone> ChangesByAuthor<T> {
 #[derive(Clone, Debug, Default)]
 struct TagHistory {
     additions: ChangesByAuthor<()>,
-    /// The removals, each with the version vector that its author had seen.
+    /// The changes that removed this tag, each with the version vector of what its author had applied at the time.
     removals: ChangesByAuthor<VersionVector>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExpectedDocumentContents {
-    /// Each author's running total.
+    /// For each increment of the counter, the sum of its author's increments up to and including it.
     counter_totals_by_author: ChangesByAuthor<u64>,
     tags: SortedMap<Arc<str>, TagHistory>,
     puts_by_key: SortedMap<Arc<str>, ChangesByAuthor<Arc<Change>>>,
@@ -83,7 +85,8 @@ impl ExpectedDocumentContents {
         self.puts_by_key.values_mut().for_each(|puts| puts.roll_back(device, applied));
     }
 
-    /// Compares the document of `device` with the changes that it has received.
+    /// Checks that the counter, tags and registers in `replica` match the changes that `device` has applied, and adds any
+    /// violation to `report`.
     pub fn check_document(&self, device: ActorId, replica: &Replica, report: &mut MonitorReport) {
         let shown = replica.document.counter_value();
         let counted: u64 = self.counter_totals_by_author.latest_per_author(replica.have).map(|it| it.1).sum();

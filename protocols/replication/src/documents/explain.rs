@@ -22,7 +22,8 @@ pub(super) fn explain_delivery(
     });
 }
 
-/// Explains how a change is about to be merged into a document.
+/// Reports, for display to the user, which CRDT rule is about to merge `change` into `document` and with what result. Does not
+/// modify the document.
 pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut Context<'_>) {
     let rule = match change.edit {
         Edit::Insert { .. } | Edit::Delete { .. } => "list",

@@ -24,7 +24,8 @@ pub enum Fact {
     #[values(from, if *replaced { 1u64 } else { 0 })]
     #[matters]
     Copied { from: ActorId, replaced: bool },
-    /// A device garbage-collected `count` tombstones. `early` is true if it went by their age alone.
+    /// A device garbage-collected `count` tombstones. `early` is true if it did so only because of their age, without waiting for
+    /// every device to confirm the deletions.
     #[says("{}", describe_tombstone_gc(me, *count, *early))]
     #[values(count)]
     Forgets { count: u64, early: bool },

@@ -7,7 +7,8 @@ use sim::{ActorId, bars};
 
 const INTERLEAVING_CURVE_NAME: &str = "letters torn apart";
 const ORDERING_RULE_LABELS: [&str; 2] = ["newest first (RGA)", "separate subtrees (Fugue)"];
-/// The words that the two devices type, each from its last letter to its first.
+/// The words that two devices type concurrently in the interleaving figure. Each is typed backwards, with every letter inserted
+/// in front of the previous one.
 const CONCURRENTLY_TYPED_WORDS: [&str; 2] = ["milk", "RICE"];
 
 sim::figures! {
@@ -28,7 +29,8 @@ sim::figures! {
     }
 }
 
-/// Returns the merged text after both devices have typed their word, under RGA's ordering or Fugue's.
+/// Returns the text that results when two devices each type one of `CONCURRENTLY_TYPED_WORDS` and their lists are merged. Orders
+/// the letters as the RGA list CRDT does if `newest_first` is true, and otherwise as Fugue does.
 fn merge_typed_words(newest_first: bool) -> String {
     let mut all = ListCrdt::default();
     for (device, word) in (1..).map(ActorId::node).zip(CONCURRENTLY_TYPED_WORDS) {

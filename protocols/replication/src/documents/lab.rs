@@ -49,7 +49,7 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(100_000_000)
 }
 
-/// Devices sync with each other, and each user works on one device.
+/// Returns the lab's actors and who talks to whom: devices sync with each other, and each user talks to one device.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (devices, users) = (node_ids(1, settings.nodes), client_ids(settings.nodes));
     let cast = Roster::default().with_kind("device", ActorIcon::MobileDevice, &devices);

@@ -14,7 +14,7 @@ pub struct ListItem {
     pub text: Arc<str>,
     /// The item's position in the tree.
     pub spot: TreePosition,
-    /// The sort key among the item's siblings.
+    /// The key that orders this item among the children on the same side of its parent, smallest first.
     sibling_sort_key: SiblingSortKey,
     /// The changes that the author had applied when it inserted the item.
     pub seen: VersionVector,
@@ -33,12 +33,14 @@ pub struct ListCrdt {
     ordered_items: Vec<(ChangeId, Arc<ListItem>)>,
 }
 
-/// A sort key that orders siblings.
+/// The key by which list items with the same parent and side are sorted: `(0, device number, item ID)`. For newest-first
+/// ordering, the first two parts are the Lamport time and the device number, each subtracted from `u64::MAX`.
 type SiblingSortKey = (u64, u64, ChangeId);
 
 impl ListItem {
-    /// Creates an item. Siblings are ordered by device or, with `spot.newest_first`, by descending timestamp and then descending
-    /// device.
+    /// Creates a list item that the change `id` inserted at `spot`, after its author had applied the changes in `seen`.
+    /// `continues_run` is true if it is adjacent to the item that the author had just inserted. Siblings sort by device or, with
+    /// `spot.newest_first`, by descending `lamport_time` and then descending device.
     pub fn new(
         id: ChangeId,
         text: Arc<str>,
@@ -98,7 +100,8 @@ impl ListCrdt {
         }
     }
 
-    /// The fast path of insertion: returns a new item's index in `ordered_items` if it has no siblings on its side and no children.
+    /// Returns the index in `ordered_items` for the new item `id` at `spot`, if it simply goes next to its parent. Returns `None`
+    /// if a full traversal is needed: the item has children or siblings on the same side, or its parent is the root or missing.
     fn fast_path_insertion_index(&self, id: ChangeId, spot: &TreePosition) -> Option<usize> {
         let is_near = |item: &Arc<ListItem>| {
             item.spot.parent == Some(id) || (item.spot.parent, item.spot.side) == (spot.parent, spot.side)
@@ -167,8 +170,8 @@ impl ListCrdt {
 
     // --- insertion ---
 
-    /// Returns the tree position for a new item that follows `predecessor`, or comes first if that is `None`. It never picks a
-    /// tombstone whose deletion is stable according to `stable`.
+    /// Returns the tree position for a new item directly after `predecessor`, or at the start of the list if that is `None`. It
+    /// skips tombstones whose deletion the version vector `stable` includes, because they may be garbage-collected.
     pub fn position_after(&self, predecessor: Option<ChangeId>, stable: &VersionVector) -> TreePosition {
         let items = &self.ordered_items;
         let after = items.iter().position(|(id, _)| Some(*id) == predecessor).map_or(0, |index| index + 1);
@@ -200,7 +203,8 @@ impl ListCrdt {
         loose
     }
 
-    /// Removes tombstones until none is removable. A tombstone's child takes its place, which preserves the list order.
+    /// Removes every tombstone that has at most one child and whose deletion `version` includes, repeating until no such
+    /// tombstone is left. A removed tombstone's child takes its place, which preserves the list order.
     pub fn remove_tombstones(&mut self, version: &VersionVector) {
         while let loose @ [_, ..] = &self.removable_tombstones(version)[..] {
             for id in loose {
