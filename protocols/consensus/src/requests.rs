@@ -31,7 +31,8 @@ impl StoreRequest {
 
 // --- generated workload ---
 
-/// The workload mix from which clients generate requests.
+/// The parameters from which clients generate random requests: the numbers of clients and keys, and the share of each kind of
+/// operation.
 #[derive(Clone, Copy, Debug)]
 pub struct WorkloadMix {
     pub clients: u16,
@@ -44,7 +45,7 @@ pub struct WorkloadMix {
 }
 
 impl WorkloadMix {
-    /// A setting note for shares that add up to more than 100 %.
+    /// Returns a warning for the user if the percentages of reads and compare-and-sets add up to more than 100.
     pub(crate) fn excess_share_warning(self) -> Option<String> {
         let rest = 100u64.saturating_sub(self.reads);
         (self.swaps > rest).then(|| {
@@ -62,7 +63,8 @@ pub struct WorkloadGenerator {
 }
 
 impl WorkloadGenerator {
-    /// Generates the next random request.
+    /// Generates a random get, put or compare-and-set for the client `me`, in the proportions given by `mix`. A compare-and-set
+    /// becomes a put if the client knows no value for the key.
     pub fn next_request(&mut self, mix: WorkloadMix, me: ActorId, mut draw: KeyedRng) -> StoreRequest {
         let kind = draw.random_range(0..100);
         let key: Arc<str> = key_name(draw.random_range(0..u64::from(mix.keys.max(1))), mix.keys).into();
@@ -134,7 +136,8 @@ pub const PUSH_COMMAND: CommandSpec = CommandSpec::request(
     "The client adds an item to the end of a list.",
 );
 
-/// Parses a command's arguments: `list=milk`, `x`, `x=1→2` or `x 1 2`, optionally followed by `to n1`.
+/// Parses a user command, such as `get`, `put` or `cas`, into a request. `args` has a form such as `list=milk`, `x`, `x=1→2` or
+/// `x 1 2`, optionally followed by a target node, as in `to n1`.
 ///
 /// # Errors
 /// Returns a message that shows the expected syntax.

@@ -9,7 +9,7 @@ use sim::prelude::*;
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// The default key, a shopping list. Labels and commands may omit its name.
+/// The key that a command uses if it names none. Its value is a shopping list, and labels omit its name.
 pub const DEFAULT_KEY: &str = "list";
 
 /// How an absent value is written in commands and labels.
@@ -42,7 +42,8 @@ impl Operation {
         key
     }
 
-    /// The operation's name in a history.
+    /// The name under which this operation is recorded in the history that consistency checkers read: `read`, `write`, `cas` or
+    /// `append`.
     pub fn history_function(&self) -> &'static str {
         match self {
             Operation::Get { .. } => "read",
@@ -56,7 +57,8 @@ impl Operation {
         matches!(self, Operation::Get { .. })
     }
 
-    /// The operation's arguments in a history.
+    /// The arguments recorded for this operation in the history that consistency checkers read: none for a get, the value for a
+    /// put or append, and the expected and new values for a compare-and-set.
     pub fn history_arguments(&self) -> Vec<Value> {
         match self {
             Operation::Get { .. } => Vec::new(),
@@ -85,7 +87,7 @@ pub fn format_optional_value(value: &Option<Arc<str>>) -> Cow<'_, str> {
     value.as_deref().map_or(Cow::Borrowed(ABSENT_VALUE_TEXT), format_value)
 }
 
-/// Like [`format_optional_value`], for a value that is present.
+/// Formats a stored value for display. A list is shown with commas, as in `rice, milk`.
 pub fn format_value(value: &str) -> Cow<'_, str> {
     if value.contains(LIST_ITEM_SEPARATOR) {
         value.trim_start_matches(LIST_ITEM_SEPARATOR).replace(LIST_ITEM_SEPARATOR, ", ").into()
@@ -122,7 +124,8 @@ pub enum Response {
 }
 
 impl Response {
-    /// The wording that traces hash and that goals match. It must never change.
+    /// The response as it is recorded in facts, such as `ok` or `too late`. This text must never change, because trace hashes
+    /// include it and goals match on it.
     pub(crate) fn trace_text(&self) -> String {
         match self {
             Response::Done => "ok".to_owned(),
@@ -164,7 +167,7 @@ impl KeyValueStore {
         join_or(self.values().map(|(key, value)| format!("{key}={}", format_value(value))), " ", "none")
     }
 
-    /// The total number of values and sessions.
+    /// The number of stored keys plus the number of client sessions, as a measure of the store's size.
     pub fn entry_count(&self) -> usize {
         self.values.len() + self.sessions.len()
     }
@@ -184,17 +187,19 @@ impl KeyValueStore {
         }
     }
 
-    /// The number that [`KeyValueStore::record_write_number`] last recorded for `key`, or 0 if there is none.
+    /// The sequence number of the last write to `key`, as recorded by [`KeyValueStore::record_write_number`], or 0 if there is
+    /// none.
     pub fn last_write_number(&self, key: &str) -> u64 {
         self.last_write_number_by_key.get(key).copied().unwrap_or_default()
     }
 
-    /// Iterates over the keys and numbers recorded by [`KeyValueStore::record_write_number`].
+    /// Iterates over the keys, each with the sequence number of its last write, as recorded by
+    /// [`KeyValueStore::record_write_number`].
     pub fn last_write_numbers(&self) -> impl Iterator<Item = (&Arc<str>, &u64)> {
         self.last_write_number_by_key.iter()
     }
 
-    /// Records that request `number` wrote `key`.
+    /// Records `number` as the sequence number of the last request that wrote `key`.
     pub fn record_write_number(&mut self, key: &Arc<str>, number: u64) {
         Arc::make_mut(&mut self.last_write_number_by_key).insert(Arc::clone(key), number);
     }

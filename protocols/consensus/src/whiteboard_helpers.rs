@@ -4,25 +4,28 @@ use sim::prelude::*;
 use sim::whiteboard::{DiagramItem, Grid, ItemStyle, Lane, Panel, TraceSoFar};
 use std::ops::RangeInclusive;
 
-/// The maximum number of facts that a picture reads.
+/// The maximum number of recent facts (events reported by actors) that are searched to draw one whiteboard diagram.
 pub(crate) const MAX_FACTS_SCANNED: usize = 1_500;
-/// The maximum number of client requests that a picture shows.
+/// The maximum number of client requests that a whiteboard timeline shows, in addition to those that prove a violation.
 const MAX_SHOWN_REQUESTS: usize = 60;
-/// With more requests than this, ordinary requests are drawn without a label.
+/// If a timeline shows more client requests than this, completed requests are drawn without a label, unless they prove a
+/// violation.
 const MAX_LABELLED_REQUESTS: usize = 12;
 
-/// The last `count` positions of a log up to `last`, counting from 1. There are always at least four.
+/// The range of log indices to draw: the last `count` up to and including `last`, counting from 1. For a shorter log, the range
+/// extends to index 4.
 pub(crate) fn last_log_positions(last: u64, count: u64) -> RangeInclusive<u64> {
     last.saturating_sub(count) + 1..=last.max(4)
 }
 
-/// A grid without rows whose columns are these positions of a log.
+/// Creates a grid with no rows yet and one column for each log index in `columns`. `corner` is the text of the top-left cell, and
+/// `focused_column` is the log index to keep in view.
 pub(crate) fn empty_log_grid(corner: &str, columns: &RangeInclusive<u64>, focused_column: u64) -> Grid {
     let focused_column = Some(focused_column.saturating_sub(*columns.start()) as usize);
     Grid { focused_column, ..Grid::with_columns(corner, columns.clone()) }
 }
 
-/// Adds a note that describes the first violation, if there is one.
+/// Adds a note to `panel` that describes the run's first violation, if there is one.
 pub(crate) fn explain_violation(panel: &mut Panel, past: &TraceSoFar<'_>) {
     let Some(violation) = past.violation() else { return };
     let proof = past.counterexample_operations();

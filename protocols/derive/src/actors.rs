@@ -18,7 +18,8 @@ fn unboxed_type(ty: &Type) -> &Type {
     ty
 }
 
-/// The code for the steps in `#[nodes(..)]`, which run in order before a node handles an event.
+/// Generates the code that runs before a node handles each event: one statement for each step listed in `#[nodes(..)]`, such as
+/// `work`, in the order given.
 fn generate_steps_before_each_event(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
     let Some(attribute) = find_attribute(&input.attrs, "nodes") else { return Ok(Vec::new()) };
     let code = |step: &Ident| match &*step.to_string() {

@@ -11,7 +11,8 @@ use quote::quote;
 use syn::parse::{Parse, ParseStream, Parser};
 use syn::{DeriveInput, Ident, LitStr, Token};
 
-/// The arguments of `#[always(..)]` or `#[sometimes(..)]`, such as `"progress", once_mended`.
+/// The parsed arguments of an `#[always(..)]` or `#[sometimes(..)]` attribute on an invariant: its name, followed by options such
+/// as `once_mended` (check only after all faults have healed).
 struct InvariantArgs {
     name: LitStr,
     checked_only_after_healing: bool,
@@ -104,7 +105,8 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
     })
 }
 
-/// Generates `report_coverage` from the goals that have a `when` pattern. The patterns begin with the name of the fact type.
+/// Generates `report_coverage`, which marks a coverage goal as reached when a fact matches its `when` pattern. `goals` pairs each
+/// goal's variant with its pattern, which must begin with the name of the fact type. Returns `None` if `goals` is empty.
 fn generate_report_coverage_method(goals: &[(Ident, TokenStream)]) -> Option<TokenStream> {
     let fact_type = goals.first()?.1.clone().into_iter().next()?;
     let checks = goals.iter().map(

@@ -39,14 +39,14 @@ pub fn potholes(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_potholes)
 }
 
-/// Derives the names and parser for an enum that is used as a multiple-choice parameter.
+/// Derives the names of the choices, and a parser for them, for an enum that is the type of a multiple-choice setting.
 #[proc_macro_derive(Choice, attributes(named, hidden))]
 pub fn choice(input: TokenStream) -> TokenStream {
     expand_derive(input, syntax_helpers::derive_choice_setting)
 }
 
-/// Derives `sim::Fact` for an enum of events at nodes and clients, with a name, values and a sentence per variant. A
-/// `transparent` variant delegates to the fact that it wraps.
+/// Derives `sim::Fact` for an enum of the events that nodes and clients report. Each variant gets a name, a list of values and a
+/// sentence that describes it. A `#[transparent]` variant delegates to the fact that it wraps.
 #[proc_macro_derive(Fact, attributes(says, values, role, named, matters, minor, transparent))]
 pub fn fact(input: TokenStream) -> TokenStream {
     expand_derive(input, facts::derive_fact)
@@ -58,8 +58,8 @@ pub fn message(input: TokenStream) -> TokenStream {
     expand_derive(input, messages::derive_message)
 }
 
-/// Derives `Timer` for an enum, packing each variant into a `u64`. The kind goes in the high bits and the variant's
-/// number, if any, below. With `#[kind_below(4)]` on the enum, the kind takes the low 4 bits instead.
+/// Derives `Timer` for an enum, packing each value into a `u64`. The variant's index goes in the high bits, and its numeric
+/// field, if it has one, in the low bits. With `#[kind_below(4)]` on the enum, the index takes the low 4 bits instead.
 #[proc_macro_derive(Timer, attributes(named, shown, kind_below))]
 pub fn timer(input: TokenStream) -> TokenStream {
     expand_derive(input, timers::derive_timer)

@@ -5,7 +5,8 @@ use quote::quote;
 use syn::parse::{Parse, ParseStream};
 use syn::{FnArg, GenericParam, Generics, Ident, Pat, Signature, Token, Type};
 
-/// A list of aliases and `impl` blocks of aliases.
+/// The code generated for the body of a `renamed!` call: one deprecated alias for each `OLD => new;` line, including those in
+/// `impl` blocks.
 pub struct DeprecatedAliases(pub TokenStream);
 
 impl Parse for DeprecatedAliases {
@@ -36,7 +37,8 @@ fn parse_impl_aliases(input: ParseStream<'_>) -> syn::Result<TokenStream> {
     Ok(quote!(impl #generics #self_type #where_clause { #members }))
 }
 
-/// Parses `OLD => new;`. `prefix` is the path to the new name: `Self::` in an `impl` block, and otherwise empty.
+/// Parses one `OLD => new;` line of `renamed!`, and returns the code for its deprecated alias. `prefix` is the path to the new
+/// name: `Self::` in an `impl` block, and otherwise empty.
 fn parse_deprecated_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<TokenStream> {
     let attributes = input.call(syn::Attribute::parse_outer)?;
     let old: DeprecatedItem = input.parse()?;
@@ -60,7 +62,7 @@ fn parse_deprecated_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::
     })
 }
 
-/// An item as it was released.
+/// The old item on the left of `=>` in a `renamed!` line, with its name and any type or signature.
 enum DeprecatedItem {
     Function(Box<Signature>),
     Constant(Ident, Box<Type>),

@@ -74,8 +74,8 @@ impl Parse for RangeAttributeArgs {
     }
 }
 
-/// Generates a field's parameter definition and the expression that reads its value. Returns `None` for a derived
-/// field.
+/// Generates two expressions for a field of a settings struct: the definition of its `Parameter`, and the code that reads its
+/// value. Returns `None` for a derived field, which has no parameter.
 fn generate_parameter_definition_and_reader(
     name: &Ident,
     field: &Field,
@@ -145,7 +145,8 @@ fn generate_parameter_definition_and_reader(
     Ok(Some((definition, read)))
 }
 
-/// Implements `LabSettings` from the fields that it knows by name.
+/// Generates the `LabSettings` impl for a settings struct. Fields with conventional names, such as `latency_min` and
+/// `latency_max`, override the trait's defaults.
 fn generate_lab_settings_impl(
     type_name: &Ident,
     all_fields: &[(&Ident, &Field)],
@@ -224,7 +225,8 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
     })
 }
 
-/// Parses a pothole's title and the guarantees that it breaks, such as `"votes are forgotten", Invariant::OneVote`.
+/// Parses the `#[breaks(..)]` attribute of a pothole's field, such as `#[breaks("Forget votes", Invariant::OneVote)]`. Returns
+/// the pothole's title, and an expression for the name of each guarantee that it breaks.
 fn parse_breaks_attribute(field: &Field, name: &Ident) -> syn::Result<(LitStr, Vec<TokenStream>)> {
     let Some(attribute) = find_attribute(&field.attrs, "breaks") else {
         let wrong = "add the pothole's title and what it breaks: #[breaks(\"Forget votes\", Invariant::OneVote, \

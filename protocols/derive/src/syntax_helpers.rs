@@ -76,8 +76,8 @@ pub fn named_fields(input: &DeriveInput) -> syn::Result<Vec<(&Ident, &syn::Field
     }
 }
 
-/// A pattern that binds all fields of a variant, and the bound names. Unnamed fields are `it`, or `it0`, `it1` and so
-/// on.
+/// Returns a pattern that binds every field of `variant`, and the names that it binds. A single unnamed field is called `it`, and
+/// several are called `it0`, `it1` and so on.
 pub fn variant_pattern_and_bindings(variant: &Variant) -> (TokenStream, Vec<Ident>) {
     let name = &variant.ident;
     match &variant.fields {
@@ -105,8 +105,8 @@ pub fn variant_id_tokens(variant: &Variant) -> TokenStream {
     })
 }
 
-/// A match arm for each variant that has the attribute. It evaluates the attribute's argument with the fields in
-/// scope, or `default_value` if there is none.
+/// Generates a match arm for each variant that has the attribute called `attribute`. The arm binds the variant's fields and
+/// evaluates the attribute's argument, or `default_value` if the attribute has no argument.
 pub fn match_arms_from_attribute(
     variants: &[&Variant],
     attribute: &str,

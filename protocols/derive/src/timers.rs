@@ -8,7 +8,8 @@ use proc_macro2::TokenStream;
 use quote::quote;
 use syn::{DeriveInput, LitInt};
 
-/// The bit at which a timer's kind starts. Its payload occupies the bits below.
+/// The position of the lowest bit of the variant index in a timer that is packed into a `u64`. The variant's numeric field
+/// occupies the bits below.
 const TIMER_KIND_BIT_OFFSET: u32 = 56;
 
 pub fn derive_timer(input: &DeriveInput) -> syn::Result<TokenStream> {

@@ -31,7 +31,7 @@ pub struct Term {
     lesson_id: &'static str,
 }
 
-/// A term. `labs` holds lab IDs separated by spaces, starting with the lab that shows the term best.
+/// Creates a glossary entry. `lab_ids` holds lab IDs separated by spaces, starting with the lab that shows the term best.
 const fn define_term(name: &'static str, lab_ids: &'static str, definition: &'static str) -> Term {
     let definition = if cfg!(target_arch = "wasm32") { "" } else { definition };
     Term { name, definition, synonyms: "", informal_names: "", lab_ids, lesson_id: "" }

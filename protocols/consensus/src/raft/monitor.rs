@@ -11,12 +11,13 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// An entry that is or was at some index in any node's log.
+/// The monitor's record of a log entry that some node holds or once held. One index can have several, because logs can diverge.
 #[derive(Clone, Debug)]
 struct ObservedLogEntry {
-    /// Two versions at one index have the same term only if Log Matching is violated, as by a Byzantine leader.
+    /// The entry's term and payload. Different entries seen at one index normally have different terms. They share a term only if
+    /// Log Matching is violated, for example by a Byzantine leader.
     entry: Entry,
-    /// The term of the entry before it.
+    /// The term of the preceding log entry.
     previous_term: Term,
     /// A bit set of the nodes that hold the entry in their log or snapshot, indexed by node number.
     holding_nodes_bitmask: u32,
@@ -69,12 +70,13 @@ pub struct Monitor {
     deduplicated_retries: SortedMap<ActorId, DeduplicatedRetry>,
 }
 
-/// A retried request that a leader recognised. Its entry counts as acknowledged once the client receives the reply.
+/// A client's retry that a leader recognised as a duplicate of a committed request. The original log entry counts as acknowledged
+/// once the client receives the reply.
 #[derive(Clone, Debug)]
 struct DeduplicatedRetry {
     leader: ActorId,
     entry: EntryId,
-    /// The request as the client's facts describe it.
+    /// The label of the retried operation, used to recognise the fact in which the client reports the reply.
     request_label: String,
 }
 
@@ -175,7 +177,8 @@ impl Monitor {
         }
     }
 
-    /// Finds the entry behind a retry that `node` recognised: the client's newest entry that `node` has committed.
+    /// Handles a duplicate request from `client` that the leader `node` recognised. Remembers the client's newest committed entry
+    /// as the original request, so that it can be marked as acknowledged when the reply arrives.
     fn on_retry_deduplicated(&mut self, node: ActorId, client: ActorId) {
         let TrackedNode { is_leader: true, commit_index, .. } = *self.tracked_node_mut(node) else { return };
         let retry = (1..=commit_index.0).rev().find_map(|index| {
@@ -316,7 +319,8 @@ impl Monitor {
         self.tracked_node_mut(node).is_leader = false;
     }
 
-    /// Makes the record of a node match its actual log after index `base`, which becomes its commit index.
+    /// Brings the monitor's record of the entries that `node` holds after index `base` into line with `log`, its actual log. Sets
+    /// the recorded commit index to `base`.
     fn reset_to_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
@@ -347,7 +351,8 @@ impl Monitor {
         self.reset_to_log(node, last.index, log, report);
     }
 
-    /// Records that a node that holds the committed entry at `index` no longer holds any other entry there.
+    /// Records that `node`, which now holds the committed entry at `index`, no longer holds any uncommitted entry there. Reports
+    /// a violation if it had the last copy of an acknowledged entry.
     fn drop_conflicting_entries(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let Some(mut versions) = self.entries_by_index.get(index.0 - 1).cloned() else { return };
         for version in versions.iter_mut().filter(|version| version.committed_in_term.is_none()) {
@@ -396,8 +401,8 @@ impl Monitor {
         }
     }
 
-    /// Records that the leader `node` has committed up to `index`. From its first commit on, it must hold all writes acknowledged
-    /// in earlier terms. Clients are now served from its log, so a copy on another node is not enough.
+    /// Records that the leader `node` has committed up to `index`. At its first commit, checks that it holds all writes
+    /// acknowledged in earlier terms: clients are now served from its log, so a copy on another node is not enough.
     fn on_leader_committed(&mut self, node: ActorId, index: LogIndex, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         if !self.commit_index_by_term.contains_key(&term) {
@@ -420,7 +425,8 @@ impl Monitor {
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()
     }
 
-    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety.
+    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `counted` is true if the node
+    /// committed it as leader, by counting replicas.
     fn record_commit(&mut self, node: ActorId, index: LogIndex, counted: bool, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };

@@ -43,30 +43,34 @@ impl VoteTally {
 /// The leader's volatile state.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct LeaderState {
-    /// The index of its first entry in this term. Until that is committed, its commit index may be out of date.
+    /// The index of the first entry that the leader appended in its term. Until that entry is committed, the leader's commit
+    /// index may be out of date.
     pub start: LogIndex,
     /// The replication progress of each follower.
     pub progress: SortedMap<ActorId, FollowerProgress>,
-    /// The number of the latest heartbeat round.
+    /// The number of the latest heartbeat round. A round is one broadcast to all followers, whose responses confirm that this
+    /// node is still the leader.
     pub round: u64,
-    /// When each round was sent. Rounds older than the last confirmed one are dropped.
+    /// The number and send time of each recent heartbeat round. Rounds older than the last one that a majority acknowledged are
+    /// dropped.
     pub rounds: VecDeque<(u64, ClockReadings)>,
     /// When the leader lease expires, or `None` if there is no lease to rely on.
     pub lease: Option<ClockReadings>,
-    /// Whether it has sent TimeoutNow. That election bypasses leader stickiness, so no lease is valid for the rest of the term.
+    /// Whether the leader has sent TimeoutNow to transfer its leadership. Followers vote in the resulting election even if they
+    /// have just heard from the leader, so no lease is valid for the rest of the term.
     pub lease_given_away: bool,
-    /// Reads that wait for a majority to confirm, or for entries to be applied.
+    /// The client reads that are waiting for a majority to confirm this node's leadership, or for their read index to be applied.
     pub reads: Vec<PendingRead>,
     /// The clients that are waiting for an entry to be applied, by index.
     pub waiting: SortedMap<LogIndex, WaitingClient>,
-    /// The highest index that it has acknowledged to a client.
+    /// The highest log index whose write this leader has acknowledged to a client.
     pub acknowledged: LogIndex,
     /// The leadership transfer in progress, if any.
     pub transfer: Option<LeadershipTransfer>,
     /// The new server that is catching up before it becomes a voter, if any.
     pub joining: Option<JoiningServer>,
-    /// The quorum check's timeout, or `None` if the check is off. Only the inspector uses it, to explain why the node still
-    /// leads.
+    /// How long the leader may go without hearing from a majority before it steps down, or `None` if the quorum check is off.
+    /// Only the inspector uses this field, to explain why the node still leads.
     #[serde(skip)]
     pub patience: Option<Span>,
 }
@@ -85,12 +89,12 @@ pub struct WaitingClient {
     pub sequence: u64,
 }
 
-/// A leadership transfer (Ongaro 2014, §3.10).
+/// The state of a leader's attempt to hand its leadership over to a follower (Ongaro 2014, §3.10).
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct LeadershipTransfer {
     /// The follower that is to become the leader.
     pub to: ActorId,
-    /// Whether TimeoutNow has been sent.
+    /// Whether the leader has sent TimeoutNow, which tells the chosen follower to start an election at once.
     pub told: bool,
 }
 
@@ -99,9 +103,9 @@ pub struct LeadershipTransfer {
 pub struct JoiningServer {
     pub node: ActorId,
     pub round: u32,
-    /// The index that the server must reach to finish this round.
+    /// The log index that the new server must replicate to finish the current catch-up round.
     pub target: LogIndex,
-    /// When the round began, on the leader's clock.
+    /// When the current catch-up round began, on the leader's clock.
     pub since: Time,
 }
 
@@ -116,7 +120,7 @@ pub struct FollowerProgress {
     pub flow: ReplicationMode,
     /// When the follower last responded, on the leader's clock.
     pub heard: Time,
-    /// The latest round that the follower has answered.
+    /// The number of the latest heartbeat round that the follower has answered.
     pub round: u64,
 }
 
@@ -132,7 +136,7 @@ pub enum ReplicationMode {
     Pipelining,
     /// A snapshot is in flight.
     Snapshot {
-        /// When it was sent, on the leader's clock.
+        /// When the snapshot was sent, on the leader's clock.
         since: Time,
     },
 }
@@ -163,7 +167,8 @@ pub struct RaftNode {
     pending_syncs: VecDeque<PendingSync>,
     /// Whether anything has been written since the last fsync was requested.
     has_unsynced_writes: bool,
-    /// With `blocking_fsync`, the sync that a leader's messages to its followers wait for.
+    /// The fsync that must complete before a leader's messages to its followers are sent. It is set only with the
+    /// `blocking_fsync` setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     sync_blocking_replication: Option<SyncId>,
 }
@@ -337,7 +342,8 @@ impl RaftNode {
         self.reset_election_timer(context);
     }
 
-    /// Increments the term and votes for itself (§5.2).
+    /// Becomes a candidate: increments the term and votes for itself (§5.2). `is_transfer` is true if the leader asked for this
+    /// election in order to transfer its leadership.
     pub(super) fn become_candidate(&mut self, is_transfer: bool, context: &mut Context<'_>) {
         self.persist(DiskRecord::Term(self.term().next()), context);
         self.persist(DiskRecord::Vote(self.id), context);
@@ -422,7 +428,8 @@ impl RaftNode {
 
     // --- sending ---
 
-    /// Sends at once, unless this node is a leader that is blocked on an fsync.
+    /// Sends a message with the current term. It leaves at once, except that with `blocking_fsync` a leader's message waits for
+    /// any fsync that an earlier event started.
     pub(super) fn send(&self, to: ActorId, body: MessageBody, context: &mut Context<'_>) {
         let sync = self.sync_blocking_replication.filter(|_| self.is_leader());
         if sync.is_some() {
@@ -522,7 +529,8 @@ impl RaftNode {
 }
 
 impl LeaderState {
-    /// When a majority had last responded, on the leader's clock. Returns `None` if the leader is the only voter.
+    /// The latest time, on the leader's clock, such that a majority of `members` has responded at or after it. The leader, `me`,
+    /// always counts as having responded. Returns `None` if it is the only voter.
     pub(super) fn majority_last_heard_at(&self, me: ActorId, members: &Configuration) -> Option<Time> {
         let heard = |node| if node == me { Time::MAX } else { self.last_heard_at(node) };
         members.majority_value(heard).filter(|heard| *heard < Time::MAX)

@@ -21,7 +21,7 @@ pub struct PendingRead {
     read_index: LogIndex,
     /// The heartbeat round that a majority must acknowledge.
     heartbeat_round: u64,
-    /// How the leadership was confirmed, or `None` while the read is waiting for that.
+    /// How this node confirmed that it is still the leader for this read, or `None` if it has not yet done so.
     confirmation: Option<ReadConfirmation>,
 }
 

@@ -179,7 +179,8 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// Reads the settings, then overrides any that an enabled pothole needs to take effect.
+    /// Reads the settings from `parameters`, then adjusts those that would prevent an enabled pothole (an injected bug) from
+    /// showing.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -205,7 +206,7 @@ impl Settings {
         settings
     }
 
-    /// The maximum clock drift, in parts per billion.
+    /// The maximum clock drift that the leader lease allows for, in parts per billion.
     pub fn max_drift_ppb(&self) -> i64 {
         self.drift_limit * 1_000
     }

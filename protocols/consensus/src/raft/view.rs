@@ -11,7 +11,7 @@ use super::{Actor, Durable, EntryId, LeaderState, Log, LogIndex, RaftClient, Raf
 use sim::kit::inspector::*;
 use sim::timeline_data::Role as ShownRole;
 
-/// The maximum number of cells in a row. The newest are shown.
+/// The maximum number of entries shown for one node in the "Logs" panel. The newest are shown.
 const MAX_CELLS_PER_ROW: u64 = 200;
 
 pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
@@ -97,7 +97,7 @@ fn status_subtitle(raft: &RaftNode, reachable_count: u16) -> String {
     }
 }
 
-/// Shows the persistent state of a node that is down.
+/// Adds the term, vote, last log entry and snapshot on a crashed server's disk to `view`.
 fn describe_crashed_server(durable: &Durable, view: &mut ActorView) {
     let last = durable.log.last_entry_id();
     view.add_field("term", "term on disk", durable.term, "");
@@ -111,7 +111,7 @@ fn describe_client(client: &Client<RaftClient>, view: &mut ActorView) {
     view.add_field_if_some("believes", "last known leader", client.memory.leader, "answered");
 }
 
-/// The strip that shows the logs, one row per node.
+/// Builds the "Logs" panel, which has one row per node and one cell per log entry.
 pub(super) fn state_panels(cluster: &Cluster<'_, RaftStore>) -> Vec<StatePanel> {
     let mut rows = Vec::new();
     for (id, raft, durable) in cluster.nodes_with_disks(Actor::server) {

@@ -10,9 +10,9 @@ use sim::timeline_data::TimelineState;
 const MAX_SHOWN_ENTRIES: u64 = 12;
 /// The maximum number of role changes shown for each server.
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
-/// This many elections in the period shown mean that leadership is unstable.
+/// The whiteboard warns that leadership is unstable if at least this many leaders were elected in the time range that it shows.
 const UNSTABLE_ELECTION_COUNT: usize = 4;
-type Period = (Time, Time);
+type TimeRange = (Time, Time);
 
 /// A server's log, read from its disk if the server is down.
 struct ServerLog<'a> {
@@ -119,7 +119,7 @@ fn log_entry_cell(server: &ServerLog<'_>, index: LogIndex, lost: &[LostEntry]) -
     Some(DiagramItem::new(&format!("{text}\nterm {}", entry.term), style).tooltip(detail))
 }
 
-/// After a violation, the entries of older terms that were acknowledged or committed and that the leader lacks.
+/// The acknowledged or committed entries of earlier terms that `leader` lacks. Empty unless the run has had a violation.
 fn lost_entries(past: &TraceSoFar<'_>, servers: &[ServerLog<'_>], leader: &RaftNode) -> Vec<LostEntry> {
     let Some(violation) = past.violation() else { return Vec::new() };
     let log = &leader.durable_state().log;
@@ -146,7 +146,8 @@ fn entry_text(payload: &EntryPayload) -> String {
     format!("{prefix}{}", payload.short_label())
 }
 
-/// The period to show: several election timeouts, extended to include the requests that prove a recent violation.
+/// The start and end of the time range that the whiteboard's timeline shows. It covers several election timeouts, and is extended
+/// back to include the requests that prove a recent violation.
 fn shown_time_range(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> (Time, Time) {
     let elapsed = past.focus_time().since(Time::ZERO);
     let length = (cluster.settings.election_max * 10).min(elapsed + Span(elapsed.0 / 5));
@@ -186,19 +187,22 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     panel
 }
 
-fn recent_roles(past: &TraceSoFar<'_>, server: ActorId, period: Period) -> Vec<(Time, Time, TimelineState)> {
+fn recent_roles(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange) -> Vec<(Time, Time, TimelineState)> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
 }
 
-/// Another server that was elected in the same term. `leaders` lists terms with their leaders.
+/// Returns a server other than `leader` that was also elected in `term`, if any. `leaders` holds the term and winner of each
+/// election.
 fn other_leader_of_term(leaders: &[(u64, ActorId)], term: u64, leader: ActorId) -> Option<ActorId> {
     leaders.iter().find(|(other, id)| *other == term && *id != leader).map(|(_, id)| *id)
 }
 
-/// A server's roles in a period. Roles other than leader are labelled only if they last long enough.
-fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: Period, leaders: &[(u64, ActorId)]) -> Lane {
+/// Builds the timeline lane of `server`, with a bar for each role that it had during `period`. Roles other than leader are
+/// labelled only if they fill more than a third of it. `leaders` holds the term and winner of each election, so that two leaders
+/// of one term can be highlighted.
+fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange, leaders: &[(u64, ActorId)]) -> Lane {
     let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
     let mut lane = Lane::new(heading.selecting(server));
     for (from, to, state) in recent_roles(past, server, period) {
@@ -225,7 +229,8 @@ fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: Period, leaders: 
     lane
 }
 
-/// Describes a leader that cannot commit, but that a majority still follows.
+/// Returns a note for the user if `leader` cannot commit, because no majority has responded for a long time, although a majority
+/// still regards it as the leader.
 fn describe_stalled_leader(cluster: &Cluster<'_, RaftStore>, leader: &RaftNode) -> Option<String> {
     let Role::Leader(state) = leader.role() else { return None };
     let (now, _) = cluster.monotonic_and_wall_time(leader.id)?;

@@ -7,7 +7,8 @@ use syn::parse::{Parse, ParseStream};
 use syn::punctuated::Punctuated;
 use syn::{Error, Expr, Ident, LitStr, Token, parenthesized};
 
-/// The arguments of `#[guarantees("linearizable", despite(Delay, Partition))]`.
+/// The parsed arguments of an attribute such as `#[guarantees("linearizable", despite(Delay, Partition))]`: the guarantees that a
+/// lab claims, and optionally the faults that they tolerate.
 pub struct GuaranteesAttribute {
     ids: Vec<LitStr>,
     tolerated_faults: Option<Vec<Expr>>,
@@ -40,7 +41,7 @@ impl Parse for GuaranteesAttribute {
 /// Collects the generated items of one `impl Protocol` block.
 pub struct ProtocolItemGenerator<'a> {
     options: &'a ProtocolOptions,
-    /// The names of the items that the lab wrote, which are not generated.
+    /// The names of the items written by hand in the lab's `impl Protocol` block. The macro does not generate these.
     handwritten_items: &'a [String],
     generated_items: Vec<TokenStream>,
 }
@@ -70,7 +71,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         self.options.get(name).cloned().unwrap_or(default)
     }
 
-    /// Adds `KEYWORD NAME REST`, unless the lab wrote an item with that name.
+    /// Generates the associated item `keyword name rest`, such as `type Timer = Timer;`, unless the lab's `impl` block already
+    /// has an item called `name`.
     fn add_unless_handwritten(&mut self, keyword: TokenStream, name: &str, rest: TokenStream) {
         if !self.is_handwritten(name) {
             let name = format_ident!("{name}");
@@ -86,7 +88,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// Adds a method that calls the function given by the option of the same name, if there is one.
+    /// If the option `name` is set, generates a method of that name that passes `arguments` to the function that the option
+    /// specifies.
     fn add_forwarding_method(&mut self, name: &str, signature: TokenStream, arguments: TokenStream) {
         if let Some(function) = self.options.get(name) {
             self.add_method(name, signature, quote!(#function(#arguments)));
@@ -109,7 +112,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         }
     }
 
-    /// The expression for the lab's `About`. The title defaults to the ID.
+    /// Generates the expression for the lab's `LabDescription` (its title, summary and so on). The title defaults to the lab's
+    /// ID.
     fn lab_metadata_expression(&self) -> TokenStream {
         if self.is_handwritten("ABOUT") {
             return quote!(Self::ABOUT);
@@ -184,7 +188,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         }
     }
 
-    /// The methods that describe the cluster before a run starts.
+    /// Generates the `Protocol` methods that describe the cluster before a run starts, such as `settings`, `population` and
+    /// `network`.
     fn add_cluster_setup_methods(&mut self) {
         let (settings, parameters) =
             (quote!(settings: &Self::Settings), quote!(parameters: &::sim::Parameters));
@@ -230,7 +235,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// `faults` and `claims`. `#[guarantees(..)]` takes precedence over the options.
+    /// Generates the methods `faults` (the fault classes that the lab tolerates) and `claims` (the guarantees that it claims). A
+    /// `#[guarantees(..)]` attribute takes precedence over the options with those names.
     fn add_fault_model(&mut self, guarantees: Option<&GuaranteesAttribute>) {
         let listed = guarantees.and_then(|guarantees| guarantees.tolerated_faults.as_ref());
         let faults = match (listed, self.options.get("faults")) {
@@ -257,7 +263,7 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// The methods that take events, disk writes and commands.
+    /// Generates the `Protocol` methods that handle events, apply disk writes, and check and reproduce user commands.
     fn add_event_handlers(&mut self) {
         let signature = quote!((actor: &mut Self::Actor, event: Event, context: &mut Context<'_>));
         self.add_method("handle", signature, quote!(actor.handle(event, context);));
@@ -281,7 +287,8 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// The methods that define Byzantine behaviour.
+    /// Generates the `Protocol` methods that define how Byzantine nodes alter or withhold messages, for each of the corresponding
+    /// options that is set.
     fn add_byzantine_methods(&mut self) {
         for name in ["lies_drawn", "lies_beyond"] {
             let signature = quote!((parameters: &::sim::Parameters) -> &'static [&'static str]);
@@ -298,7 +305,7 @@ impl<'a> ProtocolItemGenerator<'a> {
         self.add_forwarding_method("overlooked", signature, quote!(message, how));
     }
 
-    /// The methods that inspect a run without affecting it.
+    /// Generates the `Protocol` methods that inspect a run without affecting it, such as `view`, `measure` and `scan`.
     fn add_run_inspection_methods(&mut self) {
         let options = self.options;
         let signature = quote! {

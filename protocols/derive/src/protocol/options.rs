@@ -7,7 +7,8 @@ use syn::parse::{Parse, ParseStream};
 use syn::punctuated::Punctuated;
 use syn::{Error, Expr, Ident, LitStr, Token, parenthesized};
 
-/// The options that have a conventional value, which is where the standard layout keeps that part of a lab.
+/// The default value of each `#[sim::protocol(..)]` option that has one. It is the path of the corresponding item in a lab with
+/// the standard module layout.
 const DEFAULT_PATH_BY_OPTION: &[(&str, &str)] = &[
     ("about", "lab::ABOUT"),
     ("arrangement", "lab::canvas_layout"),
@@ -35,14 +36,15 @@ const DEFAULT_PATH_BY_OPTION: &[(&str, &str)] = &[
     ("whiteboard", "whiteboard::draw"),
 ];
 
-/// The options that set a field of `About`.
+/// The `#[sim::protocol(..)]` options that set the field of the same name in the lab's `LabDescription`.
 pub const LAB_METADATA_OPTIONS: &[&str] =
     &["id", "title", "subtitle", "family", "source", "summary", "revision", "lesson", "model", "version"];
 
 /// The options that set a field of `LabInfo` to a list of strings.
 pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "quiet", "roles"];
 
-/// The remaining options, which also need a value.
+/// The `#[sim::protocol(..)]` options that have no default value, other than those in [`LAB_METADATA_OPTIONS`] and
+/// [`LIST_VALUED_OPTIONS`].
 const OTHER_OPTIONS_REQUIRING_VALUE: &[&str] = &[
     "bend",
     "clients",
@@ -58,7 +60,7 @@ const OTHER_OPTIONS_REQUIRING_VALUE: &[&str] = &[
     "withholds",
 ];
 
-/// The value of each option that is in effect.
+/// The options of a `#[sim::protocol(..)]` attribute by name, including those that `standard_layout` implies.
 pub struct ProtocolOptions(BTreeMap<String, TokenStream>);
 
 impl ProtocolOptions {
@@ -110,7 +112,8 @@ impl Parse for ProtocolOptions {
     }
 }
 
-/// Parses the `= value` after an option's name. Without one, the option takes its conventional value.
+/// Parses the `= value` after the option `name`. If it is omitted, returns the option's default in the standard layout, or an
+/// error if the option has no default.
 fn parse_option_value(name: &Ident, input: ParseStream<'_>) -> syn::Result<TokenStream> {
     let mut known = [
         &standard_layout_option_names(),

@@ -17,7 +17,7 @@ mod trust;
 
 use crate::Term;
 
-/// Real systems, whose names lead to the labs that model their ideas.
+/// Glossary entries for real-world systems. Searching for a system's name finds the lab that models its ideas.
 pub const REAL_WORLD_SYSTEM_NAMES: &[Term] = systems::TERMS;
 
 pub(crate) const TERMS_BY_TOPIC: &[&[Term]] = &[

@@ -31,7 +31,7 @@ impl JobClient {
     }
 }
 
-type Open = OpenRequest<JobRequest>;
+type PendingJob = OpenRequest<JobRequest>;
 
 impl Requests for JobClient {
     type Protocol = Swim;
@@ -59,7 +59,7 @@ impl Requests for JobClient {
         (context.invoke_operation("work", "", [node.into()], "work".to_owned()), node)
     }
 
-    fn send(&mut self, open: &mut Open, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
+    fn send(&mut self, open: &mut PendingJob, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         if is_retry {
             open.node = self.pick_live_member(Some(open.node), context);
         }
@@ -73,7 +73,7 @@ impl Requests for JobClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, _: &Open, context: &mut Context<'_>) {
+    fn gave_up(&mut self, _: &PendingJob, context: &mut Context<'_>) {
         context.report_fact(Fact::ClientGaveUp);
     }
 

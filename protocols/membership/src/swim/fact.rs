@@ -13,14 +13,15 @@ pub enum Fact {
     #[role(member_role(*number))]
     #[minor]
     Begins { number: u64 },
-    /// A protocol period starts. `alive` counts the live members, including this one, and `phi` is the highest φ among them.
+    /// This member starts a protocol period. `alive` counts the members that it does not consider dead, including itself, and
+    /// `phi` is the highest suspicion level φ among them.
     #[says("{me} starts a protocol period and considers {} alive", sim::kit::pluralize(*alive, "member"))]
     #[minor]
     Looks { alive: u64, phi: u64 },
     #[says("{me} pings {about}")]
     #[minor]
     Pings { about: ActorId },
-    /// This member's timer fired `late`, because the member was paused or overloaded.
+    /// This member noticed that it was paused or overloaded. `late` is how long after its deadline the timer fired.
     #[says("{me} notices that it was paused, so it does not suspect the members that seemed silent")]
     #[values()]
     #[matters]
@@ -43,18 +44,19 @@ pub enum Fact {
     HearsSuspect { about: ActorId, number: u64 },
     #[says("{me} learns that {about} has been declared dead")]
     HearsDead { about: ActorId, number: u64 },
-    /// A failure report with a higher incarnation, about a member that was already considered dead.
+    /// This member already considered `about` dead, and learns that it has also been declared dead at the higher incarnation
+    /// `number`.
     #[says(
         "{me} learns that {about}, which it already considers dead, has also been declared dead at \
          incarnation {number}"
     )]
     #[minor]
     HearsAgain { about: ActorId, number: u64 },
-    /// A member that was suspected or considered dead is alive again.
+    /// This member learns that `about`, which it suspected or considered dead, is alive with incarnation `number`.
     #[says("{me} learns that {about} is alive after all, with incarnation {number}")]
     #[matters]
     Returns { about: ActorId, number: u64 },
-    /// A higher incarnation of a member that was already considered alive.
+    /// This member learns that `about`, which it already considered alive, has the higher incarnation `number`.
     #[says("{me} learns that {about} is alive, with incarnation {number}")]
     #[minor]
     Renews { about: ActorId, number: u64 },

@@ -24,7 +24,8 @@ sim::figures! {
     }
 }
 
-/// Measures the percentage of failed probes among eight members on a lossy network. Suspicions never expire in this run.
+/// Simulates eight members on a network with 10 % message loss, and returns a single point: `indirect_probes` as x and the
+/// percentage of failed probes as y. Suspicions never expire in this run.
 fn failed_probe_points(indirect_probes: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off suspicion=1000 suspicion_min=1000 helpers={indirect_probes}"))

@@ -7,7 +7,7 @@ use super::{Context, Fact, FailureDetector, Member, MembershipUpdate};
 use sim::ActorId;
 
 impl Member {
-    /// Queues the update about a member, to be piggybacked on a limited number of messages.
+    /// Queues the current status of `member` for gossip, so that it is piggybacked on a limited number of outgoing messages.
     pub(super) fn queue_gossip(&mut self, member: ActorId, context: &mut Context<'_>) {
         self.gossip_sends_left_by_member.insert(member, context.settings().gossip_retransmit_count());
     }
@@ -32,7 +32,7 @@ impl Member {
         members.into_iter().map(|member| self.membership_update_for(member)).collect()
     }
 
-    /// The full membership list, including this member.
+    /// This member's whole membership list as one update per member, including an entry for itself, `me`.
     pub(super) fn membership_list(&self, me: ActorId) -> Gossip {
         self.membership.keys().copied().chain([me]).map(|member| self.membership_update_for(member)).collect()
     }
@@ -41,8 +41,9 @@ impl Member {
         updates.iter().for_each(|updates| self.apply_update(*updates, context));
     }
 
-    /// Merges another member's full list. After a partition, that list wrongly has many members as dead, so a report of death
-    /// only makes a live member suspected, which gives it time to refute.
+    /// Merges another member's full membership list into this member's. After a partition, that list wrongly marks many members
+    /// as dead. A member that is not considered dead here is therefore only marked as suspected, which gives it time to refute
+    /// the report.
     pub(super) fn merge_membership_list(&mut self, news: &[MembershipUpdate], context: &mut Context<'_>) {
         for update in news {
             let is_alive = self.membership.get(&update.about).is_some_and(|belief| belief.word != Dead);

@@ -16,13 +16,15 @@ const PHI_THRESHOLDS_MILLI_SIGMA: [u64; 12] =
 /// The arrival history of one member's heartbeats, on the receiver's clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct HeartbeatHistory {
-    /// When the current silence began.
+    /// When the last heartbeat arrived or the silence timer was last started, whichever is later.
     silent_since: Time,
-    /// Whether a heartbeat arrived at `silent_since`. Only the time between two heartbeats counts as a gap.
+    /// Whether `silent_since` is the arrival time of a heartbeat, rather than the time of a reset. Only then does the next
+    /// heartbeat yield an interval to record.
     silence_follows_heartbeat: bool,
     /// The recent intervals between heartbeats, in nanoseconds.
     intervals_nanos: VecDeque<u64>,
-    /// φ at the last check, rounded down to an integer from 0 to 12.
+    /// The suspicion level φ of the accrual failure detector when it was last computed, rounded down to an integer from 0 to 12.
+    /// Higher means that a crash is more likely.
     pub phi: u64,
 }
 
@@ -31,7 +33,8 @@ impl HeartbeatHistory {
         Self { silent_since: now, silence_follows_heartbeat: false, intervals_nanos: VecDeque::new(), phi: 0 }
     }
 
-    /// Records a heartbeat. A gap is capped at four periods, or one long silence would excuse all later ones.
+    /// Records a heartbeat that arrived at `now`. The interval since the previous one is capped at four protocol periods, so that
+    /// one long silence cannot make later silences look normal.
     pub fn record_heartbeat(&mut self, now: Time, settings: &Settings) {
         if self.silence_follows_heartbeat {
             let gap = self.silence_duration(now).0.min(settings.period.0 * 4);
@@ -40,12 +43,14 @@ impl HeartbeatHistory {
         (self.silent_since, self.silence_follows_heartbeat) = (now, true);
     }
 
-    /// How long the member has been silent.
+    /// How long the monitored member has been silent at `now`: the time since its last heartbeat, or since the silence timer was
+    /// last started.
     pub(super) fn silence_duration(&self, now: Time) -> Span {
         now.since(self.silent_since)
     }
 
-    /// Restarts the silence without recording a gap.
+    /// Measures the member's silence from `now` on. The time until its next heartbeat is not recorded as an interval between
+    /// heartbeats.
     pub fn reset_silence_timer(&mut self, now: Time) {
         (self.silent_since, self.silence_follows_heartbeat) = (now, false);
     }
@@ -63,7 +68,8 @@ impl HeartbeatHistory {
         self.phi >= settings.phi
     }
 
-    /// Mean and standard deviation of the gaps, in nanoseconds.
+    /// The mean and standard deviation of the recent intervals between heartbeats, in nanoseconds. The deviation is at least a
+    /// tenth of a protocol period.
     fn interval_mean_and_deviation(&self, settings: &Settings) -> (u64, u64) {
         let count = self.intervals_nanos.len() as u64;
         let mean = self.intervals_nanos.iter().sum::<u64>().checked_div(count).unwrap_or(settings.period.0);

@@ -26,25 +26,27 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[CommandSpec::request(
     "The client sends a job to a member. With “at n3”, it tries that member first.",
 )];
 
-/// Every node is a member, and any member may talk to any other.
+/// Lists the cluster's nodes by role. SWIM has only one role, "member", and any member may talk to any other.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     Roster::default().with_kind("member", ActorIcon::Server, &node_ids(1, settings.nodes))
 }
 
-/// The faults that every guarantee tolerates, and that chaos draws from. A ping that is answered from memory says nothing about
-/// the disk, so plain SWIM does not tolerate disk faults.
+/// The faults that all of this lab's guarantees tolerate, from which random fault injection chooses. A ping that is answered from
+/// memory says nothing about the disk, so plain SWIM does not tolerate disk faults.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let skips_disks = settings.detector == FailureDetector::Swim && !acks_require_working_disk(settings);
     if skips_disks { ToleratedFaults::standard().without_disk_faults() } else { ToleratedFaults::standard() }
 }
 
-/// Whether a ping reply is supposed to prove that the member's disk works.
+/// Whether these settings promise that a member acknowledges a ping only if its disk works. The `ack_without_work` pothole makes
+/// that promise and then breaks it.
 fn acks_require_working_disk(settings: &Settings) -> bool {
     settings.check_disk || settings.potholes.ack_without_work
 }
 
-/// The guarantees claimed under these settings. Freedom from false positives is never among them. With heartbeats, a delayed
-/// heartbeat can make a crashed member look alive, so there is no bound on detection time and no guarantee that a sender works.
+/// The guarantees that the lab claims under these settings. It never claims that only crashed members are declared dead. The
+/// heartbeat detectors also claim no bound on detection time, and no guarantee that a heartbeat's sender works, because a delayed
+/// heartbeat can make a crashed member look alive.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let standard = &ToleratedFaults::standard();

@@ -21,7 +21,7 @@ impl ProbeAttempt {
     }
 }
 
-/// An action that may have to wait for an fsync.
+/// An action that a member may have to postpone until a disk write is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum DeferredAction {
     /// Adopt a higher incarnation number, which no other member may see before it is durable.
@@ -44,11 +44,12 @@ pub struct Member {
     pub(super) pending_incarnation: Option<u64>,
     pub(super) membership: SortedMap<ActorId, MembershipEntry>,
     pub(super) heartbeat_histories: SortedMap<ActorId, HeartbeatHistory>,
-    /// The members still to probe in this round, the next one last.
+    /// The members that remain to be probed in the current pass over the membership list. The next target is at the end.
     pub(super) probe_order: Vec<ActorId>,
     pub(super) current_probe: Option<ProbeAttempt>,
     pub(super) last_probe_number: u64,
-    /// The dead member that received the last reconnection attempt.
+    /// The member, considered dead, to which this member last sent a reconnection attempt. The next attempt goes to the following
+    /// dead member in ID order.
     pub(super) last_reconnect_target: Option<ActorId>,
     /// The gossip queue: for each member with a recent update, how many more times it will be sent.
     pub(super) gossip_sends_left_by_member: SortedMap<ActorId, u32>,
@@ -122,7 +123,7 @@ impl Member {
         alive
     }
 
-    /// Each other member's φ at the last check.
+    /// Iterates over the other members, each with its most recently computed suspicion level φ.
     pub fn phi_by_member(&self) -> impl Iterator<Item = (ActorId, u64)> {
         self.heartbeat_histories.iter().map(|(about, heard)| (*about, heard.phi))
     }
@@ -186,7 +187,8 @@ impl Member {
         }
     }
 
-    /// Records a heartbeat, which revives its sender unless it carries an old incarnation number.
+    /// Records a heartbeat, and marks its sender alive again if it was considered dead. A heartbeat with an outdated incarnation
+    /// number is ignored.
     fn on_heartbeat(&mut self, from: ActorId, incarnation: u64, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let Some(belief) = self.membership.get_mut(&from) else { return };

@@ -20,7 +20,7 @@ pub enum MemberStatus {
 pub struct MembershipUpdate {
     /// The member whose status the update reports.
     pub about: ActorId,
-    /// That member's status.
+    /// The status reported for the member `about`: alive, suspect or dead.
     pub word: MemberStatus,
     /// The incarnation number of the member that the update is about.
     pub number: u64,
@@ -33,7 +33,7 @@ pub struct MembershipUpdate {
 pub enum MembershipUpdateEffect {
     /// The update was stale or already known.
     Ignored,
-    /// Another member has confirmed the existing suspicion.
+    /// One more member suspects the same incarnation, which can shorten the suspicion timeout.
     SuspicionConfirmed,
     /// The status or the incarnation number changed.
     EntryChanged,
@@ -42,7 +42,7 @@ pub enum MembershipUpdateEffect {
 /// One entry of a membership list: what a member believes about another member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MembershipEntry {
-    /// The member's status.
+    /// Whether the listed member is believed to be alive, suspected or dead.
     pub word: MemberStatus,
     /// The member's latest known incarnation number.
     pub number: u64,
@@ -50,7 +50,7 @@ pub struct MembershipEntry {
     reported_by: ActorId,
     /// The highest incarnation at which the member was ever reported dead.
     pub died: Option<u64>,
-    /// The members that suspect it at this incarnation.
+    /// The members known to suspect this entry's member at its current incarnation.
     suspected_by: SortedSet<ActorId>,
     /// The local protocol period in which the status last changed.
     changed_in_protocol_period: u64,
@@ -89,17 +89,18 @@ impl MembershipEntry {
         (self.word, self.number, self.reported_by) = (MemberStatus::Alive, update.number, update.by);
     }
 
-    /// This belief as an update to gossip.
+    /// Converts this entry, which describes `member`, to an update that can be gossiped.
     pub fn to_update(&self, member: ActorId) -> MembershipUpdate {
         MembershipUpdate { about: member, word: self.word, number: self.number, by: self.reported_by }
     }
 
-    /// The period in which the current suspicion began, and how many members share it.
+    /// Returns the number of the protocol period in which the current suspicion began, and the number of members known to suspect
+    /// the listed member.
     pub(super) fn suspicion_start_and_count(&self) -> (u64, u64) {
         (self.changed_in_protocol_period, self.suspected_by.len() as u64)
     }
 
-    /// Whether the member is suspected and the suspicion timeout has expired.
+    /// Whether the listed member is suspected, and its suspicion timeout has expired by protocol period number `period`.
     pub fn has_suspicion_expired(&self, period: u64, settings: &Settings) -> bool {
         let others = self.suspected_by.len().saturating_sub(1);
         self.word == MemberStatus::Suspect

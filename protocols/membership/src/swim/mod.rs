@@ -87,7 +87,7 @@ pub struct Durable {
 pub enum DiskRecord {
     /// Stores a new incarnation number.
     Number(u64),
-    /// Records a finished job.
+    /// Records that one client job has finished, by incrementing [`Durable::done`].
     Work,
     /// A write without content, which only tests that the disk works.
     Mark,

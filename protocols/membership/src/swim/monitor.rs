@@ -11,9 +11,10 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, Default)]
 struct TrackedPeerStatus {
     is_considered_dead: bool,
-    /// The highest incarnation at which it has learned that the other member is dead.
+    /// The highest incarnation at which the observing member has known the peer to be dead, or 0 if it never has.
     max_dead_incarnation: u64,
-    /// The periods that it has run since the other member crashed or restarted, or since its last update about that member.
+    /// The number of protocol periods that the observing member has started since the peer last crashed or restarted, or since it
+    /// last accepted an update about the peer.
     periods_in_status: u64,
 }
 
@@ -21,14 +22,16 @@ struct TrackedPeerStatus {
 #[derive(Clone, Debug, Default)]
 struct MonitoredMember {
     is_up: bool,
-    /// When its current protocol period began, on its own clock and in simulation time.
+    /// When this member's current protocol period began: first on its own monotonic clock, then in simulation time.
     period_start_local_and_true: Option<(Time, Time)>,
     peer_statuses: SortedMap<ActorId, TrackedPeerStatus>,
-    /// Its unfinished jobs, by client and request number, with their arrival times.
+    /// The client jobs that this member has accepted but not finished. Maps the client and request number to the job's arrival
+    /// time.
     unfinished_jobs: SortedMap<(ActorId, u64), Time>,
-    /// When its disk first made it drop a client's work, since the last fault was injected.
+    /// When a disk error first made this member drop client jobs. Reset to `None` whenever a fault is injected.
     first_job_dropped_at: Option<Time>,
-    /// A member whose ping it has answered since then.
+    /// A member whose ping this member acknowledged although the ping was sent after `first_job_dropped_at`. Another dropped job
+    /// then proves that the ack hid a failing disk.
     pinger_acked_since_drop: Option<ActorId>,
 }
 
@@ -124,8 +127,8 @@ format!(
 }
 
 impl Monitor {
-    /// Resets a member that has started or crashed. It forgets its beliefs and must detect failures again, and the other
-    /// members' deadlines for detecting it start over.
+    /// Resets the monitor's record of a member that has just started (`is_up`) or crashed. The member has lost its beliefs and
+    /// must detect failures again, and the other members' deadlines for detecting its crash start over.
     fn reset_member(&mut self, member: ActorId, is_up: bool) {
         let members = Arc::make_mut(&mut self.members);
         if let Some(record) = members.get_mut(&member) {
@@ -165,7 +168,8 @@ impl Monitor {
         self.members.get(&member)?.period_start_local_and_true
     }
 
-    /// Checks that `member` was not paused before it `accused` another: its period must not have lasted much longer than usual.
+    /// Reports a violation if `member` accused another member right after being paused itself, which shows as a protocol period
+    /// that lasted much longer than usual. `accused` describes the accusation for the report, as in "suspected n2".
     fn check_not_paused(&self, member: ActorId, accused: Arguments<'_>, report: &mut MonitorReport) {
         let Some((began, _)) = self.period_start(member) else { return };
         let took = report.actor_monotonic_time().since(began);

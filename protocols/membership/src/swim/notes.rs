@@ -5,7 +5,7 @@ use super::{FailureDetector, Settings};
 use sim::Parameters;
 use sim::names::{DisplayNames, NameKind};
 
-/// The settings that only one detector reads.
+/// For each failure detector, the names of the settings that only it uses.
 const DETECTOR_SPECIFIC_SETTINGS: [(FailureDetector, &[&str]); 3] = [
     (FailureDetector::Swim, &["patience", "helpers", "suspicion", "suspicion_min"]),
     (FailureDetector::FixedTimeout, &["silence"]),

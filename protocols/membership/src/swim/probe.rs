@@ -26,7 +26,8 @@ impl Member {
         None
     }
 
-    /// Starts a protocol period by sending a ping or heartbeats. `interrupted_target` is a target whose probe a local pause interrupted.
+    /// Starts a protocol period by sending a ping or heartbeats. If a pause of this member interrupted the last probe,
+    /// `interrupted_target` is that probe's target, and it is pinged again.
     pub(super) fn start_period(&mut self, interrupted_target: Option<ActorId>, context: &mut Context<'_>) {
         let (settings, me) = (context.settings(), context.me());
         let wait = settings.effective_ping_timeout();

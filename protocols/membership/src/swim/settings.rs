@@ -127,19 +127,21 @@ impl Settings {
         self.patience.min(Span(self.period.0 / 2))
     }
 
-    /// If a timer fires more than this late, the member was paused or overloaded, and must not treat silence as a failure.
+    /// How late a timer may fire, which is a quarter of a protocol period. If it fires later, the member assumes that it was
+    /// itself paused or overloaded, and must not treat the silence of others as a failure.
     pub fn max_timer_delay(&self) -> Span {
         Span(self.period.0 / 4)
     }
 
-    /// How many times a member piggybacks each update: three times for each doubling of the cluster size (the paper, section
+    /// The number of messages on which a member piggybacks each update: 3 × (⌊log₂ n⌋ + 1) for n members (SWIM paper, section
     /// 4.1).
     pub fn gossip_retransmit_count(&self) -> u32 {
         3 * (self.nodes.ilog2() + 1)
     }
 
-    /// The suspicion timeout in periods, if `others` further members confirm the suspicion. As in Lifeguard, it falls from the
-    /// maximum to the minimum in proportion to log(others + 1) / log 4.
+    /// The number of protocol periods after which a suspected member is declared dead. `confirmations` counts the members that
+    /// suspect it besides the first. As in Lifeguard, the timeout falls from its maximum in proportion to log(confirmations + 1)
+    /// / log 4, so it reaches its minimum at three confirmations.
     pub fn suspicion_timeout_periods(&self, confirmations: usize) -> u64 {
         const SUSPICION_REDUCTION_BPS: [u64; 4] = [0, 5_000, 7_925, 10_000];
         let min = self.suspicion_min.min(self.suspicion);

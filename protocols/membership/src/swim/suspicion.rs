@@ -8,7 +8,8 @@ use super::member_status::{MembershipEntry, MembershipUpdateEffect};
 use super::{Context, Fact, Member, MembershipUpdate, Settings};
 use sim::prelude::*;
 
-/// The maximum number of missed periods that the `judge_after_pause` pothole replays.
+/// The maximum number of protocol periods that a member catches up on after a pause, treating each as a failed probe. Only the
+/// `judge_after_pause` pothole does this.
 const MAX_MISSED_PERIODS: u64 = 1_000;
 
 impl Member {
@@ -32,8 +33,8 @@ impl Member {
         self.start_period(None, context);
     }
 
-    /// Handles a timer that fired late because this member was paused or overloaded. Acks may still be queued behind the timer,
-    /// so it suspects no member and probes the same target again.
+    /// Handles a timer that fired `late` after its deadline because this member was paused or overloaded. Acks may have arrived
+    /// that it has not processed yet, so it suspects nobody and probes the same target again.
     pub(super) fn on_local_pause(&mut self, late: Span, context: &mut Context<'_>) {
         context.report_fact(Fact::Slept { late });
         let (now, slack) = (context.monotonic_time(), context.settings().max_timer_delay());

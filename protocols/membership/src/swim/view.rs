@@ -47,7 +47,8 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     view.add_field_if_some("phi", "φ at the last check", Some(phis).filter(|it| !it.is_empty()), "looks");
 }
 
-/// A table with one row for each member's list and one column for each member listed.
+/// Builds the panel that shows the membership lists as a table. Each row holds one member's beliefs, with a column for each
+/// member.
 pub(super) fn state_panels(cluster: &Cluster<'_, Swim>) -> Vec<StatePanel> {
     let all: Vec<ActorId> = cluster.settings.member_ids().collect();
     let status_of = |actor, about| Some(cluster.actor_state(actor)?.member()?.status_of(about));

@@ -6,7 +6,7 @@ use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 
-/// How many protocol periods the history of verdicts covers.
+/// The number of recent protocol periods shown in the whiteboard's timeline of suspicions and declared deaths.
 const SHOWN_PROTOCOL_PERIODS: u64 = 40;
 const MAX_LANE_MARKERS: usize = 24;
 /// The colour of a member that is believed to be alive.
@@ -26,12 +26,13 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     Whiteboard { panels: vec![beliefs, history] }
 }
 
-/// Whether the picture is about a violation of this invariant.
+/// Whether the whiteboard is currently illustrating a violation of `invariant`.
 fn shows_violation(past: &TraceSoFar<'_>, invariant: Invariant) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == invariant.name())
 }
 
-/// A row for each member's list, below a row with the truth. `stuck` is a member that suffers a gray failure.
+/// Builds a table of what each member believes about every member, below a row with their actual states. `stuck` is the member,
+/// if any, that answers pings but cannot finish jobs (a gray failure).
 fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck: Option<ActorId>) -> Panel {
     let members = cluster.settings.member_ids();
     let actual = |member| match cluster.actor_state(member) {
@@ -106,7 +107,8 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     Panel::new(&format!("{sent} in the last protocol period"), Diagram::Lanes(lanes))
 }
 
-/// The timeline of suspicions, failure verdicts and refutations, with a description of any violation among those events.
+/// Builds the timeline of suspicions, declared deaths and refutations, with one lane per member. Also returns a note for the user
+/// if one of those events violated an invariant.
 fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Swimlanes, Option<String>) {
     let period = past.time_window(cluster.settings.period * SHOWN_PROTOCOL_PERIODS);
     let mut lanes = member_lanes(cluster.settings, past, period);
@@ -159,7 +161,8 @@ fn suspicion_timeline(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> (Sw
     (lanes, note)
 }
 
-/// Adds one lane for network partitions, as the member with the longest one saw them. A bar in every lane would not fit.
+/// Adds a "network" lane that shows when the network was partitioned, taken from the member that was cut off for the longest
+/// time. There is no room to show partitions in every member's lane.
 fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes {
     let mut blocked = Swimlanes::new((lanes.start_time, lanes.end_time));
     blocked.lanes.extend(lanes.lanes.iter().map(|lane| Lane::new(lane.heading.clone())));
@@ -186,7 +189,8 @@ fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<Actor
     dead
 }
 
-/// Adds a bar wherever a member's jobs are stuck on its disk. Describes the gray failure, if pings hid one.
+/// Adds a bar to a member's lane for each time that its jobs were stuck on its disk. Returns a note for the user if a stall
+/// violated an invariant because the member kept acknowledging pings (a gray failure).
 fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut Swimlanes) -> Option<String> {
     let facts = past.facts::<Fact>((lanes.start_time, lanes.end_time));
     // Each stall's member and start, and its end unless it continues.
