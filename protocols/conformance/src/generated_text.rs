@@ -303,7 +303,7 @@ impl CollectedLabTextExamples {
         };
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
-            format!("a goal can no longer match “{old}” in {source}: keep it, or add a Name::text")
+            format!("a goal can no longer match “{old}” in {source}: keep it, or add a Name::reworded")
         })
         .collect()
     }
@@ -324,7 +324,7 @@ mod tests {
         assert_eq!(lost(REWORDED, "field lock\tlock 1\nfield holder\tfree\n"), [""; 0]);
         assert_eq!(
             lost(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "field lock\tlock 1\nfield holder\tfree\n"),
-            ["a goal can no longer match “lock 1” in field lock: keep it, or add a Name::text"]
+            ["a goal can no longer match “lock 1” in field lock: keep it, or add a Name::reworded"]
         );
         for recorded in ["field lock\tlock 2", "field lock\tfree", "field gone\tfree"] {
             assert_eq!(lost(REWORDED, recorded).len(), 1, "{recorded}");

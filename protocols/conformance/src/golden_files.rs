@@ -33,7 +33,7 @@ impl GoldenFilesFolder {
 
     /// The path of a file in the folder.
     pub(crate) fn path(self, name: &str) -> PathBuf {
-        Path::new(self.folder.expect("this check needs Records::in_folder")).join(name)
+        Path::new(self.folder.expect("this check needs GoldenFilesFolder::in_folder")).join(name)
     }
 
     /// The contents of a file, or `None` if it has not been recorded.

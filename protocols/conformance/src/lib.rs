@@ -48,11 +48,11 @@ macro_rules! tests {
         $crate::tests!(@with $lab, $crate::GoldenFilesFolder::NONE);
     };
     ($lab:expr, records = $folder:literal) => {
-        $crate::tests!(@with $lab, $crate::Records::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/", $folder)));
+        $crate::tests!(@with $lab, $crate::GoldenFilesFolder::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/", $folder)));
 
         #[test]
         fn trace_hashes_have_not_changed() {
-            let records = $crate::Records::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/", $folder));
+            let records = $crate::GoldenFilesFolder::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/", $folder));
             $crate::hashes::update_if_requested(&[&$lab], records);
             $crate::hashes::check(&$lab, records);
         }
