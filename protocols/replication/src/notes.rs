@@ -8,7 +8,7 @@ pub(crate) fn differs_from_default(parameters: &Parameters, setting_id: &str) ->
     parameters.find(setting_id).is_ok_and(|(index, spec)| parameters.value_at(index) != Some(spec.default))
 }
 
-/// Collects the notes on one run's settings.
+/// Collects warnings for the user about settings of a run that contradict or override each other.
 pub(crate) struct SettingNotes<'a> {
     parameters: &'a Parameters,
     names: DisplayNames,
@@ -20,7 +20,8 @@ impl<'a> SettingNotes<'a> {
         Self { parameters, names: DisplayNames::new(names), notes: Vec::new() }
     }
 
-    /// If the user has changed `setting_id`, notes that it has no effect because of the setting `overruling_id`.
+    /// Adds a note that the setting `setting_id` has no effect because of the setting `overruling_id`, but only if `setting_id`
+    /// differs from its default. `actual_behaviour` ends the note by saying what happens instead.
     pub fn note_if_overridden(&mut self, setting_id: &str, overruling_id: &str, actual_behaviour: &str) {
         if differs_from_default(self.parameters, setting_id) {
             let note =
@@ -29,7 +30,8 @@ impl<'a> SettingNotes<'a> {
         }
     }
 
-    /// Adds a note. A setting's ID in braces, such as `{brokers}`, stands for its assignment, such as `brokers=3`.
+    /// Adds a note for the user, built from `template`. Each setting ID in braces is replaced with that setting and its current
+    /// value, so `{brokers}` becomes, for example, `brokers=3`.
     pub fn add_note(&mut self, template: &str) {
         let mut note = template.to_owned();
         for (index, spec) in self.parameters.specs().iter().enumerate() {

@@ -77,7 +77,7 @@ pub(super) fn node_stores<'a>(cluster: &'a Cluster<'_, DynamoLab>) -> Vec<NodeSt
     nodes.map(|(id, durable, is_up)| NodeStorageView { id, durable, is_up }).collect()
 }
 
-/// Returns the keys that any node stores, up to the display limit.
+/// Returns the first `MAX_SHOWN_KEYS` keys, in sorted order, that any node stores as its own data or as a hint for another node.
 fn stored_keys(stores: &[NodeStorageView<'_>]) -> Vec<Key> {
     let own = stores.iter().flat_map(|store| store.durable.entries.keys());
     let hinted = stores.iter().flat_map(|store| store.durable.hints.keys().map(|(_, key)| key));
@@ -92,13 +92,13 @@ pub(super) fn hash_ring_view(cluster: &Cluster<'_, DynamoLab>, ring: &Ring) -> H
 
 pub(super) fn state_panels(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> {
     let (stores, ring) = (node_stores(cluster), merged_membership_ring(cluster));
-    let (keys, copies) = (stored_keys(&stores), cluster.settings.n);
+    let (keys, replica_count) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \
                   or not stored on that node. Entries are outlined where the replicas disagree.";
     let ring_legend = "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise. \
                   Replicas that lack a key, and other nodes that hold it, are shown separately.";
-    let table = StatePanelBody::Table(keys_table(&stores, &ring, copies, &keys));
-    let ring = StatePanelBody::Ring(build_ring_view(&stores, &ring, copies, &keys));
+    let table = StatePanelBody::Table(keys_table(&stores, &ring, replica_count, &keys));
+    let ring = StatePanelBody::Ring(build_ring_view(&stores, &ring, replica_count, &keys));
     vec![
         StatePanel { title: "Keys", legend: keys_legend, body: table },
         StatePanel { title: "Ring", legend: ring_legend, body: ring },
@@ -115,8 +115,8 @@ pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     ring_from_members(&members, cluster.settings.points)
 }
 
-fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> Table {
-    let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), copies)).collect();
+fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, keys: &[Key]) -> Table {
+    let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replica_count)).collect();
     let disagree = keys.iter().zip(&owners).map(|(key, owners)| do_replicas_disagree(stores, owners, key));
     let disagree: Vec<bool> = disagree.collect();
     let rows = stores.iter().filter(|it| it.is_up || !it.durable.entries.is_empty()).map(|it| {
@@ -132,7 +132,9 @@ fn do_replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key:
     entries.next().is_some_and(|first| entries.any(|entry| !entry.has_same_versions(&first)))
 }
 
-/// Builds the table cell for one node and key: the node's own entry, followed by its hints, each with an arrow to its owner.
+/// Builds the table cell that shows what one node stores for `key`: its own entry, then each hinted handoff with an arrow to its
+/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `disagree` whether those replicas hold
+/// different versions.
 fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> TableEntry {
     let own = durable.entries.get(key);
     let hints: Vec<_> = durable.hints_for_key(key).collect();
@@ -157,12 +159,12 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
-fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> HashRingView {
+fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, keys: &[Key]) -> HashRingView {
     let up = |node: ActorId| stores.iter().any(|store| store.id == node && store.is_up);
     let points = ring.tokens().iter().map(|&(at, actor)| HashRingToken { at, actor, up: up(actor) });
     let of = |key: &Key| {
         let at = key_ring_position(key);
-        let owners = ring.replicas_at(at, copies);
+        let owners = ring.replicas_at(at, replica_count);
         let strays = stores.iter().filter(|store| {
             let has = store.durable.entries.contains_key(key);
             let has_hint = store.durable.hints_for_key(key).next().is_some();

@@ -7,13 +7,14 @@ use crate::whiteboard_helpers::{RequestTimeline, is_violation_focused, lookback_
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 
-/// A clock that is this far behind the others is pointed out.
+/// The smallest gap between the slowest and fastest nodes' wall clocks at which the whiteboard notes that a clock is behind.
 const MIN_NOTABLE_CLOCK_SKEW: Span = Span::millis(200);
 
-/// The key that the whiteboard shows.
+/// The key whose versions and requests the whiteboard shows, and where and when an old version of it reappeared, if one did.
 struct FocusedKey {
     key: Key,
-    /// The node that has brought back an old version, and when.
+    /// The node that stored a deleted or overwritten version of the key again, and when it did so. `None` unless the whiteboard
+    /// is showing that violation.
     resurrected_by_and_at: Option<(ActorId, Time)>,
 }
 
@@ -43,7 +44,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     Whiteboard { panels }
 }
 
-/// Returns the time of the violation, if the whiteboard is focused on one of `invariant`.
+/// Returns when `invariant` was violated, or `None` if the whiteboard is not showing a violation of it.
 fn violated_at(past: &TraceSoFar<'_>, invariant: Invariant) -> Option<Time> {
     Some(past.violation().filter(|_| is_violation_focused(past, invariant.name()))?.at)
 }
@@ -60,7 +61,8 @@ fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
     })
 }
 
-/// Marks the last write acknowledged before a durability violation that no node knows of, and returns its key.
+/// If the whiteboard is showing a durability violation, finds the latest write that was acknowledged before it but that no node
+/// has stored. Marks that write as lost in `requests`, and returns its key.
 fn mark_lost_write(
     cluster: &Cluster<'_, DynamoLab>,
     past: &TraceSoFar<'_>,
@@ -85,7 +87,8 @@ fn mark_lost_write(
     })
 }
 
-/// Draws the key's replicas, followed by the other nodes that hold a version of it.
+/// Draws a table of the focused key's versions, with a row for each of its replicas (`owners`) and then for each other node that
+/// holds a version.
 fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &FocusedKey) -> Panel {
     let (settings, key) = (cluster.settings, &focus.key);
     let shows_timestamps = settings.conflicts != ConflictResolution::KeepSiblings;
@@ -141,7 +144,8 @@ fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> 
     (fastest.abs_diff(slowest) >= MIN_NOTABLE_CLOCK_SKEW.0).then_some(node)
 }
 
-/// Draws a replica's crashes and the values that it stored. Under load, only a violation gets a label.
+/// Draws the timeline row of replica `id` over `period`: its downtime, and each value that it stored for the focused key. If
+/// background load is on (`has_load`), only a value that violates an invariant gets a label.
 fn replica_lane(
     past: &TraceSoFar<'_>,
     id: ActorId,

@@ -22,7 +22,8 @@ pub enum PartitionRole {
         leader: ActorId,
         /// The ID of the pending fetch. Responses to other fetches are stale.
         asked: u64,
-        /// True once the follower has handled a truncation notice in this epoch.
+        /// True once the follower has handled a response in this epoch which says that its log diverges from the leader's and
+        /// must be truncated.
         cut: bool,
     },
 }
@@ -50,7 +51,8 @@ pub struct Broker {
     pending_syncs: VecDeque<(SyncId, u16, u64)>,
     /// The ID of the broker's latest fetch request.
     pub(super) last_fetch_id: u64,
-    /// The coordinator's volatile state, used while this broker leads p0.
+    /// The in-memory state of the group and transaction coordinator, used only while this broker has that role by leading the
+    /// internal partition 0.
     pub(super) volatile_coordinator: VolatileCoordinator,
 }
 
@@ -148,7 +150,8 @@ impl Broker {
         }
     }
 
-    /// Truncates a partition's log to `end_offset`. Pending fsyncs no longer make any later offset durable.
+    /// Truncates a partition's log to `end_offset`. Also caps the high watermark and the pending fsyncs at that offset, so that
+    /// an earlier fsync cannot make the replacement records count as durable.
     pub(super) fn truncate_log(&mut self, partition: u16, end_offset: u64, context: &mut Context<'_>) {
         let lost = self.log_end_offset(partition).saturating_sub(end_offset);
         let replica = self.replica_by_partition.get_mut(&partition);

@@ -20,12 +20,13 @@ type LogClient = Client<ClientState>;
 
 /// The maximum length of a record's value, in bytes.
 const MAX_VALUE_BYTES: usize = 200;
-/// The maximum number of partitions.
+/// The highest partition number that a user's command may name.
 const MAX_PARTITIONS: u16 = 3;
 /// The maximum number of records in a transaction.
 const MAX_TRANSACTION_RECORDS: usize = 5;
 
-/// An operation that a command or the workload asks a client to perform.
+/// An operation (send, poll or transaction) that a user's command or the workload asks a client to perform, and the partition
+/// that it targets. A transaction's first record goes to that partition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct PartitionRequest {
     pub partition: u16,
@@ -79,10 +80,11 @@ pub struct ClientState {
     non_transactional_sequences: ProducerSequenceState,
     transactional_sequences: ProducerSequenceState,
     transaction: Option<OpenTransaction>,
-    /// The ID and the partition of the pending request.
+    /// The ID of the request that awaits a response, and the partition to whose leader it is sent.
     pending_id_and_partition: (u64, u16),
     pending_request: Option<BrokerRequest>,
-    /// The broker for the next retry, if the latest error response determined one.
+    /// The broker to which the next retry goes, if the latest error response named a leader or called for retrying the same
+    /// broker. With `None`, the client tries the next broker in turn.
     retry_target: Option<ActorId>,
     /// The next offset to read in each partition.
     pub positions: SortedMap<u16, u64>,
@@ -344,7 +346,8 @@ fn send_step(client: &mut LogClient, partition: u16, ask: BrokerRequest, context
     client.redirect(node, context);
 }
 
-/// Builds one step of a transaction in Jepsen's history format: `[send p1 milk]`.
+/// Builds the entry for one record of a transaction in Jepsen's history format, such as `[send p1 milk]`. `sent` is the record's
+/// value in an invocation, and `[offset value]` in a result.
 fn history_send_step(partition: u16, sent: Value) -> Value {
     Value::List([Value::from("send"), Value::from(&*format!("p{partition}")), sent].into())
 }
@@ -361,7 +364,8 @@ pub(super) fn complete_acks_zero_sends(client: &mut LogClient, context: &mut Con
     }
 }
 
-/// Parses a command's arguments, such as `milk`, `milk to p2`, `milk tea`, `3`, `3 of p2` or `p2`.
+/// Parses a client command into a request, or returns an error message for the user. Examples of `verb` and `arguments` are `send
+/// milk to p2`, `transact milk tea` and `poll 3 of p2`. The partition defaults to p1.
 fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest, String> {
     let words: Vec<&str> =
         arguments.iter().map(|it| &**it).filter(|it| !matches!(*it, "to" | "of" | "at")).collect();
@@ -393,7 +397,8 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<PartitionRequest,
     Ok(PartitionRequest { partition, what: operation? })
 }
 
-/// Parses a partition's name, such as `p2`. Returns `None` if `word` does not look like one.
+/// Parses a partition name such as `p2` into its number. Returns `None` if `word` is not `p` followed by a `u16`, and an error
+/// message if the number is out of range.
 fn parse_partition(word: &str) -> Option<Result<u16, String>> {
     let number = word.strip_prefix('p')?.parse().ok()?;
     let wrong =

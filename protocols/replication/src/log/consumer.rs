@@ -33,11 +33,12 @@ struct PendingRequest {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Consumer {
-    /// The last known leader of each partition. The leader of p0 is the coordinator.
+    /// The last known leader of each partition. The entry for the internal partition 0 is the group coordinator.
     known_leader_by_partition: SortedMap<u16, ActorId>,
     /// The ID of the consumer's latest request.
     last_request_id: u64,
-    /// Pending requests, by the partition that they concern. A JoinGroup request is stored under p0.
+    /// The requests that await a response, keyed by the partition that each concerns. A JoinGroup request concerns no partition
+    /// of the topic, so its key is `COORDINATOR_PARTITION`.
     pending_requests: SortedMap<u16, PendingRequest>,
     /// The group generation that the consumer belongs to, or 0 before it has joined.
     pub generation: u64,
@@ -96,7 +97,8 @@ impl Consumer {
         known.unwrap_or_else(|| preferred_leader(partition, context.settings().brokers))
     }
 
-    /// Resends a request after a redirect, or to the next broker after a timeout.
+    /// Resends the pending request about `subject_partition`. It goes to the leader that a redirect named or, if there was no
+    /// redirect, to the next broker in turn.
     fn retry_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
         let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
         let partition = open.routing_partition;
@@ -214,8 +216,8 @@ impl Consumer {
         }
     }
 
-    /// Prepares to rejoin after the generation has ended. Records in progress are first finished and committed, if the
-    /// coordinator still accepts the commit.
+    /// Starts giving up this consumer's partitions after its generation of the group has ended, and rejoins the group once none
+    /// is left. Records in progress are first finished and committed, if the coordinator still accepts the commit.
     fn prepare_to_rejoin(&mut self, context: &mut Context<'_>) {
         self.must_rejoin_group = true;
         let idle = self.tasks.iter().filter(|(_, task)| task.record.is_none());

@@ -21,7 +21,8 @@ impl CoordinatorSnapshot {
         }
     }
 
-    /// Returns a short summary for display.
+    /// Returns a one-line summary of the group's generation, its committed offsets and the unfinished transactions, such as
+    /// “generation 2, p1 at 5, c1 open”.
     pub fn summary(&self) -> String {
         let super::group::ConsumerGroup { generation, offsets, .. } = &self.group;
         let group = (*generation > 0).then(|| format!("generation {generation}"));

@@ -13,18 +13,20 @@ pub struct CoordinatorSnapshot {
     pub transactions: SortedMap<ActorId, Transaction>,
 }
 
-/// The coordinator's volatile state, which is reset when the leader of p0 changes.
+/// The state that the group and transaction coordinator keeps only in memory. It is reset whenever the coordinator's internal log
+/// (partition 0) gets a new leader.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct VolatileCoordinator {
     pub members: MemberSessions,
-    /// The progress of transaction markers and timeouts.
+    /// Which partitions have confirmed each transaction's commit or abort marker, and when each open transaction's timeout
+    /// started.
     pub marking: TransactionMarkerProgress,
 }
 
 /// The consumer group's replicated state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ConsumerGroup {
-    /// Incremented by each rebalance.
+    /// The group's generation number, which each completed rebalance increments. It is 0 before the first one.
     pub generation: u64,
     /// Each member, with the ID of its JoinGroup request so that retries can be recognised.
     pub members: SortedMap<ActorId, u64>,
@@ -32,7 +34,8 @@ pub struct ConsumerGroup {
     pub offsets: SortedMap<u16, u64>,
 }
 
-/// The coordinator's volatile view of group membership.
+/// What the coordinator keeps in memory about the consumer group's members: when it last heard from each, and the progress of any
+/// rebalance.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct MemberSessions {
     pub(super) last_heard_time_by_member: SortedMap<ActorId, Time>,
@@ -48,15 +51,16 @@ pub struct Transaction {
     /// The ID of the producer's request that began the transaction.
     pub(super) begin_request_id: u64,
     pub epoch: u64,
-    /// The producer epoch of the producer's next transaction.
+    /// The epoch that the producer will use for its next transaction. It equals `epoch` while this transaction is open.
     pub(super) next_epoch: u64,
     /// `Some(true)` if committed, `Some(false)` if aborted, and `None` while open.
     pub end: Option<bool>,
-    /// True once every partition has the transaction's marker.
+    /// True once every partition has confirmed that it wrote the transaction's commit or abort marker.
     pub marked: bool,
 }
 
-/// The transaction coordinator's volatile state.
+/// What the transaction coordinator keeps in memory: which partitions have confirmed each commit or abort marker, and when it
+/// first saw each open transaction.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct TransactionMarkerProgress {
     /// For each producer with a decided transaction, the partitions that have confirmed its marker.
@@ -72,7 +76,8 @@ pub struct TransactionMarker {
     pub producer: ActorId,
     /// The producer epoch of the transaction.
     pub epoch: u64,
-    /// The producer epoch of the producer's next transaction.
+    /// The epoch that the producer will use for its next transaction. The partition rejects its later transactional records if
+    /// they have a lower epoch.
     pub next: u64,
     pub committed: bool,
 }

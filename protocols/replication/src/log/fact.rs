@@ -20,14 +20,16 @@ pub struct ObservedRecord {
     pub is_produce_ack: bool,
 }
 
-/// Identifies a record being sent: the ID of its request, and that of the request that began its transaction, if any.
+/// Identifies a record that a client is sending. `request_id` is the ID of the send request, and `transaction` is the ID of the
+/// request that began the record's transaction, if it is in one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct SentRecord {
     pub request_id: u64,
     pub transaction: Option<u64>,
 }
 
-/// A reported fact. A `role` field holds the broker's overall role across all partitions.
+/// An event that an actor in the Kafka lab reports, for monitors, timelines and lessons to use. Where a variant has a `role`
+/// field, it is the broker's displayed role across all partitions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{me} is the controller, which elects partition leaders")]
@@ -88,7 +90,7 @@ pub enum Fact {
     Asked {
         text: Arc<str>,
         node: ActorId,
-        /// Identifies the record, if the request sends one.
+        /// The IDs that identify the record being produced, or `None` if the request does not send a record.
         sends: Option<SentRecord>,
     },
     #[says("{me} resends the request “{}” to {node}", current_wording(text))]
@@ -106,7 +108,8 @@ pub enum Fact {
     #[says("{me} gives up on the request “{}” without learning its outcome", current_wording(text))]
     #[matters]
     GaveUp { text: Arc<str> },
-    /// The coordinator completed a rebalance.
+    /// The coordinator completed a rebalance, which started the consumer group's generation number `generation` with these
+    /// `members`.
     #[says("{me} starts generation {generation} of the consumer group with {}", if members.is_empty() { "no members".to_owned() } else { join_and(members.iter()) })]
     #[values(generation, members.len() as u64, join_node_ids(&**members))]
     #[matters]
@@ -129,7 +132,8 @@ pub enum Fact {
     #[says("{me} finishes processing {value}, at offset {offset} of partition p{partition}")]
     #[values(value, partition, offset)]
     Done { value: Arc<str>, partition: u16, offset: u64, from: u64 },
-    /// A producer learned the outcome of its transaction.
+    /// A producer learned from the coordinator, `node`, whether its transaction committed. `text` and `answer` are the labels of
+    /// the operation and the response, and `began` is the ID of the request that began the transaction.
     #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_and(text.split(' ').skip(1)))]
     #[values(text, answer, node)]
     #[matters]
@@ -138,7 +142,7 @@ pub enum Fact {
     #[values(producer, if *committed { "committed" } else { "aborted" })]
     #[says("{me} decides to {} {producer}'s transaction", if *committed { "commit" } else { "abort" })]
     Decided { producer: ActorId, committed: bool },
-    /// A command had no effect.
+    /// The controller rejected a user's `elect` command. `reason` tells the user why it would have had no effect.
     #[says("{me} rejects the command: {reason}")]
     #[matters]
     Declined { reason: Arc<str> },
@@ -167,7 +171,8 @@ fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<
     }
 }
 
-/// Describes a consumer's assignment, given the hashed text of [`super::message::format_assignment`].
+/// Rewrites a consumer's partition assignment, as formatted by [`super::message::format_assignment`], into a list for users to
+/// read. The original text cannot change, because it is part of the trace hash.
 fn describe_assignment(assignment: &str) -> String {
     join_and(assignment.split(", ").map(current_wording))
 }

@@ -6,8 +6,8 @@ use sim::figure::{Axis, CurvePoint, FigureMethod};
 use sim::kit::{Experiment, Samples};
 use sim::prelude::*;
 
-/// The names of the best-case and worst-case curves.
-const NAMES: &[&str] = &["shortest", "longest"];
+/// The names of the figure's two series, for the lowest and the highest producer latency.
+const SERIES_NAMES: &[&str] = &["shortest", "longest"];
 /// The values of `acks`, in the order of the x axis.
 const ACKS_SETTING_VALUES: [&str; 3] = ["0", "1", "all"];
 
@@ -23,7 +23,7 @@ sim::figures! {
         x: Axis::categories("acks", &ACKS_SETTING_VALUES),
         y: Axis::linear("time until acknowledged", "ms"),
         published: &[bars!("shortest" => 0.0, 20.0, 40.0), bars!("longest" => 0.0, 20.0, 60.0)],
-        ours: FigureMethod::Computed { names: NAMES, parts: 3, part: measure_latency_range },
+        ours: FigureMethod::Computed { names: SERIES_NAMES, parts: 3, part: measure_latency_range },
         tolerance: "within 1 %",
     }
 }
@@ -51,7 +51,7 @@ mod tests {
             for (curve, x, y) in ours {
                 let (_, derived) = FIGURES[0].published[curve].points[part as usize];
                 let allowed = if curve == 0 { 0.001 } else { derived / 100.0 + 0.001 };
-                assert!((y - derived).abs() <= allowed, "{} at {x}: {y} ms, not {derived}", NAMES[curve]);
+                assert!((y - derived).abs() <= allowed, "{} at {x}: {y} ms, not {derived}", SERIES_NAMES[curve]);
             }
         }
     }

@@ -53,8 +53,9 @@ impl Broker {
         self.send_fetch(partition, false, context);
     }
 
-    /// Handles a truncation notice, which says where `epoch` ends in the leader's log. Truncates to the lower of that offset and
-    /// the epoch's end in the follower's log.
+    /// Handles the leader's response that this follower's log has diverged, which names an epoch and where it ends in the
+    /// leader's log. Truncates the follower's log to that offset or to its own end of that epoch, whichever is lower, and fetches
+    /// again.
     pub(super) fn on_log_divergence(&mut self, message: Message, context: &mut Context<'_>) {
         let Message::Differs { partition, number: fetch_id, last: epoch, end, .. } = message else { return };
         if !self.is_pending_fetch(partition, fetch_id, context) {

@@ -72,7 +72,8 @@ impl Broker {
         self.reply_on_commit(by, answer, context);
     }
 
-    /// Starts the next generation once every live member has rejoined or, after a session timeout, with those that have.
+    /// Completes a rebalance by starting the consumer group's next generation, if every live member has rejoined. If the
+    /// rebalance has lasted longer than a session timeout, it goes ahead with only the consumers that have joined.
     fn try_complete_rebalance(&mut self, context: &mut Context<'_>) {
         let (now, session) = (context.monotonic_time(), context.settings().session);
         let (state, sessions) = (self.coordinator_state(), &self.volatile_coordinator.members);

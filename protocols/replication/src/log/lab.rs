@@ -40,16 +40,17 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The faults that the lab tolerates and that chaos injects. Losing synced data is excluded, because a replica would stay in the
-/// ISR without its records.
+/// Returns the faults that the lab tolerates and that random fault injection (chaos) may use. Losing synced data is excluded,
+/// because a broker would remain an in-sync replica without its records.
 fn tolerated_faults() -> ToleratedFaults {
     ToleratedFaults::standard()
         .with_max_drift_ppb(100_000_000)
         .with(&[FaultClass::Verb("elect {node}"), FaultClass::Verb("cut @leader for 1s")])
 }
 
-/// The faults that the safety guarantees tolerate. Without an fsync per record, these exclude whatever stops a broker and so
-/// loses its page cache: one such fault is enough if that broker is the last in-sync replica (KIP-966).
+/// Returns the faults under which the safety guarantees must hold. If brokers fsync only at checkpoints, this excludes crashes
+/// and disk faults, which stop a broker and lose its page cache. One such fault can lose records if that broker is the last
+/// in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
     tolerated_faults().without(if settings.fsync == FsyncPolicy::AtCheckpoint { &loses_cache } else { &[] })
@@ -130,7 +131,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// Producers, brokers and consumers, in the order in which records flow. The controller is in the last column.
+/// Arranges the actors on the canvas in three columns, in the order in which records flow: producers, brokers and consumers. The
+/// controller shares the consumers' column.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let last = [settings.controller_id()].into_iter().chain(settings.consumer_ids()).collect();
     let mut columns = vec![client_ids(settings.clients), node_ids(1, settings.brokers), last];

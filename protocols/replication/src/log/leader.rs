@@ -24,7 +24,8 @@ impl LeaderState {
         Self { epoch_start_offset, others: followers, ..Self::default() }
     }
 
-    /// Defers the response to a request. A retry replaces the client's earlier request.
+    /// Queues `caller`'s request until its response can be sent. `wants` says what the request waits for, and `upto` is the log
+    /// offset that this depends on. It replaces any request already queued for that client, such as an earlier attempt.
     fn defer_response(&mut self, caller: Caller, upto: u64, wants: DeferredKind) {
         self.waiting.retain(|waiting| waiting.client != caller.client);
         self.waiting.push(DeferredRequest { client: caller.client, number: caller.request_id, upto, wants });
@@ -75,8 +76,8 @@ impl Broker {
         }
     }
 
-    /// Serves a poll from the committed records only, because later ones may still be truncated. If `is_long_poll` is set, defers the
-    /// response until a record is available.
+    /// Serves a poll from the committed records only, because later ones may still be truncated. If no record is available and
+    /// `ask` is a long poll, defers the response until one is.
     fn on_poll(&mut self, caller: Caller, partition: u16, ask: &BrokerRequest, context: &mut Context<'_>) {
         let &BrokerRequest::Poll { offset, waits: is_long_poll } = ask else { return };
         let client = caller.client;
@@ -148,7 +149,8 @@ impl Broker {
         self.partition_metadata(partition).is_none_or(|it| it.in_sync.len() < needed)
     }
 
-    /// Appends a record to a partition that this broker leads, and returns its offset.
+    /// Appends a record to a partition that this broker leads, and returns its offset. `sender_and_request`, the sender's ID and
+    /// its request ID, identifies the record. `sequence` lets later retries be recognised as duplicates.
     pub(super) fn append_record(
         &mut self,
         partition: u16,
@@ -165,8 +167,9 @@ impl Broker {
 
     // --- replication progress ---
 
-    /// Handles a follower's fetch. The logs have diverged if the epoch of the follower's last record is missing from the leader's
-    /// log or ends earlier there (rule 2, KRP 3.2).
+    /// Handles a follower's fetch: records its progress or, if the logs have diverged, tells it where to truncate. They have
+    /// diverged if the epoch of the follower's last record is missing from the leader's log or ends earlier there (rule 2;
+    /// section 3.2 of Vanlightly's description of Kafka replication).
     pub(super) fn on_fetch(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Fetch { partition, number, life, end, last, watermark, .. } = message else { return };
         let (records, epoch) = (self.partition_log(partition), self.leader_epoch(partition));
@@ -194,8 +197,9 @@ impl Broker {
         self.advance_watermark(partition, context);
     }
 
-    /// Advances the high watermark to the lowest log end offset among the current and proposed in-sync replicas (rule 3, KRP
-    /// 6.5.2, the maximal ISR). Then responds to the waiting clients and fetches.
+    /// Advances the high watermark to the lowest log end offset among the current and proposed in-sync replicas, then responds to
+    /// the waiting clients and fetches. This is rule 3, the “maximal ISR” in section 6.5.2 of Vanlightly's description of Kafka
+    /// replication.
     ///
     /// The watermark may pass a write because the ISR shrank. If fewer than `min_insync` replicas are left, the write is not
     /// acknowledged (Kafka's `NOT_ENOUGH_REPLICAS_AFTER_APPEND`).
@@ -265,8 +269,9 @@ impl Broker {
 
     // --- ISR changes ---
 
-    /// Proposes adding `follower` to the ISR if it has reached the high watermark. It must also have reached the start of this
-    /// epoch, because a new leader's watermark lags (rule 4, KRP 6.5.3).
+    /// Proposes adding `follower` to the in-sync replicas (ISR) if it has reached the high watermark. It must also have reached
+    /// the start of this epoch, because a new leader's watermark lags (rule 4; section 6.5.3 of Vanlightly's description of Kafka
+    /// replication).
     fn maybe_expand_isr(&mut self, follower: ActorId, partition: u16, context: &mut Context<'_>) {
         let Some(metadata) = self.partition_metadata(partition) else { return };
         if metadata.in_sync.contains(&follower) || !self.metadata.is_live(follower) {
@@ -334,7 +339,8 @@ format!("finds that {follower} can rejoin the ISR of p{partition}, because it ha
         context.send(context.settings().controller_id(), Message::Propose { partition, version, in_sync });
     }
 
-    /// Clears the pending proposal after the controller has changed the ISR or declined to.
+    /// Handles the controller's decision on a partition's in-sync replicas (ISR), whether it changed them or declined to. Clears
+    /// the leader's pending proposal and advances the high watermark if possible.
     pub(super) fn on_isr_update(&mut self, partition: u16, context: &mut Context<'_>) {
         if let Some(leader) = self.leader_state_mut(partition) {
             leader.proposed = None;

@@ -25,19 +25,22 @@ pub struct DeferredRequest {
     pub client: ActorId,
     /// The ID of the client's request.
     pub number: u64,
-    /// The offset that the response depends on, as [`DeferredKind`] describes for each case.
+    /// The log offset that the response depends on. For a long poll, it is the first offset to read. For other requests, the
+    /// records below it must be stored first, as [`DeferredKind`] describes.
     pub upto: u64,
     pub wants: DeferredKind,
 }
 
-/// The response that a deferred request is waiting for.
+/// What a request whose response the leader has deferred is waiting for: a record's acknowledgement, a record to read, or the
+/// commit that lets a prepared response be sent.
 #[derive(Clone, Debug, Serialize)]
 pub enum DeferredKind {
-    /// A producer awaits the acknowledgement of the record at `upto - 1`. With acks=1, only the leader's disk must have it.
+    /// A producer waits for the acknowledgement of its record, whose offset is one below [`DeferredRequest::upto`]. With acks=all
+    /// the record must be committed, and with acks=1 only the leader's disk must have it.
     Ok(Acks),
-    /// A consumer awaits the next visible record at or after `upto`.
+    /// A consumer's long poll waits for the first record that it may read at or after the offset [`DeferredRequest::upto`].
     Record,
-    /// A prepared response that depends on the records below `upto`.
+    /// This response is ready, and is sent once the records below the offset [`DeferredRequest::upto`] are committed.
     Answer(BrokerResponse),
 }
 
@@ -48,7 +51,8 @@ pub struct LeaderState {
     pub(super) epoch_start_offset: u64,
     /// The progress of each follower.
     pub others: SortedMap<ActorId, FollowerProgress>,
-    /// The ISR that the leader has proposed to the controller, with each member's incarnation.
+    /// The set of in-sync replicas (ISR) that the leader has proposed to the controller, with each member's incarnation number.
+    /// `None` if no proposal is pending.
     pub proposed: Option<Arc<SortedMap<ActorId, u32>>>,
     /// The requests whose responses are deferred.
     pub waiting: Vec<DeferredRequest>,

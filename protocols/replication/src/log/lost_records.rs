@@ -12,21 +12,24 @@ use std::collections::{BTreeMap, BTreeSet};
 struct ReconstructedReplica {
     /// The epoch in which the broker currently leads or follows.
     epoch: u64,
-    /// The epoch whose leader's log has this replica's log as a prefix.
+    /// The latest epoch in which this replica led or copied records from the leader. Its log is a prefix of the log of that
+    /// epoch's leader.
     matching_leader_epoch: u64,
 }
 
 #[derive(Default)]
 struct ReconstructedPartition {
     replicas: SortedMap<ActorId, ReconstructedReplica>,
-    /// For each epoch, the earlier epoch whose log its leader started from, and how much of that log it had.
+    /// For each leader epoch, the log that its leader started with, as `(earlier_epoch, length)`: the first `length` records of
+    /// the log of `earlier_epoch`'s leader.
     parent_by_epoch: SortedMap<u64, (u64, u64)>,
     /// The epoch, offset and value of every record that a leader appended.
     appended_records: Vec<(u64, u64, Value)>,
 }
 
 impl ReconstructedPartition {
-    /// The values in the latest leader's log.
+    /// Returns the values of the records that have survived all leader changes, which are those in the log of the partition's
+    /// latest leader.
     fn surviving_values(self) -> impl Iterator<Item = Value> {
         let mut ends = BTreeMap::new();
         let mut next = self.parent_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));

@@ -45,7 +45,7 @@ fn count_reprocessed_records(trace: &Trace) -> f64 {
     records.filter(|record| !processed.insert(*record)).count() as f64
 }
 
-/// The size of the ISR of partition p1.
+/// The chart metric for the number of in-sync replicas (ISR) of the topic's first partition, p1.
 pub(super) const ISR_SIZE_METRIC: PlottedQuantity = PlottedQuantity::fact_value_total("in-sync", 3);
 
 sim::plots! {

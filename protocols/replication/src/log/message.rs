@@ -8,7 +8,8 @@ use sim::kit::strip_incarnation;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A request to a partition's leader. Requests for p0 go to the coordinator.
+/// A request to a partition's leader. Requests about the consumer group or a transaction's start and end go to the coordinator,
+/// which is the leader of the internal partition 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum BrokerRequest {
     #[says("send {value}")]
@@ -40,7 +41,7 @@ pub enum BrokerRequest {
 pub enum BrokerResponse {
     #[says("ok, at {offset}")]
     Stored { offset: u64 },
-    /// The next visible record, and the request that produced it.
+    /// A poll found the record `value` at `offset`. `by` identifies it by its producer and the ID of the request that sent it.
     #[says("{value}")]
     Found { offset: u64, value: Arc<str>, by: (ActorId, u64) },
     /// No record is visible, although one may exist that the leader does not yet know to be committed.
@@ -103,7 +104,8 @@ impl BrokerRequest {
 }
 
 impl BrokerResponse {
-    /// The label on the canvas. The plain label is hashed as part of facts.
+    /// Returns the text shown for this response on the canvas. It is separate from `label`, whose wording cannot change because
+    /// facts include it in the trace hash.
     fn short_label(&self) -> String {
         match self {
             Self::Joined { share, .. } if !share.is_empty() => {
@@ -184,7 +186,8 @@ pub enum Message {
     #[routine(records.is_empty() || *partition == COORDINATOR_PARTITION)]
     #[bytes(60 + 40 * records.len() as u32)]
     Records { partition: u16, epoch: u64, number: u64, records: Arc<[Record]>, watermark: u64 },
-    /// The follower's log has diverged. In the leader's log, the records up to epoch `last` end at offset `end`.
+    /// The leader's response to fetch `number` when the follower's log has diverged from its own. In the leader's log, the
+    /// records of epoch `last` and earlier end at offset `end`. `epoch` is the current leader epoch.
     #[says("truncate to {end}")]
     #[detail(
         "response to fetch {} for partition p{partition}: the logs diverge, and the leader's epoch {last} \
@@ -198,7 +201,8 @@ pub enum Message {
     #[asks]
     #[routine]
     Heartbeat { life: u32, version: u64 },
-    /// A leader proposes a new ISR, giving each member's incarnation.
+    /// A leader asks the controller to make `in_sync` the partition's in-sync replicas (ISR), giving each member's incarnation
+    /// number. `version` is the version of the partition's metadata on which the proposal is based.
     #[says("ISR {}", join_node_ids(in_sync.keys()))]
     #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_and(in_sync.keys()))]
     #[asks]

@@ -6,7 +6,8 @@ use sim::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct BrokerRegistration {
-    /// The broker's incarnation when it registered. An earlier incarnation's follower progress and proposals are lost.
+    /// The broker's incarnation number (how many times it had restarted) when it registered. Replication progress and proposals
+    /// of in-sync replicas from an earlier incarnation no longer count.
     pub life: u32,
     /// True if the broker's session has expired. A fenced broker can neither lead nor join an ISR.
     pub fenced: bool,
@@ -19,7 +20,8 @@ pub struct PartitionMetadata {
     pub epoch: u64,
     /// The in-sync replicas (ISR), each of which has every acknowledged record.
     pub in_sync: SortedSet<ActorId>,
-    /// Incremented by each change. A proposal must name the version that it is based on.
+    /// The version of this partition's metadata, which every change increments. A leader's proposal of new in-sync replicas is
+    /// accepted only if it names the current version.
     pub version: u64,
 }
 

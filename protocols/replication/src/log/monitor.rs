@@ -22,23 +22,23 @@ type RequestKey = (ActorId, u64);
 struct PartitionHistory {
     /// The newest leader, its epoch, and its log as of its latest append.
     newest_leader: Option<(ActorId, u64, PartitionLog)>,
-    /// The offset and identity of every record that was acknowledged to a client.
+    /// The offset of every record that was acknowledged to a client, with the producer and request ID that identify the record.
     acked_records: ChunkedVec<(u64, RequestKey)>,
     /// The record at each committed offset, according to the first broker that considered it committed.
     committed_records: ChunkedVec<Record>,
     /// The request ID of each producer's latest committed record.
     last_commit_by_producer: SortedMap<ActorId, u64>,
-    /// The offset up to which each broker's log has been compared with `committed`.
+    /// For each broker, the offset up to which its log has been compared with `committed_records`.
     verified_offsets: SortedMap<ActorId, u64>,
     /// For each offset that clients have learned about: the record there, and when a client first learned of it.
     first_observations: ChunkedVec<Option<(RequestKey, Time)>>,
-    /// The latest size of the ISR.
+    /// How many in-sync replicas (ISR) the partition had when the controller last reported them.
     isr_size: u64,
     /// For each committed offset, whether consumers should see the record: it is in no transaction, or in a committed one.
     is_offset_visible: ChunkedVec<bool>,
     /// The records of each producer's open transaction in this partition, with their offsets.
     open_transaction_records: SortedMap<ActorId, Vec<(RequestKey, u64)>>,
-    /// Each producer's latest transaction that has ended in this partition.
+    /// For each producer, the ID of the request that began its latest transaction to have ended in this partition.
     last_ended_transactions: SortedMap<ActorId, u64>,
     processing_checker: ConsumerProcessingChecker,
 }
@@ -56,7 +56,7 @@ pub struct Monitor {
 /// Tracks transactions. Each is identified by the request that began it.
 #[derive(Clone, Debug, Default)]
 struct TransactionTracker {
-    /// The transaction that each record belongs to.
+    /// Maps each transactional record (its producer and request ID) to the ID of the request that began its transaction.
     transaction_id_by_record: SortedMap<RequestKey, u64>,
     /// Whether each transaction committed, according to the first partition or producer that learned the outcome.
     transaction_outcomes: SortedMap<RequestKey, bool>,
@@ -157,7 +157,7 @@ impl Monitor {
                 }
             }
             Fact::Transacted { began, committed, .. } => {
-                self.transactions.check((actor, *began), *committed, "the producer", report);
+                self.transactions.check_outcome((actor, *began), *committed, "the producer", report);
                 if *committed {
                     self.ack_checker.check_ack(actor, WriteKind::TransactionCommit, *began, report);
                 }
@@ -223,7 +223,8 @@ impl PartitionHistory {
         report.violation(Invariant::AckedRecordSurvives, sentence);
     }
 
-    /// Records an acknowledgement and checks that the newest leader has the record, whichever leader or epoch acknowledged it.
+    /// Records that `broker` acknowledged a record to its producer. Reports a violation if the partition's newest leader lacks
+    /// that record, even if another broker or an earlier epoch acknowledged it.
     fn on_acknowledged(&mut self, observed: &ObservedRecord, broker: ActorId, report: &mut MonitorReport) {
         let ObservedRecord { partition, offset, producer_and_request: request_key, .. } = *observed;
         self.acked_records.push((offset, request_key));
@@ -338,7 +339,7 @@ impl PartitionHistory {
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
                 report.goal_reached_if(!committed, Invariant::TransactionAbortObserved);
                 self.last_ended_transactions.insert(producer, transaction);
-                transactions.check(
+                transactions.check_outcome(
                     (producer, transaction),
                     committed,
                     &format!("partition p{partition}"),
@@ -360,8 +361,8 @@ impl PartitionHistory {
         }
     }
 
-    /// Checks that a record read by a client or consumer does not belong to an uncommitted transaction. `was_read` identifies
-    /// that record, because diverged logs hold different records at one offset.
+    /// Reports a violation if `reader` read a record of a transaction that has not committed. `was_read` returns true for the
+    /// record that was actually read, which is needed because diverged logs can hold different records at the same offset.
     fn check_read_committed(
         &self,
         reader: ActorId,
@@ -382,8 +383,9 @@ impl PartitionHistory {
 }
 
 impl TransactionTracker {
-    /// Checks that the transaction outcome that `observer` learned agrees with the first one reported.
-    fn check(&mut self, key: RequestKey, committed: bool, observer: &str, report: &mut MonitorReport) {
+    /// Reports an atomicity violation if `committed` contradicts the first outcome reported for a transaction. `key` is the
+    /// producer and the ID of its begin request. `observer` names who learned this outcome, such as “partition p1”.
+    fn check_outcome(&mut self, key: RequestKey, committed: bool, observer: &str, report: &mut MonitorReport) {
         let known = *self.transaction_outcomes.entry(key).or_insert(committed);
         report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });

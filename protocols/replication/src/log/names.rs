@@ -220,7 +220,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("longest", "worst case"),
 ];
 
-/// The current wording of a hashed text. A single word may be a record's value, so it is left alone.
+/// Translates a label from an earlier release, which stays unchanged because it is part of the trace hash, into the wording that
+/// users now see. A single word is returned as it is, because it may be a record's value.
 pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
     if text.contains(' ') {
         DisplayNames::new(DISPLAY_NAMES).current_wording(text)

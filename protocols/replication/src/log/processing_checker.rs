@@ -10,7 +10,8 @@ pub(super) struct ConsumerProcessingChecker {
     first_consumer_by_offset: ChunkedVec<Option<(ActorId, Arc<str>)>>,
     /// The consumer that processed a record most recently.
     latest_processing_consumer: Option<ActorId>,
-    /// A consumer that has committed the offset of a record that it is still processing.
+    /// The consumer, if any, that has committed an offset past a record that it is still processing. That record does not count
+    /// as skipped while the consumer may yet finish it.
     early_committer: Option<ActorId>,
     /// The furthest offset at which a consumer has resumed after a rebalance.
     max_resume_offset: u64,
@@ -27,7 +28,8 @@ impl ConsumerProcessingChecker {
         self.first_consumer_by_offset.len()
     }
 
-    /// Checks for skipped and repeated records after a consumer, polling from `from`, has processed the record at `offset`.
+    /// Reports skipped or repeated records after `consumer` has processed `value` at `offset`, which it found by polling from the
+    /// offset `from`. `is_offset_visible` says which committed offsets hold a record that consumers should see.
     pub fn on_record_processed(
         &mut self,
         consumer: ActorId,
@@ -69,8 +71,9 @@ impl ConsumerProcessingChecker {
         }
     }
 
-    /// A consumer has crashed or rejoined the group, so it will not finish the record that it held. `resume_offset` is its new
-    /// position in this partition, if it has one.
+    /// Handles a consumer that has crashed or rejoined the group and so abandons its record in progress. Reports a violation if
+    /// the group has resumed past an unprocessed record. `resume_offset` is where the consumer resumes in `partition`, or `None`
+    /// if it is not assigned that partition.
     pub fn on_consumer_restarted(
         &mut self,
         consumer: ActorId,

@@ -15,7 +15,7 @@ type LatestSequences = SmallVec<[(u64, ProducerSequence); PRODUCER_DEDUP_WINDOW]
 /// and restarts at 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ProducerSequence {
-    /// The producer epoch.
+    /// The producer's epoch. A new epoch restarts its sequence numbers at 0, and leaders reject new records from earlier epochs.
     pub epoch: u64,
     pub number: u64,
     /// True for a transactional record. A client acts as two producers, with separate sequences inside and outside transactions.
@@ -28,7 +28,8 @@ pub struct Record {
     pub epoch: u64,
     /// The sender and its request ID, which the monitor uses to identify the record.
     pub by: (ActorId, u64),
-    /// `None` if the producer is not idempotent.
+    /// The producer's epoch and sequence number, which the leader uses to detect duplicates. `None` if the producer is not
+    /// idempotent, or if a broker wrote the record.
     pub sequence: Option<ProducerSequence>,
     pub content: RecordContent,
 }
@@ -45,7 +46,8 @@ pub enum RecordContent {
 }
 
 impl Record {
-    /// Returns the text to display for the record.
+    /// Returns the text that the UI shows for the record: its value, “commit” or “abort” for a transaction marker, or a summary
+    /// of a coordinator snapshot.
     pub fn display_text(&self) -> Arc<str> {
         match &self.content {
             RecordContent::Value(value) => Arc::clone(value),
@@ -159,8 +161,8 @@ impl PartitionLog {
         self.0.iter().rev().find(concerns)
     }
 
-    /// Returns the first record in `from..stable` that a consumer may see: a value that is in no transaction or in a committed
-    /// one. `last_stable_offset` is the last stable offset; the transaction's marker may come after it.
+    /// Returns the first record in `from..last_stable_offset` that a consumer may read, with its offset. That is a value outside
+    /// any transaction or in a committed one, even if the commit marker lies beyond `last_stable_offset`.
     pub fn first_readable_record(&self, from: u64, last_stable_offset: u64) -> Option<(u64, &Record)> {
         let is_committed = |offset: u64, producer: ActorId| {
             let mut later = self.range(offset, self.end_offset()).map(|record| &record.content);

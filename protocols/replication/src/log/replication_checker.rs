@@ -8,7 +8,8 @@ use sim::prelude::*;
 /// The brokers that have stored one write.
 #[derive(Clone, Debug, Default)]
 struct WriteHolders {
-    /// The number of the request that sent the record, or that began the transaction.
+    /// The ID of the client's request that identifies the write: the one that sent the record or, for a commit, the one that
+    /// began the transaction.
     write_request_id: u64,
     brokers: SortedSet<ActorId>,
 }
@@ -25,7 +26,7 @@ impl WriteHolders {
     }
 }
 
-/// The two kinds of write that a client waits for.
+/// What an acknowledgement to a client confirms: a single record, or the commit of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WriteKind {
     Record,
@@ -45,7 +46,8 @@ impl ReplicatedBeforeAckChecker {
         self.required_replicas_by_client.insert(client, required_replicas);
     }
 
-    /// Handles a change of `min_insync`. Pending requests may be acknowledged under the old value or the new one.
+    /// Lowers the number of replicas required for each pending request to at most `min_insync`, the setting's new value. A
+    /// request that was pending during the change may be acknowledged under either the old value or the new one.
     pub fn lower_required_replicas(&mut self, min_insync: u16) {
         self.required_replicas_by_client.values_mut().for_each(|count| *count = min_insync.min(*count));
     }
@@ -55,7 +57,7 @@ impl ReplicatedBeforeAckChecker {
         for record in log.range(log.end_offset().saturating_sub(count), log.end_offset()) {
             let (sender, request_id) = record.by;
             if sender.is_client() {
-                self.holders(sender, WriteKind::Record).add_holder(request_id, broker);
+                self.holders_mut(sender, WriteKind::Record).add_holder(request_id, broker);
             }
         }
     }
@@ -64,11 +66,11 @@ impl ReplicatedBeforeAckChecker {
     pub fn on_commit_decisions_stored(&mut self, broker: ActorId, log: &PartitionLog) {
         let state = CoordinatorSnapshot::latest_before_offset(log, log.end_offset());
         for (producer, it) in state.transactions.iter().filter(|(_, it)| it.end == Some(true)) {
-            self.holders(*producer, WriteKind::TransactionCommit).add_holder(it.begin_request_id, broker);
+            self.holders_mut(*producer, WriteKind::TransactionCommit).add_holder(it.begin_request_id, broker);
         }
     }
 
-    fn holders(&mut self, client: ActorId, kind: WriteKind) -> &mut WriteHolders {
+    fn holders_mut(&mut self, client: ActorId, kind: WriteKind) -> &mut WriteHolders {
         self.holders_by_write.entry((client, kind)).or_default()
     }
 

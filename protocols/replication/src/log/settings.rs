@@ -204,8 +204,9 @@ pub struct Potholes {
 }
 
 impl Settings {
-    /// Reads the settings and adjusts them so that enabled potholes can show. `join_at_watermark` needs followers to catch up
-    /// slowly, so it reduces the batch size to 1. `one_epoch` needs back-to-back transactions.
+    /// Reads the settings from `parameters`, and overrides some so that the enabled potholes (injected bugs) can be triggered.
+    /// `join_at_watermark` needs followers to catch up slowly, so it sets the batch size to 1. `one_epoch` needs back-to-back
+    /// transactions, so it makes every write a transaction and shortens the think time.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         if settings.potholes.join_at_watermark {
@@ -255,19 +256,20 @@ impl Settings {
         self.fsync == FsyncPolicy::EveryRecord && !self.potholes.no_flush
     }
 
-    /// How many replicas must be in sync for the high watermark to advance. Like Kafka, the strict rule never asks for more
-    /// replicas than there are.
+    /// Returns how many replicas must be in sync for the high watermark to advance: `min_insync` if `strict_min_insync` is on,
+    /// and otherwise 1. As in Kafka, it is capped at the number of brokers.
     pub fn min_insync_for_watermark(&self) -> u16 {
         if self.strict_min_insync { self.min_insync.min(self.brokers) } else { 1 }
     }
 
-    /// An upper bound on one message hop: its latency, an fsync and processing.
+    /// Returns an upper bound on the time for one message to be delivered and handled: network latency, an fsync and processing.
     fn max_message_hop_time(&self) -> Span {
         self.latency_max + self.sync_max + self.work * 20
     }
 
-    /// Returns true if the timeouts are long enough that no healthy broker is fenced or dropped from the ISR, and clients wait
-    /// long enough for a response. With acks=all that takes up to six hops, plus finding the leader.
+    /// Returns true if the timeouts are long enough for the lab to guarantee progress: no healthy broker is fenced or dropped
+    /// from the in-sync replicas, and clients wait long enough for a response. With acks=all, a response takes up to six message
+    /// hops, plus the time to find the leader.
     pub fn can_guarantee_progress(&self) -> bool {
         let busy = self.work * (8 * u64::from(self.brokers + self.clients + 1));
         self.session >= self.heartbeat * 2 + self.max_message_hop_time() * 2

@@ -16,8 +16,9 @@ use sim::ActorId;
 pub use super::coordinator_state::{Transaction, TransactionMarker, TransactionMarkerProgress};
 
 impl Transaction {
-    /// Returns this transaction as aborted by the coordinator, which always starts a new producer epoch.
-    fn aborted(self) -> Self {
+    /// Returns a copy of this transaction that is marked as aborted. An abort by the coordinator always gives the producer's next
+    /// transaction a new producer epoch.
+    fn into_aborted(self) -> Self {
         Self { next_epoch: self.epoch + 1, end: Some(false), ..self }
     }
 }
@@ -36,7 +37,7 @@ impl Broker {
             (BeginTransaction, Some(last)) if last.begin_request_id > begin_request_id => return,
             // The producer gave up on its previous transaction, so abort it.
             (BeginTransaction, Some(last)) if last.end.is_none() => {
-                self.try_log_outcome(from, last.aborted(), context);
+                self.try_log_outcome(from, last.into_aborted(), context);
                 BrokerResponse::TransactionPending
             }
             (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
@@ -68,7 +69,8 @@ impl Broker {
         self.reply_on_commit(by, answer, context);
     }
 
-    /// Logs `latest` as the producer's latest transaction. Returns false if too few replicas are in sync to log it.
+    /// Appends a snapshot to the coordinator's log in which `latest` is `producer`'s latest transaction. Returns false, without
+    /// appending, if too few replicas are in sync.
     fn try_log(&mut self, producer: ActorId, latest: Transaction, context: &mut Context<'_>) -> bool {
         let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
         state.transactions.insert(producer, latest);
@@ -89,8 +91,9 @@ impl Broker {
         true
     }
 
-    /// Sends markers for the outcomes that are committed in the coordinator's log: only for new outcomes or, with `resend_unconfirmed`, to
-    /// every partition that has not confirmed its marker.
+    /// Sends commit or abort markers to the partitions' leaders for transactions whose outcome is committed in the coordinator's
+    /// log. Normally each marker is sent only once. With `resend_unconfirmed`, it is sent again to every partition that has not
+    /// confirmed it.
     pub(super) fn send_transaction_markers(&mut self, resend_unconfirmed: bool, context: &mut Context<'_>) {
         // With too few replicas in sync, the watermark may cover a decision that only this broker has.
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
@@ -117,7 +120,8 @@ impl Broker {
         }
     }
 
-    /// Handles a partition's confirmation of a marker. Once all have confirmed, the producer may begin its next transaction.
+    /// Handles a partition leader's confirmation that it has written a transaction's commit or abort marker. Once all partitions
+    /// have confirmed, the producer may begin its next transaction.
     pub(super) fn on_marked(&mut self, answer: &BrokerResponse, context: &mut Context<'_>) {
         let &BrokerResponse::Marked { partition, marker } = answer else { return };
         let TransactionMarker { producer, epoch, committed, .. } = marker;
@@ -148,7 +152,7 @@ impl Broker {
                 *since = (open.begin_request_id, now);
             }
             if now.since(since.1) > context.settings().give_up {
-                self.try_log_outcome(*producer, open.aborted(), context);
+                self.try_log_outcome(*producer, open.into_aborted(), context);
             }
         }
         self.send_transaction_markers(true, context);

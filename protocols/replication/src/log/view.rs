@@ -144,7 +144,8 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
 
 // --- strips ---
 
-/// The titles of the log strips, which must be static strings.
+/// The titles of the panels that show each partition's log. They are listed in full because a panel's title must be a static
+/// string.
 const PARTITION_LOG_TITLES: [&str; 3] = ["Log of p1", "Log of p2", "Log of p3"];
 
 pub(super) fn state_panels(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<StatePanel> {

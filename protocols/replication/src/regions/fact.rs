@@ -109,7 +109,8 @@ pub enum Fact {
         answer: Arc<str>,
         node: ActorId,
         wrote: WriteId,
-        /// Left out of the trace hash, which already covers the reply that carried it.
+        /// The ID of the acknowledged write if its row must stay in Europe, and otherwise all zeros. It is left out of the trace
+        /// hash, which already covers the reply that carried it.
         #[serde(skip)]
         wrote_bound: WriteId,
     },

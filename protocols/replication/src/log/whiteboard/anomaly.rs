@@ -12,7 +12,7 @@ const DUPLICATE_SEARCH_WINDOW: u64 = 200;
 pub(super) enum AnomalyKind {
     /// The group processed the record for a second time at this moment.
     ReprocessedAt(Time),
-    /// This consumer committed the record's offset, but nobody processed the record.
+    /// The record was skipped: this consumer committed an offset past it, but no consumer processed it.
     SkippedBy(ActorId),
     /// The record was acknowledged, but the leader lacks it.
     AckedRecordLost,
@@ -28,8 +28,8 @@ pub(super) struct Anomaly {
 }
 
 impl WhiteboardScene<'_> {
-    /// Finds the anomaly that caused the violation in focus. If the violation is too old to be in focus, finds any recent lost
-    /// or reprocessed record.
+    /// Finds the skipped, duplicated, lost or reprocessed record behind the violation that the whiteboard is showing. If the
+    /// violation is too old to be shown, finds any recent lost or reprocessed record.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
         let is_past = self.past.violation()?.at != self.past.focus_time();
         let is = |invariant: Invariant| is_violation_focused(self.past, invariant.name());
@@ -67,7 +67,8 @@ impl WhiteboardScene<'_> {
         found
     }
 
-    /// The first record whose offset was committed in advance, and which was not processed afterwards.
+    /// Finds the first recent record whose offset a consumer committed before processing it, and that nobody processed
+    /// afterwards.
     fn find_skipped_record(&self) -> Option<Anomaly> {
         if !self.cluster.settings.potholes.commit_before_work {
             return None;

@@ -7,15 +7,15 @@ use crate::whiteboard_helpers::draw_leadership_lane;
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 
-/// A lane that is being drawn from left to right.
+/// Builds one row (lane) of a timeline from events in time order, keeping track of the bar that has started but not yet ended.
 struct LaneBuilder {
     lane: Lane,
-    /// The bar whose end is not known yet, and its start.
+    /// The start time and appearance of the timeline bar whose end is not known yet, if there is one.
     open_bar: Option<(Time, DiagramItem)>,
 }
 
 impl LaneBuilder {
-    /// Ends the open bar at this time, and opens the next one if there is one.
+    /// Ends the timeline bar in progress, if any, at time `at`, and starts the bar `next` there if one is given.
     fn replace_bar(&mut self, at: Time, next: Option<DiagramItem>) {
         if let Some((from, item)) = std::mem::replace(&mut self.open_bar, next.map(|item| (at, item))) {
             self.lane.add_bar(from, at, item);

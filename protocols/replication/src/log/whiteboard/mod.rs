@@ -26,7 +26,8 @@ struct WhiteboardScene<'a> {
     past: &'a TraceSoFar<'a>,
     metadata: ClusterMetadata,
     coordinator_state: Arc<CoordinatorSnapshot>,
-    /// The recent facts, oldest first.
+    /// The facts that actors reported recently, oldest first, each with its time and reporter. Routine facts about requests,
+    /// replication and watermarks are left out.
     recent_facts: Vec<(Time, ActorId, &'a Fact)>,
     anomaly: Option<Anomaly>,
 }
@@ -56,7 +57,7 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
 }
 
 impl WhiteboardScene<'_> {
-    /// A broker's log and its high watermark, or those on its disk while it is down.
+    /// Returns a broker's log and high watermark for `partition`. If the broker is down, both are read from its disk.
     fn log_and_watermark(&self, broker: ActorId, partition: u16) -> (PartitionLog, u64) {
         if let Some(broker) = self.cluster.actor_state(broker).and_then(Actor::broker) {
             return (broker.partition_log(partition), broker.high_watermark(partition));
@@ -200,7 +201,7 @@ fn record_cell(record: &Record, style: ItemStyle) -> DiagramItem {
     item.tooltip(&format!("Appended in leader epoch {}.", record.epoch))
 }
 
-/// The value in the text of a produce request.
+/// Extracts the record's value from the label of a produce request: `send milk` gives `milk`.
 fn produced_value(request: &str) -> &str {
     request.trim_start_matches("send ")
 }
@@ -209,7 +210,8 @@ fn empty_row(head: DiagramItem, shown_offsets: &Range<u64>) -> GridRow {
     GridRow { cells: shown_offsets.clone().map(|_| None).collect(), ..GridRow::new(head) }
 }
 
-/// The column of an offset, or the nearest edge if it is not shown.
+/// Returns the index of the grid column that shows `offset`. An offset outside `shown_offsets` is clamped to the grid's left or
+/// right edge.
 fn column_of_offset(shown_offsets: &Range<u64>, offset: u64) -> usize {
     offset.min(shown_offsets.end).saturating_sub(shown_offsets.start) as usize
 }
