@@ -36,7 +36,8 @@ pub enum UserRequest {
 }
 
 impl UserRequest {
-    /// The label that users see. The plain label is hashed as part of facts.
+    /// Returns the request's label in the wording that users see. It can differ from `label()`, whose text is fixed because it is
+    /// part of the trace hash.
     pub(super) fn display_label(&self) -> String {
         super::names::current_wording(&self.label()).into_owned()
     }

@@ -25,14 +25,15 @@ struct ObservedDeviceState {
     visible_contents: Arc<str>,
 }
 
-/// The state of one device's session with its user.
+/// The monitor's record of one user's pending request and latest acknowledged change, used to detect edits that a crash lost.
 #[derive(Clone, Debug, Default)]
 struct UserSession {
     /// The ID of the pending request.
     pending_request_id: u64,
-    /// The change that executes the pending request, if it adds something, and whether a crash has undone it.
+    /// The change that the device made for the pending request, and a flag that is true if a crash has since rolled it back.
+    /// Removals are not tracked.
     pending_change: Option<(Arc<Change>, bool)>,
-    /// The latest such change that the device has acknowledged.
+    /// The latest change, other than a removal, that the device has acknowledged to its user.
     last_acked_change: Option<Arc<Change>>,
 }
 
@@ -40,13 +41,14 @@ struct UserSession {
 pub struct Monitor {
     settings: Settings,
     tracked_items: Arc<SortedMap<ChangeId, TrackedListItem>>,
-    /// Items that are no longer in `tracked_items` because every device has received their deletion, each with that deletion.
+    /// `(item, deletion)` pairs for the items that were dropped from `tracked_items` once every device had received their
+    /// deletion. They are kept to detect an item that reappears.
     collected_tombstones: ChunkedVec<(ChangeId, ChangeId)>,
     expected_contents: ExpectedDocumentContents,
-    /// The session of each device.
+    /// The pending request and latest acknowledged change of each device's user, by device ID.
     sessions: SortedMap<ActorId, UserSession>,
     device_states: SortedMap<ActorId, ObservedDeviceState>,
-    /// The changes that all devices must have by each deadline.
+    /// The deadlines for eventual delivery, each with the changes that every device must have applied by then.
     delivery_deadlines: DeadlineQueue<VersionVector>,
 }
 
@@ -137,7 +139,8 @@ impl Monitor {
         &mut self.device_states.entry(device).or_default().applied_changes
     }
 
-    /// Handles a device's start. Changes that were not durable are rolled back, and their IDs become free again.
+    /// Updates the monitor when a device starts or restarts. It forgets the device's changes that did not survive the crash,
+    /// because their IDs will be reused, and checks whether an acknowledged change was lost.
     fn on_device_started(&mut self, actor: ActorId, device: &Device, report: &mut MonitorReport) {
         let applied_changes = device.replica().have;
         let is_rolled_back = |id: ChangeId| id.device() == actor && !applied_changes.contains(id);
@@ -161,7 +164,8 @@ impl Monitor {
         }
     }
 
-    /// Records that a device's user received the response to the pending request.
+    /// Handles the response that `device` gave its user, whose label is `answer`. If it acknowledges a change that a crash has
+    /// rolled back, checks whether that change is lost.
     fn on_user_response(&mut self, device: ActorId, answer: &str, report: &mut MonitorReport) {
         let session = self.sessions.entry(device).or_default();
         let is_done = answer == DeviceResponse::Done { list: Arc::default() }.label();
@@ -172,7 +176,8 @@ impl Monitor {
         }
     }
 
-    /// A device has restarted without a change that it acknowledged. The change is lost unless another device has it.
+    /// Reports a lost edit if no device has `change`. Call this when a device has acknowledged the change but lost it in a
+    /// restart.
     fn report_if_lost_in_restart(&self, change: &Change, report: &mut MonitorReport) {
         let is_lost = self.device_states.values().all(|last| !last.applied_changes.contains(change.id));
         report.violation_if(is_lost, Invariant::NoLostEdits, || {

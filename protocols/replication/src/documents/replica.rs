@@ -10,7 +10,7 @@ pub struct DocumentSnapshot {
     pub document: Arc<Document>,
     /// The changes that the snapshot reflects.
     pub have: VersionVector,
-    /// The changes that the sender can no longer provide individually.
+    /// The changes that are no longer in the sender's log, so that it can send them only as part of a snapshot.
     pub gone: VersionVector,
     /// The sender's Lamport clock.
     pub time: u64,
@@ -27,7 +27,7 @@ pub enum MergeStrategy {
     LastModifiedWins,
 }
 
-/// A disk write.
+/// One update to a device's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     /// Applies a local change.
@@ -36,9 +36,11 @@ pub enum DiskRecord {
     Take(Arc<Change>),
     /// Records a request that changed nothing, because it was a no-op or the list was full.
     Heard { request: u64, full: bool },
-    /// Marks changes as stable, because every device has them. They leave the log, and their tombstones get no new children.
+    /// Marks these changes as stable, meaning that every device has them. They are dropped from the log, and the device no longer
+    /// positions new list items relative to the items that they deleted.
     Close(VersionVector),
-    /// Removes the tombstones of deletions that every device has reported stable.
+    /// Garbage-collects the tombstones left by the deletions in this version vector. Normally these are the deletions that every
+    /// device has reported as stable (received by all devices).
     Drop(VersionVector),
     /// Combines another device's snapshot with the document.
     Merge(Arc<DocumentSnapshot>, MergeStrategy),
@@ -54,10 +56,12 @@ pub struct Replica {
     pub closed: VersionVector,
     /// The Lamport clock: the greatest timestamp of any applied change.
     pub time: u64,
-    /// The ID of the latest executed request. `full` is true if it was rejected because the list was full.
+    /// The ID of the latest user request that this device executed.
     pub request: u64,
+    /// True if the latest user request was rejected because the list was full.
     pub full: bool,
-    /// The most recently inserted item, if no other change has been applied since.
+    /// The list item that the last applied change inserted, or `None` if that change was not an insertion or a snapshot has been
+    /// merged since. It is used to detect items that a user adds in a row.
     pub typed: Option<ChangeId>,
     /// The changes that other devices may lack, in causal order.
     change_log: Arc<Vec<Arc<Change>>>,

@@ -21,7 +21,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
     violations
 }
 
-/// Whether an item lies between two that were typed together, although its author had seen neither.
+/// Returns true if the list has an interleaving anomaly: between two items that one user inserted in a row lies a third, whose
+/// author had seen neither.
 fn is_interleaved(list: &ListCrdt) -> bool {
     let shown = list.visible_items();
     shown.iter().filter(|(_, item)| item.goes_on).any(|(second, _)| {

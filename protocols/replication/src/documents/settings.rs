@@ -93,19 +93,21 @@ impl Settings {
             && self.give_up >= self.max_response_time() + self.timeout
     }
 
-    /// The longest fsync. One that began while the disk was 100 times slower takes its full time even after the fault heals.
+    /// Returns the longest time that an fsync can take, which is 100 times the normal maximum. An fsync that starts during a
+    /// slow-disk fault stays that slow even after the fault heals.
     fn slowest_fsync(&self) -> Span {
         self.sync_max * 100
     }
 
-    /// An upper bound on the time to converge after all faults have healed, if no device lacks more than `lacks` changes.
+    /// Returns an upper bound on the time that devices need to converge after all faults have healed, if no device lacks more
+    /// than `missing_change_count` changes.
     pub fn max_convergence_time(&self, missing_change_count: u64) -> Span {
         let round_trips = missing_change_count / MAX_BATCH_CHANGES as u64 + 4;
         self.slowest_fsync() + self.beat * 2 + self.max_response_time() * round_trips + Span::secs(1)
     }
 
-    /// An upper bound on the time until a user gets a response after all faults have healed. An earlier request may be abandoned
-    /// first.
+    /// Returns an upper bound on the time from when all faults have healed until a user gets a response. It includes the time for
+    /// the user to give up on a request that was already pending.
     pub fn max_recovery_time(&self) -> Span {
         self.slowest_fsync() + self.give_up + self.timeout * 2 + self.max_response_time() * 2 + Span::secs(1)
     }

@@ -41,7 +41,8 @@ fn describe_device(device: &Device, view: &mut ActorView) {
     view.add_field_if_some("deleted", "tombstones", (deleted > 0).then_some(deleted), "forgets");
 }
 
-/// Places each user next to their own device. More than two devices in a column would hide the links between them.
+/// Lays out the devices in two columns, each with its user beside it. With more than four devices it uses a circle, because a
+/// column of three would hide the links between them.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     if settings.nodes > 4 {
         return ClusterLayout::Circle;

@@ -5,13 +5,14 @@ use super::{Actor, Change, ChangeId, DocumentsLab, Fact, Replica, view};
 use ItemStyle::{Down, Faint, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
-/// How much of the run the history covers.
+/// The length of simulated time that the whiteboard's timeline shows. It can double if there is no background load.
 const TIMELINE_SPAN: Span = Span::secs(5);
 /// The most lines that fit in a device's box.
 const MAX_LINES_PER_CARD: usize = 12;
-/// With more edits than this in view, the history leaves out the deliveries.
+/// The most edits for which the timeline still draws arrows to the devices that received them. Above this, only arrows that mark
+/// a violation are drawn.
 const MAX_EDITS_WITH_ARROWS: usize = 12;
-/// The most edits that the history shows.
+/// The maximum number of edits on the whiteboard's timeline. The most recent ones are shown.
 const MAX_SHOWN_EDITS: usize = 120;
 
 pub(super) fn draw(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -37,7 +38,8 @@ fn is_alphanumeric(text: &str) -> bool {
     text.chars().all(char::is_alphanumeric)
 }
 
-/// Draws one device's screen.
+/// Builds the whiteboard card that shows one device's status and its copy of the document, with `anomalies` highlighted. `state`
+/// is `None` if the device is down.
 fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies: &[&Anomaly]) -> GraphCard {
     let (status, style) = match state.and_then(Actor::device).map(|it| it.unreplicated_change_count()) {
         Some(unshared @ 1..) => (format!(", {unshared} unshared"), Pending),
@@ -76,7 +78,8 @@ fn device_card(id: ActorId, state: Option<&Actor>, replica: &Replica, anomalies:
     GraphCard { lines, ..GraphCard::new(head) }
 }
 
-/// Returns at most `limit` lines of the list, centred on its first anomaly. Tombstones are included if everything fits.
+/// Returns at most `limit` display lines for the document's list, centred on the first item with an anomaly. Tombstones are shown
+/// only if everything fits. Clicking an item deletes it on behalf of `user`.
 fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: usize) -> Vec<DiagramItem> {
     let list = &replica.document.list;
     let items =
@@ -108,7 +111,8 @@ fn list_lines(replica: &Replica, user: ActorId, anomalies: &[&Anomaly], limit: u
     lines
 }
 
-/// Draws each device's edits, and how they reached the other devices.
+/// Draws a timeline with one lane per device, showing its edits and how they reached the other devices. The edit behind
+/// `anomaly`, if any, is highlighted.
 fn draw_history_panel(settings: &super::Settings, past: &TraceSoFar<'_>, anomaly: Option<&Anomaly>) -> Panel {
     // Without background load there are few edits, so a longer period fits.
     let is_long = !settings.load && past.focus_time() >= Time::ZERO + TIMELINE_SPAN;

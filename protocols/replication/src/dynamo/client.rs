@@ -23,7 +23,8 @@ pub use super::store::DEFAULT_KEY;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 
-/// The maximum number of items in a union, so that repeated merging cannot grow a value forever.
+/// The maximum number of items that a client keeps when it merges siblings into one value, so that repeated merging cannot grow a
+/// value forever.
 const MAX_MERGED_SIBLING_ITEMS: usize = 8;
 
 /// An operation that a command or the workload asks a client to perform.
@@ -64,7 +65,7 @@ impl ClientRequest {
 struct ValuesToOverwrite {
     /// The values that the latest read returned.
     last_read_values: Arc<[Arc<str>]>,
-    /// The client's own values, from its latest acknowledged write onwards.
+    /// The value of the client's latest acknowledged write to the key, and every value that it has tried to write since.
     own_written_values: Vec<Arc<str>>,
 }
 
@@ -87,12 +88,12 @@ impl ValuesToOverwrite {
     }
 }
 
-/// A client's per-key state.
+/// What a client remembers between requests, such as its causal context and write counter for each key.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClientState {
     /// The causal context of each key: the versions that the client has read or written.
     pub contexts: SortedMap<Key, VectorClock>,
-    /// The same contexts, as values.
+    /// For each key, the values that the client's next write will replace.
     values_to_overwrite_by_key: SortedMap<Key, ValuesToOverwrite>,
     /// The number of write IDs that the client has assigned for each key.
     write_counter_by_key: SortedMap<Key, u64>,
@@ -135,8 +136,9 @@ impl ClientState {
         KeyOperation::Put { value: value.clone(), name: Dot { who: me, count }, past }
     }
 
-    /// Returns a write's input for the history. With siblings, it also lists the values that the write replaces; otherwise a
-    /// write replaces everything.
+    /// Returns the arguments to record for a write in the operation history: its value, if any. If reads return siblings, it
+    /// appends the values that the write replaces, since it may not replace them all, and remembers `value` for the client's next
+    /// write.
     fn history_input(&mut self, key: &Key, value: Option<&Arc<str>>, settings: &Settings) -> Vec<Value> {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
         if settings.conflicts == ConflictResolution::KeepSiblings {
@@ -256,7 +258,8 @@ impl Requests for ClientState {
     }
 }
 
-/// Completes an acknowledged write.
+/// Completes the write operation `id`, which the node `by` acknowledged. Under the write-then-read-back workload it also
+/// schedules the read, unless another request is queued.
 fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, by: ActorId, context: &mut Context<'_>) {
     if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
         return client.complete_request(id, OperationOutcome::Ok, None, by, context);
@@ -278,7 +281,8 @@ fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'
     ClientRequest { key: Arc::clone(key), what: ClientOperation::Put(Some(text)), only: None }
 }
 
-/// Makes a probing client read back the value that it wrote.
+/// Starts a read of the key that the client has just written, for the write-then-read-back workload. Does nothing if the client
+/// has a request in progress.
 pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mut Context<'_>) {
     if client.open_request().is_none() {
         let (key, what) = (read_back_probe_key(context.me()), ClientOperation::Get { merge: false });
@@ -310,7 +314,8 @@ fn read_back_probe_key(client: ActorId) -> Key {
     format!("probe{}", client.number()).into()
 }
 
-/// Picks a random node. For a probe it prefers a node that does not store the key, so that all replicas are equally far away.
+/// Picks a random node to send a request for `key` to. Under the write-then-read-back workload it avoids the key's replicas if it
+/// can, so that every replica is one network hop from the contacted node.
 fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
     let settings = context.settings();
     let mut nodes = node_ids(1, settings.nodes);

@@ -23,7 +23,7 @@ use std::fmt;
 pub struct Dot {
     /// The actor that assigned the ID: the client or, with some potholes, the coordinator.
     pub who: ActorId,
-    /// That actor's sequence number for the key, starting at 1.
+    /// The write's sequence number among the writes to this key that the actor `who` has numbered, starting at 1.
     pub count: u64,
 }
 
@@ -31,9 +31,10 @@ pub struct Dot {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 struct ClockEntry {
     actor: ActorId,
-    /// All sequence numbers up to this one are included.
+    /// The entry contains all of the actor's writes numbered from 1 up to and including this number.
     contiguous_up_to: u64,
-    /// Further included sequence numbers, in order. There is a gap before the first.
+    /// The sequence numbers in the entry that are greater than `contiguous_up_to + 1`, in ascending order. For the writes 1, 2, 5
+    /// and 7, these are 5 and 7.
     counters_past_gap: SmallVec<[u64; 1]>,
 }
 
@@ -115,8 +116,9 @@ impl VectorClock {
         self.entry_mut(dot.who).insert(dot.count);
     }
 
-    /// Adds every earlier write of `dot`'s actor. This is correct for a client, which knows its own writes, and unavoidable for a
-    /// vector with one counter per coordinator.
+    /// Adds all the writes that `dot`'s actor numbered before `dot`, but not `dot` itself. This is correct for a client, which
+    /// has seen all its own writes. It also models a version vector with one counter per coordinator, which cannot represent
+    /// gaps.
     pub fn fill_gaps_before(&mut self, dot: Dot) {
         if dot.count > 1 {
             self.entry_mut(dot.who).include_up_to(dot.count - 1);

@@ -18,8 +18,8 @@ use std::sync::Arc;
 
 pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, ReplicaRequest};
 
-/// A request's state for each of the key's owners.
-type Legs = SmallVec<[ReplicaRequest; 3]>;
+/// The sub-requests of one client request, one for each replica of the key.
+type ReplicaRequests = SmallVec<[ReplicaRequest; 3]>;
 type Versions = Arc<VersionSet>;
 
 impl ReplicaRequest {
@@ -31,7 +31,8 @@ impl ReplicaRequest {
         }
     }
 
-    /// Returns true unless this leg's node is known to have everything in `merged`.
+    /// Returns true if the node that was asked may lack part of `merged`, the read's result. That is so if it has not responded
+    /// or its response lacked something, unless it has acknowledged a read repair.
     fn is_stale(&self, merged: &VersionSet, context: &Context<'_>) -> bool {
         let lacks = |entry: &VersionSet| entry.would_change_by_merging(merged, context.settings().conflicts);
         !self.is_repair_acked && self.returned_versions.as_deref().is_none_or(lacks)
@@ -43,7 +44,12 @@ impl ReplicaRequest {
 }
 
 impl CoordinatedRequest {
-    fn new(client: ActorId, ask: &KeyRequest, operation: QuorumOperation, replica_requests: Legs) -> Self {
+    fn new(
+        client: ActorId,
+        ask: &KeyRequest,
+        operation: QuorumOperation,
+        replica_requests: ReplicaRequests,
+    ) -> Self {
         let (request_id, key, label) = (ask.number, Arc::clone(&ask.key), ask.label().into());
         Self { client, request_id, key, label, operation, replica_requests, has_replied_to_client: false }
     }
@@ -61,8 +67,9 @@ impl CoordinatedRequest {
 impl Node {
     // --- routing ---
 
-    /// Handles a client's request. A node that does not own the key forwards it to the first unsuspected owner (§4.5). If it
-    /// suspects them all, it coordinates the request itself, so that writes are never refused for this reason.
+    /// Handles a client's request. A node that is not a replica of the key normally forwards it to the first replica that it does
+    /// not suspect of having failed (§4.5). If it suspects them all, it coordinates the request itself instead of refusing the
+    /// write.
     pub(super) fn on_request(
         &mut self,
         client: ActorId,
@@ -98,10 +105,10 @@ impl Node {
         }
     }
 
-    /// Creates one leg per owner of `key`. If fallbacks count towards the quorum, a suspected owner is replaced by one
-    /// immediately.
-    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> Legs {
-        let mut legs = Legs::new();
+    /// Creates one `ReplicaRequest` for each replica of `key`. If fallback nodes count towards the quorum, the request for a
+    /// suspected replica goes straight to a fallback.
+    fn plan_replica_requests(&self, key: &Key, context: &Context<'_>) -> ReplicaRequests {
+        let mut legs = ReplicaRequests::new();
         for owner in self.replicas_of(key, context) {
             let skips =
                 self.suspected_peers.contains(&owner) && context.settings().counts_fallbacks_in_quorum();
@@ -119,7 +126,8 @@ impl Node {
         legs
     }
 
-    /// Returns the first node after the owners in the preference list that is neither suspected nor already used by `legs`.
+    /// Picks the next fallback node for `key`: the first node after the key's replicas in the preference list that is neither
+    /// suspected nor the target of one of the requests in `legs`.
     fn next_fallback(&self, key: &Key, legs: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
         let preference_list = self.ring.preference_list(key_ring_position(key));
         let mut candidates = preference_list.into_iter().skip(usize::from(context.settings().n));
@@ -138,7 +146,8 @@ impl Node {
         context.cancel_timer(Timer::Deadline(id));
     }
 
-    /// Returns true if `leg` has a response that counts towards the quorum.
+    /// Returns true if the request to one replica (`leg`) has a response that counts towards the quorum: one from the replica
+    /// itself or, if the settings allow it, from a fallback node.
     fn counts_towards_quorum(leg: &ReplicaRequest, context: &Context<'_>) -> bool {
         leg.owner_responded || (leg.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
@@ -331,7 +340,8 @@ impl Node {
         self.reply(id, answer, context);
     }
 
-    /// Ends an answered get: merges all the responses and repairs the stale owners (§5).
+    /// Finishes a read after the client has its response: merges all the replicas' responses, sends read repairs to the stale
+    /// replicas (§5), and forgets the request.
     fn finish_get_and_read_repair(&mut self, id: u64, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, .. } = &mut pending.operation else { return };
@@ -342,7 +352,8 @@ impl Node {
         self.forget_request(id, context);
     }
 
-    /// Returns how many nodes have the get's merged result, and how many must have it.
+    /// Returns `(current, required)` for a blocking read repair: how many nodes that count towards the quorum have the read's
+    /// merged result, and how many must have it before the client gets its response.
     fn read_repair_progress(pending: &CoordinatedRequest, context: &Context<'_>) -> (usize, u16) {
         let QuorumOperation::Get { found, .. } = &pending.operation else { return (0, 0) };
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));

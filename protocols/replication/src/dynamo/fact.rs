@@ -10,7 +10,7 @@ use std::sync::Arc;
 pub(super) const MEMBER_ROLE: Role = Role::new(RoleCategory::Follower, "member", 0);
 pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "not a member", 0);
 
-/// What a response tells a client about versions.
+/// The version information in a successful response: the ID of the client's write, or the vector clock and values of its read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::ToValue)]
 #[value(self.to_clock())]
 pub enum ResponseVersion {
@@ -21,7 +21,8 @@ pub enum ResponseVersion {
 }
 
 impl ResponseVersion {
-    /// Returns the writes that the client has learned of.
+    /// Returns the writes that the response revealed to the client, as a vector clock: its own write, or everything that its read
+    /// covered.
     pub(super) fn to_clock(&self) -> VectorClock {
         match self {
             ResponseVersion::Wrote(dot) => VectorClock::from_iter([*dot]),
@@ -30,14 +31,15 @@ impl ResponseVersion {
     }
 }
 
-/// The quorum guarantees that the settings give at the time of a response. The settings can change during a run.
+/// The read guarantees that the settings promise at one moment. Each response that a client gets is recorded with them, because
+/// the settings can change during a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct QuorumGuarantees {
-    /// Read and write quorums overlap as long as there are no faults.
+    /// True if every read quorum is claimed to overlap every write quorum as long as there are no faults.
     pub overlaps: bool,
-    /// Despite faults, a read reflects every write that was acknowledged before it began.
+    /// True if a read is guaranteed to reflect every write that was acknowledged before it began, even under faults.
     pub fresh: bool,
-    /// A read also reflects everything that earlier reads returned (monotonic reads).
+    /// True if a read is guaranteed to reflect every write that earlier reads returned (monotonic reads).
     pub forward: bool,
 }
 
@@ -76,7 +78,8 @@ pub enum Fact {
     Suspected { node: ActorId },
     #[says("{me} hears from {node} again and stops suspecting it")]
     Trusted { node: ActorId },
-    /// A coordinator created a version. `read` is the client's causal context, and `past` is the context recorded in the version.
+    /// A coordinator created the version `dot` of `key`, with the value `text`. `read` is the causal context that the client
+    /// sent. `past` is the one stored in the version, which differs only with the `no_dots` pothole.
     #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = describe_stored_entry(text), causal_context = describe_causal_context(read))]
     #[values(key, text, dot.to_string())]
     Made { key: Key, text: Arc<str>, dot: Dot, read: VectorClock, past: VectorClock },
@@ -98,7 +101,7 @@ pub enum Fact {
     #[says("{me} drops key “{key}” after handing it off to the key's replicas")]
     #[matters]
     HandedOver { key: Key },
-    /// A node purged a deleted key, including its vector clock, `knew`.
+    /// A node removed all trace of a deleted key. `knew` is the vector clock of the entry that it removed.
     #[says("{me} purges the tombstone for key “{key}”")]
     #[matters]
     Forgot { key: Key, knew: VectorClock },
@@ -160,7 +163,8 @@ pub(super) fn describe_causal_context(clock: &VectorClock) -> String {
     if clock.is_empty() { "an empty causal context".to_owned() } else { format!("causal context {clock}") }
 }
 
-/// Describes a stored entry, given its text.
+/// Turns a `VersionSet`'s display text into a phrase for a sentence. For example, `milk | deleted` becomes `sibling versions
+/// (milk and a tombstone)`.
 fn describe_stored_entry(text: &str) -> String {
     match text {
         super::version::TOMBSTONE_TEXT => "a tombstone".to_owned(),
@@ -183,7 +187,8 @@ fn node_name_or_it(me: ActorId, node: ActorId) -> String {
     if me == node { "it".to_owned() } else { node.to_string() }
 }
 
-/// Describes which replicas the coordinator `me` used: `locally`, `on n2 and n3`, `locally and on n2`.
+/// Describes the replicas in `used` from the viewpoint of the coordinator `me`. With the preposition `on`, it returns text such
+/// as `locally`, `on n2 and n3` or `locally and on n2`.
 fn describe_replicas(me: ActorId, preposition: &str, used: &[ActorId]) -> String {
     let others: Vec<_> = used.iter().filter(|node| **node != me).collect();
     match (used.contains(&me), others.is_empty()) {

@@ -12,12 +12,13 @@ use sim::{Span, bars};
 const PBS_CITATION: &str =
     "Bailis et al., “Probabilistically Bounded Staleness for Practical Partial Quorums”, VLDB 2012";
 
-/// The number of Monte Carlo trials for one part of a figure.
+/// The number of Monte Carlo trials behind each computed data point. The figure that varies the number of replicas uses half as
+/// many.
 const MONTE_CARLO_TRIALS: u64 = 40_000;
 
 const READ_WRITE_QUORUM_SIZES: [(usize, usize); 6] = [(1, 1), (1, 2), (2, 1), (2, 2), (3, 1), (1, 3)];
 
-/// The row labels of the paper's table 4.
+/// The row labels of table 4 in Bailis et al., one for each latency model and pair of quorum sizes.
 const PBS_TABLE_ROW_LABELS: &[&str] = &[
     "LNKD-SSD, R = 1, W = 1",
     "LNKD-SSD, R = 1, W = 2",
@@ -178,7 +179,8 @@ sim::figures! {
     }
 }
 
-/// Computes the six rows of table 4 for the fitted system that `part_index` selects.
+/// Computes the six rows of table 4 in Bailis et al. for the latency model at index `part_index`. Each row gives the 99.9th
+/// percentile of read latency, write latency and time until reads are fresh, for one pair of quorum sizes.
 fn measure_pbs_table(part_index: u32) -> Vec<CurvePoint> {
     let fit_index = part_index as usize;
     let all = run_trials(fit_index, &READ_WRITE_QUORUM_SIZES, MONTE_CARLO_TRIALS);

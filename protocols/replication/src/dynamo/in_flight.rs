@@ -5,12 +5,13 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// The state of a request with respect to one of the key's owners.
+/// The progress of a coordinated request at one of the key's replicas: which node was asked, whether it has responded, and any
+/// read repair.
 #[derive(Clone, Debug, Serialize)]
 pub struct ReplicaRequest {
-    /// The replica that this part of the request is for.
+    /// The replica of the key that this sub-request is meant for, even if a fallback node was asked instead.
     pub owner: ActorId,
-    /// The node that was asked most recently: the owner or a fallback.
+    /// The node that was asked most recently: `owner` itself, or a fallback node that stands in for it.
     pub node: ActorId,
     /// True if the replica itself has responded.
     pub(super) owner_responded: bool,
@@ -24,14 +25,15 @@ pub struct ReplicaRequest {
     pub(super) is_repair_acked: bool,
 }
 
-/// The operation being coordinated.
+/// The read or write that a coordinator is collecting a quorum for, with the versions involved.
 #[derive(Clone, Debug, Serialize)]
 pub enum QuorumOperation {
     /// A write, with the new version as it is sent to the replicas.
     Put { dot: Dot, entry: Arc<VersionSet> },
     /// A read of all versions.
     Get {
-        /// The merged responses so far. Once read repair has begun, this is fixed as the result.
+        /// The versions merged from the replicas' responses so far. Responses that arrive during blocking read repair are left
+        /// out of the client's result.
         found: VersionSet,
         /// True once blocking read repair has begun.
         repairing: bool,

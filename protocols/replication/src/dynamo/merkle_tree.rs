@@ -71,7 +71,8 @@ impl MerkleTree {
     }
 }
 
-/// Hashes a key's entry. Only version IDs can differ between replicas, and the timestamps of a write that was executed twice.
+/// Hashes a key with the ID and timestamp of each of its versions. Values are left out, because an ID determines its value.
+/// Timestamps are included, because a write that was executed twice can have different ones on different replicas.
 fn hash_entry(key: &Key, entry: &VersionSet) -> u64 {
     let one = |hash, version: &Arc<Version>| {
         let name = mix_word(mix_word(hash, u64::from(version.dot.who.raw())), version.dot.count);

@@ -34,7 +34,7 @@ pub fn request_label(key: &str, is_read: bool, value: Option<&Arc<str>>) -> Stri
     }
 }
 
-/// A client's request. `number` is its request ID, which retries reuse.
+/// A client's request to perform the operation `ask` on `key`. `number` is the request ID, which retries reuse.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct KeyRequest {
     pub number: u64,
@@ -80,7 +80,7 @@ pub enum ClientResponse {
     #[says("{}", format_read_values(values))]
     #[detail("the read returns “{}” with {}", format_read_values(values), describe_causal_context(clock))]
     Found { values: Arc<[Arc<str>]>, clock: VectorClock },
-    /// Too few nodes responded. A write may still have reached some of them.
+    /// The request failed because only `had` of the `needed` nodes responded in time. A write may still have reached some nodes.
     #[detail("no quorum: got {had} of {needed} responses")]
     Unavailable { had: u16, needed: u16 },
 }
@@ -96,7 +96,8 @@ pub enum StoreReason {
     Handoff,
 }
 
-/// A message. Between nodes, `id` is chosen by the sender of a request and echoed in the response.
+/// A message between a client and a node, or between two nodes. A node that sends a request to another node chooses an `id`,
+/// which the response echoes.
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(96)]
 pub enum Message {
@@ -113,7 +114,8 @@ pub enum Message {
     #[says("{}", answer.label())]
     #[detail("{}", answer.detail())]
     Reply { number: u64, answer: ClientResponse },
-    /// Asks a node to merge `entry` into its own or, if `hint` is set, to hold it as a hint for that owner.
+    /// Asks a node to merge `entry` into its own versions of `key`. If `hint` names another replica, the node instead holds the
+    /// versions as a hint for that replica.
     #[named(match why {
         _ if hint.is_some() => "hint",
         StoreReason::ClientWrite => "store",
@@ -173,8 +175,8 @@ pub enum Message {
     #[bytes(48 + 17 * branches.len() as u32)]
     #[routine(merkle_tree_level(branches) == 0)]
     Compare { branches: Arc<[MerkleNode]> },
-    /// The sender's entries in the key ranges whose hashes differ. The response (`answers`) has only those that the requester
-    /// lacks.
+    /// Anti-entropy data: the sender's `entries` in the ring ranges (`parts`) whose Merkle hashes differ. If `answers` is true,
+    /// this is the response, and has only the entries that the other node lacks.
     #[named(if *answers { "exchanged" } else { "exchange" })]
     #[says("{}", match &entries[..] {
         [] => "sync".to_owned(),

@@ -111,7 +111,7 @@ pub enum Timer {
     Deadline(u64),
     #[named("think")]
     ClientNextRequest,
-    /// A probing client reads back the value that it wrote.
+    /// Under the write-then-read-back workload, a client reads the key that it has just written.
     #[named("lag")]
     ReadBackOwnWrite,
     #[named("retry")]

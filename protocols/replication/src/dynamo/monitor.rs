@@ -17,18 +17,19 @@ use smallvec::SmallVec;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The state of one key on one node.
+/// The monitor's record of which writes to one key a single node stores or has seen.
 #[derive(Clone, Debug, Default)]
 struct ReplicaState {
     /// The writes in the node's entry, and all the writes that they superseded.
     stored_clock: VectorClock,
-    /// The writes in the node's entry.
+    /// The IDs of the versions of the key that the node currently stores, not counting hints.
     stored_version_dots: SmallVec<[Dot; 2]>,
-    /// Like `seen`, but for the hints that the node holds.
+    /// The versions of the key that the node holds as hints, and all the writes that they superseded.
     hints_clock: VectorClock,
-    /// The writes in the hints that the node holds.
+    /// The IDs of the versions of the key that the node holds as hints for other nodes.
     hint_dots: SmallVec<[Dot; 2]>,
-    /// Every write that the node has seen since it last restarted or handed off the key. Those not in `current` must not return.
+    /// Every write that the node has stored or seen superseded since it last restarted or handed off the key. If one of them
+    /// leaves `stored_version_dots` and later reappears there, it has been resurrected.
     seen_since_restart: VectorClock,
 }
 
@@ -38,15 +39,19 @@ struct KeyHistory {
     replica_states: SortedMap<ActorId, ReplicaState>,
     /// The writes that were acknowledged to a client.
     acked_writes: VectorClock,
-    /// The writes that reads have returned or covered.
+    /// The writes that completed reads have returned, and those that the returned versions supersede.
     writes_seen_by_reads: VectorClock,
-    /// The writes that some version claims to supersede, although its writer had not read them.
+    /// The writes that a new version recorded as superseded although its client had never read them. If such a write is
+    /// acknowledged, that is a lost update.
     blindly_superseded: VectorClock,
-    /// Purged deletions, and the writes that they deleted. Losing these is intended; only their return is a violation.
+    /// The deletions whose tombstones were purged, and the writes that they deleted. These are meant to disappear, so their
+    /// absence is not data loss, but their reappearance is a violation.
     purged_writes: VectorClock,
-    /// When timestamps resolve conflicts: the time of the latest purged deletion, which superseded all earlier writes.
+    /// When the most recent deletion whose tombstone has been purged was executed. Under last-write-wins it superseded all
+    /// earlier writes, so their absence is not a loss. Other conflict rules do not use it.
     latest_purged_deletion_at: Time,
-    /// When timestamps resolve conflicts: the first and last time that each write was executed. A retry may get a new timestamp.
+    /// The first and last time at which a coordinator executed each write. They differ if the write was retried, which may give
+    /// it a new timestamp. It is filled only if conflicts are resolved by timestamp.
     execution_time_ranges: SortedMap<Dot, (Time, Time)>,
     /// Every write that any node has ever stored.
     ever_stored_writes: VectorClock,
@@ -57,7 +62,8 @@ struct KeyHistory {
 }
 
 impl KeyHistory {
-    /// Returns every write that some node holds or has seen superseded, including in hints.
+    /// Returns the IDs of all writes to the key that some node still accounts for: the versions in its entry or hints, and the
+    /// writes that those versions supersede.
     fn writes_held_anywhere(&self) -> VectorClock {
         let mut held = VectorClock::new();
         for node in self.replica_states.values() {
@@ -67,13 +73,15 @@ impl KeyHistory {
         held
     }
 
-    /// Returns the writes that are current in some node's entry or hints.
+    /// Returns the IDs of the versions that some node currently stores, in its own entry or in a hint. Writes that those versions
+    /// only supersede are not included.
     fn currently_stored_dots(&self) -> impl Iterator<Item = &Dot> {
         self.replica_states.values().flat_map(|node| node.stored_version_dots.iter().chain(&node.hint_dots))
     }
 }
 
-/// The writes that a pending read must cover, as of the time that it began.
+/// A read in progress, with the writes that had been acknowledged or returned by other reads when it began. Its result is checked
+/// against them.
 #[derive(Clone, Debug)]
 struct PendingRead {
     started_at: Time,
@@ -91,18 +99,20 @@ type ReadResult<'a> = (&'a VectorClock, &'a [Arc<str>]);
 pub struct Monitor {
     key_histories: Arc<SortedMap<Key, Arc<KeyHistory>>>,
     pending_reads: SortedMap<ActorId, (Key, PendingRead)>,
-    /// Each node's view of the membership. A command that a node lost in a crash does not count.
+    /// Each node's current view of the membership. A view is replaced when its node restarts, so a join or leave that the node
+    /// lost in a crash is dropped.
     membership_views: Arc<SortedMap<ActorId, MembershipView>>,
-    /// The merge of all the nodes' views.
+    /// The membership that results from merging every node's view.
     merged_membership: MembershipView,
     ring: Ring,
     replication_factor: u16,
     tokens_per_node: u16,
-    /// The guarantees that the settings have given at every response so far.
+    /// The guarantees that have held under the settings for the whole run so far. Once a settings change has given one up at any
+    /// response, it is no longer checked.
     guarantees: QuorumGuarantees,
-    /// True if timestamps resolve conflicts, in which case clocks are assumed to be correct.
+    /// True if conflicts are resolved by timestamp. The checks then assume that the nodes' wall clocks are correct.
     uses_last_write_wins: bool,
-    /// True if siblings are kept but readers get only the newest.
+    /// True if replicas keep all concurrent versions (siblings), but a read returns only the one with the highest timestamp.
     returns_newest_sibling: bool,
     /// True if deleted values are guaranteed to stay deleted.
     deletions_permanent: bool,
@@ -112,7 +122,7 @@ pub struct Monitor {
     convergence_time_bound: Option<Span>,
     /// True while no fault is active.
     is_healed: bool,
-    /// The earliest time at which owners must have converged.
+    /// Convergence is not checked before this time, so that replicas can catch up after faults heal or the membership changes.
     converge_not_before: Time,
     /// Convergence deadlines: by each time, these writes to the key must be on all its owners.
     convergence_deadlines: VecDeque<(Time, Key, VectorClock)>,
@@ -180,11 +190,11 @@ impl sim::Monitor<DynamoLab> for Monitor {
     }
 }
 
-/// Why a deleted value can come back when tombstones expire.
+/// The explanation appended to a violation message when a deleted value has come back because its tombstone expired.
 const PURGED_TOMBSTONE_NOTE: &str =
     "; the tombstone was purged after the grace period, before every replica had received it";
 
-/// Describes a write for use in a sentence.
+/// Returns the phrase `write <dot> to key “<key>”`, for use in a violation message.
 fn describe_write(dot: Dot, key: &Key) -> String {
     format!("write {dot} to key “{key}”")
 }
@@ -259,14 +269,16 @@ impl Monitor {
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
     }
 
-    /// Returns the writes whose tombstones were allowed to expire. No read can reflect them.
+    /// Returns the writes to `key` that nodes have purged along with expired tombstones, which reads are therefore allowed to
+    /// miss. It is empty if deletions are guaranteed to be permanent.
     fn deliberately_purged_writes(&self, key: &Key) -> VectorClock {
         let history = self.key_histories.get(key).filter(|_| !self.deletions_permanent);
         history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
-    /// Checks that a read does not return a replaced value if its clock includes the replacing write, or if the replicas have had
-    /// time to converge. Returns a description of the violation.
+    /// Checks the result of a read that client `by` started at time `asked`, and describes the violation if it contains an
+    /// overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing write, that
+    /// write has been purged, or the replicas have had time to converge.
     fn check_replaced(
         &mut self,
         by: ActorId,
@@ -350,7 +362,7 @@ impl Monitor {
         self.key_history_mut(key).replica_states.entry(id).or_default()
     }
 
-    /// Records a new version, and checks that it supersedes no acknowledged write that its writer had not read.
+    /// Records a new version, and reports a violation if it supersedes an acknowledged write that its client had not read.
     fn on_version_created(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
         let &Fact::Made { ref key, ref text, dot, ref read, ref past } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
@@ -415,7 +427,8 @@ impl Monitor {
         }
     }
 
-    /// Checks that the sibling with the highest timestamp, which readers get, does not hide a later acknowledged write.
+    /// Reports a violation if the sibling with the highest timestamp hides an acknowledged write that was really executed later.
+    /// This matters when reads return only that sibling.
     fn check_newest_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
         let KeyHistory { acked_writes, execution_time_ranges: times, .. } = self.key_history_mut(key);
         let Some(newest) = entry.newest_version() else { return };
@@ -473,7 +486,8 @@ impl Monitor {
 
     // --- convergence ---
 
-    /// Sets a deadline by which the writes in `clock` that are new must reach all owners.
+    /// Sets a deadline for the writes in `clock` that no node has stored before to reach all replicas of `key`. No deadline is
+    /// set during a fault, or if convergence is not guaranteed.
     fn set_convergence_deadline(&mut self, at: Time, key: &Key, clock: VectorClock) {
         let history = self.key_history_mut(key);
         let new: VectorClock = clock.dots_missing_from(&history.ever_stored_writes).collect();

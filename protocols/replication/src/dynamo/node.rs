@@ -16,9 +16,9 @@ const DISABLED_TASK_POLL_INTERVAL: Span = Span::millis(300);
 /// A coordinator's action that is deferred until an fsync completes.
 #[derive(Clone, Debug, Serialize)]
 pub(super) enum DeferredAction {
-    /// Counts the node's own copy of this request's write or read repair as stored.
+    /// Counts the coordinator's own copy as a replica's acknowledgement of the write or read repair with this request ID.
     AckOwnWrite(u64),
-    /// Uses the node's own entry as a response to this read.
+    /// Passes the coordinator's own versions of the key to the read with this ID, as if a replica had responded with them.
     AnswerOwnRead(u64, Arc<super::version::VersionSet>),
 }
 
@@ -37,11 +37,12 @@ pub struct Node {
     pub(super) in_flight_requests: SortedMap<u64, CoordinatedRequest>,
     /// Each client's latest request that this node coordinated, so that a duplicate is executed only once.
     pub(super) latest_requests: SortedMap<ActorId, LatestRequest>,
-    /// Handoffs in progress, by key and by the hint's owner. `None` is for a key that this node no longer owns.
+    /// The handoffs in progress, keyed by the replica that a hint is held for and the data key. The replica is `None` if this
+    /// node is handing off its own entry for a key that it no longer owns.
     pub(super) handoffs_by_owner_and_key: SortedMap<(Option<ActorId>, Key), Handoff>,
     /// Actions that are waiting for fsyncs, in order.
     pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
-    /// The latest fsync, while it is pending.
+    /// The ID of the most recently started fsync, or `None` once it has completed.
     pub(super) pending_sync: Option<SyncId>,
     /// The latest message ID. IDs are unique across restarts, so old responses cannot be mistaken for new ones.
     last_message_id: u64,

@@ -136,8 +136,9 @@ impl Node {
         }
     }
 
-    /// Compares Merkle tree nodes. Responds with the children of those that differ or, for a leaf, with its keys. Keys are sent
-    /// only once durable, because a version that is sent and then lost in a crash could have its ID reused.
+    /// Compares a peer's Merkle tree nodes (`branches`) with the local tree. For an inner node that differs it replies with the
+    /// children's hashes, and for a leaf with the entries in that range. Entries are sent only once durable, because a version
+    /// that is sent and then lost in a crash could have its ID reused.
     pub(super) fn on_compare(&mut self, from: ActorId, branches: &[MerkleNode], context: &mut Context<'_>) {
         let (below, ranges) = MerkleTree::from_entries(&self.durable.entries).find_differences(branches);
         if !below.is_empty() {
@@ -160,7 +161,8 @@ impl Node {
         held.map(|(key, entry)| (Arc::clone(key), Arc::clone(entry)))
     }
 
-    /// Merges a peer's entries and, unless they are a response, replies with the entries that the peer lacks.
+    /// Handles an anti-entropy `Exchange` message by merging the peer's entries. Unless the message is itself a response, replies
+    /// with the entries that the peer lacks.
     pub(super) fn on_entry_exchange(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
         let Message::Exchange { parts: ranges, entries, answers: is_response } = message else { return };
         let mut changed = false;

@@ -25,7 +25,7 @@ pub(super) struct ReplacingWrite {
     pub is_deletion: bool,
 }
 
-/// The status of a tracked value.
+/// Whether a value has been written once, written several times, or replaced by a later write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ValueWriteStatus {
     /// A client has requested a write of the value.
@@ -36,7 +36,7 @@ enum ValueWriteStatus {
     ReplacedBy(ReplacingWrite),
 }
 
-/// Tracks the values of one key, as clients see them.
+/// Tracks which values of one key clients have overwritten or deleted, to detect a read that returns such a value.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReplacedValueTracker {
     status_by_value: BTreeMap<Arc<str>, ValueWriteStatus>,
@@ -78,8 +78,8 @@ impl ReplacedValueTracker {
         }
     }
 
-    /// Records a client's read. Returns the first value that was replaced by a write for which `must_be_visible` holds, along with that
-    /// write.
+    /// Records that `client` read `values`, and returns the first one that it should not have seen, with the write that replaced
+    /// it. A replaced value counts only if `must_be_visible` returns true for that write.
     pub fn check_read(
         &mut self,
         client: ActorId,

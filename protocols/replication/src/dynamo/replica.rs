@@ -5,7 +5,7 @@ use super::{ConflictResolution, Context, DiskRecord, Fact, Key, Message, Node, V
 use sim::ActorId;
 use std::sync::Arc;
 
-/// Options for storing an entry.
+/// Says whether an entry is stored as a hint, and whether the node's write counter is updated with it.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct StoreOptions {
     /// If set, the entry is stored as a hint for this owner.

@@ -18,9 +18,9 @@ const TOKEN_HASH_SALT: u64 = 74_613;
 /// A range of ring positions, from `after` (exclusive) to `upto` (inclusive).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 pub struct RingRange {
-    /// The exclusive start.
+    /// The ring position just before the range starts (exclusive).
     pub after: u32,
-    /// The inclusive end. If it equals `after`, the arc is the whole ring.
+    /// The last ring position in the range (inclusive). If it equals `after`, the range is the whole ring.
     pub upto: u32,
 }
 

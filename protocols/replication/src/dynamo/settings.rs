@@ -147,7 +147,7 @@ pub enum LatencyDistribution {
     LinkedInSsd,
 }
 
-/// The background workload.
+/// The requests that clients generate on their own, in addition to those that the user enters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum Workload {
     /// Clients read, write and delete shared keys.
@@ -228,8 +228,8 @@ const WORKLOAD_KEYS: [&str; 8] = [super::store::DEFAULT_KEY, "x", "y", "z", "a",
 const DISABLED_INTERVAL: Span = Span::ZERO;
 
 impl Settings {
-    /// Reads the settings and adjusts them for the enabled potholes, so that the run claims the guarantee that a pothole breaks
-    /// and has a workload that exposes it.
+    /// Reads the settings from `parameters` and adjusts them for the enabled potholes (injected bugs). The adjustments make the
+    /// run claim the guarantee that each bug breaks, and give it a workload that exposes the bug.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
@@ -265,7 +265,8 @@ impl Settings {
         self.quorum == QuorumMode::Sloppy || self.potholes.fallbacks_count
     }
 
-    /// Returns true if read and write quorums are claimed to overlap.
+    /// Returns true if the store claims that every read quorum overlaps every write quorum. It does if R + W > N, and also,
+    /// falsely, with the `weak_quorum` pothole.
     pub fn claims_quorum_overlap(&self) -> bool {
         self.potholes.weak_quorum || self.r + self.w > self.n
     }
@@ -275,7 +276,8 @@ impl Settings {
         self.quorum == QuorumMode::Strict && self.claims_quorum_overlap() && self.guarantees_siblings_kept()
     }
 
-    /// Returns true if a read is also guaranteed to reflect what earlier reads returned.
+    /// Returns true if a read is guaranteed to reflect every write that an earlier read returned. This requires guaranteed fresh
+    /// reads, and read repair before the response.
     pub fn guarantees_monotonic_reads(&self) -> bool {
         self.guarantees_fresh_reads() && self.read_repair == ReadRepair::BeforeResponse
     }
@@ -285,9 +287,10 @@ impl Settings {
         self.conflicts == ConflictResolution::KeepSiblings || self.potholes.newest_wins
     }
 
-    /// Returns true if overwritten and deleted values are guaranteed not to return, despite faults. Expiring tombstones ensure
-    /// that only if no node is down for longer than the grace period. Under Cassandra's rule, a write retried through another
-    /// coordinator gets a newer timestamp and wins over the write that replaced it.
+    /// Returns true if overwritten and deleted values are guaranteed never to come back, even under faults. This is false if
+    /// tombstones expire, because a node may be down for longer than the grace period. It is also false with Cassandra-style
+    /// last-write-wins, where a write retried through another coordinator gets a newer timestamp and beats the write that
+    /// replaced it.
     pub fn guarantees_deletions(&self) -> bool {
         self.grace == DISABLED_INTERVAL
             && (self.conflicts != ConflictResolution::LastWriteWins || self.potholes.newest_wins)
@@ -313,14 +316,15 @@ impl Settings {
         if self.links == LatencyDistribution::LinkedInSsd { Span::millis(10) } else { self.latency_max }
     }
 
-    /// Returns true if a healthy owner responds before it is suspected. That allows for an fsync at both ends and for other
-    /// requests' fsyncs ahead of them.
+    /// Returns true if the replica timeout and the gossip interval are long enough that a healthy node is never suspected. The
+    /// replica timeout must cover a round trip, an fsync at both ends, and other requests' fsyncs queued ahead of them.
     pub fn timeouts_exceed_rtt(&self) -> bool {
         self.patience >= self.max_replica_round_trip()
             && self.gossip >= self.max_message_latency() * 2 + self.work * 20
     }
 
-    /// An upper bound on a healthy owner's response time.
+    /// Returns an upper bound on the time that a coordinator waits for a healthy replica's response, including fsyncs and
+    /// processing.
     pub fn max_replica_round_trip(&self) -> Span {
         self.max_message_latency() * 2 + (self.sync_max + self.work) * 6
     }

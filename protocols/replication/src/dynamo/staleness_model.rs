@@ -29,7 +29,7 @@ struct ParetoExponentialDelay {
 }
 
 impl ParetoExponentialDelay {
-    /// Takes the fields in the order in which they are declared.
+    /// Creates a distribution that is Pareto with probability `pareto_weight`, and otherwise exponential with rate `rate_per_ms`.
     const fn new(pareto_weight: f64, pareto_scale_ms: f64, pareto_shape: f64, rate_per_ms: f64) -> Self {
         Self { pareto_weight, pareto_scale_ms, pareto_shape, exponential_rate_per_ms: rate_per_ms }
     }
@@ -44,7 +44,8 @@ impl ParetoExponentialDelay {
     }
 }
 
-/// A fitted system: the distribution of the write delay (W), and that of the other three delays (A, R and S).
+/// The message delays of one storage system in the WARS staleness model. One distribution gives the delay of a write request (W);
+/// the other gives that of its acknowledgement (A), a read request (R) and its response (S).
 #[derive(Clone, Copy, Debug)]
 pub struct LatencyModel {
     write_delay: ParetoExponentialDelay,
@@ -56,8 +57,9 @@ pub struct LatencyModel {
 const SSD_DELAY: ParetoExponentialDelay = ParetoExponentialDelay::new(0.9122, 0.235, 10.0, 1.66);
 const DISK_DELAY: ParetoExponentialDelay = ParetoExponentialDelay::new(0.38, 1.05, 1.51, 0.183);
 
-/// The fits from table 3. The paper prints 3.35 as the shape of YMMR's write delay, but the authors' simulator uses 3.5, and only
-/// that value reproduces the published results.
+/// The latency models of the four systems in table 3 of Bailis et al., in the order of [`NAMES`]. For the YMMR (Yammer) write
+/// delay the paper prints a Pareto shape of 3.35, but the authors' simulator uses 3.5, and only that value reproduces the
+/// published results.
 pub const LATENCY_MODELS: [LatencyModel; 4] = [
     LatencyModel { write_delay: SSD_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
     LatencyModel { write_delay: DISK_DELAY, non_write_delay: SSD_DELAY, remote_extra_delay_ms: 0.0 },
@@ -72,18 +74,21 @@ pub const LATENCY_MODELS: [LatencyModel; 4] = [
 /// The names of the systems in [`LATENCY_MODELS`].
 pub const NAMES: [&str; 4] = ["LNKD-SSD", "LNKD-DISK", "YMMR", "WAN"];
 
-/// The results of many trials with one quorum configuration. Each list is in milliseconds and sorted.
+/// The latencies and staleness from many Monte Carlo trials with one pair of quorum sizes (R, W). Each list has one value per
+/// trial, in milliseconds, in ascending order.
 #[derive(Clone, Debug, Default)]
 pub struct StalenessResults {
-    /// Read latencies.
+    /// Each trial's read latency in milliseconds: the time until R replicas have responded.
     pub reads: Vec<f64>,
-    /// Write latencies, until the commit.
+    /// Each trial's write latency in milliseconds: the time until W replicas have acknowledged it.
     pub writes: Vec<f64>,
-    /// How long after the commit a read must be sent to see the write. Negative if an earlier read would already have seen it.
+    /// For each trial, how many milliseconds after the write commits a read must be sent to see it. The value is negative if a
+    /// read sent before the commit would already have seen it.
     pub fresh_after: Vec<f64>,
 }
 
-/// One trial's samples: for each replica, when the write and the read arrive and when their responses return.
+/// The message times sampled for one trial, indexed by replica: when the write and the read arrive, and when their responses
+/// return. Each is in milliseconds since its own operation was sent.
 #[derive(Default)]
 struct ReplicaMessageTimes {
     write_arrival_ms: [f64; MAX_REPLICA_COUNT],
@@ -93,7 +98,8 @@ struct ReplicaMessageTimes {
 }
 
 impl LatencyModel {
-    /// Samples one trial with `replica_count` replicas, at most [`MAX_REPLICA_COUNT`].
+    /// Samples the message times of one write and one read at `replica_count` replicas, at most [`MAX_REPLICA_COUNT`].
+    /// `model_index` and `trial_index` seed the random numbers.
     fn sample_trial(&self, replica_count: usize, model_index: u64, trial_index: u64) -> ReplicaMessageTimes {
         let mut draw = KeyedRng::new(model_index, RandomPurpose::Workload, 0, trial_index, 0);
         let near_write = draw.random_below(replica_count as u64);
@@ -140,7 +146,8 @@ impl LatencyModel {
     }
 }
 
-/// Runs `trial_count` trials of the fit at index `model_index` with three replicas, and returns the results for each quorum (R, W).
+/// Runs `trial_count` Monte Carlo trials of `LATENCY_MODELS[model_index]` with three replicas. Returns one result for each `(R,
+/// W)` pair in `quorums`.
 pub fn run_trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u64) -> Vec<StalenessResults> {
     match LATENCY_MODELS.get(model_index) {
         Some(fit) => fit.run_trials(DEFAULT_REPLICA_COUNT, model_index as u64, quorums, trial_count),
@@ -148,7 +155,8 @@ pub fn run_trials(model_index: usize, quorums: &[(usize, usize)], trial_count: u
     }
 }
 
-/// Runs `trials` trials of the fit at index `model_index` with R = W = 1 and `replicas` replicas, clamped to 1 to 10.
+/// Runs `trials` Monte Carlo trials of `LATENCY_MODELS[model_index]` with R = W = 1. `replicas` is the number of replicas,
+/// clamped to the range `1..=10`.
 pub fn run_trials_with_replicas(model_index: usize, replicas: usize, trials: u64) -> StalenessResults {
     let Some(fit) = LATENCY_MODELS.get(model_index) else { return StalenessResults::default() };
     let replicas = replicas.clamp(1, MAX_REPLICA_COUNT);

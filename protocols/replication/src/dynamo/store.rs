@@ -8,13 +8,14 @@ use std::sync::Arc;
 
 pub type Key = Arc<str>;
 
-/// A disk write.
+/// One update to a node's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    /// Sets the node's entry for a key. If the node assigned the write's ID, `issued` updates its counter atomically with the
-    /// entry.
+    /// Sets the node's entry for a key. If the node assigned the write's ID, `issued` is its new write counter for the key, which
+    /// is stored atomically with the entry.
     Keep { key: Key, entry: Arc<VersionSet>, issued: Option<u64> },
-    /// Like `Keep`, but for a hint held for `owner` (§4.6), which is stored separately.
+    /// Sets the hint (§4.6) that this node holds for `key` on behalf of the replica `owner`. Hints are stored apart from the
+    /// node's own entries. If the node assigned the write's ID, `issued` is its new write counter for the key.
     Hint { owner: ActorId, key: Key, entry: Arc<VersionSet>, issued: Option<u64> },
     /// Updates the node's write counter for a key that it coordinated but does not store.
     Issued { key: Key, count: u64 },
@@ -26,7 +27,7 @@ pub enum DiskRecord {
     Members(MembershipView),
 }
 
-/// Hints, by owner and key.
+/// The versions that a node holds on behalf of unreachable replicas (hinted handoff), by intended replica and key.
 pub type Hints = SortedMap<(ActorId, Key), Arc<VersionSet>>;
 
 /// Everything that survives a crash. Clones share unchanged data.
@@ -34,8 +35,8 @@ pub type Hints = SortedMap<(ActorId, Key), Arc<VersionSet>>;
 pub struct Durable {
     pub entries: Arc<SortedMap<Key, Arc<VersionSet>>>,
     pub hints: Arc<Hints>,
-    /// How many write IDs this node has assigned for each key, if coordinators assign them. A reused ID would merge two writes
-    /// into one.
+    /// For each key, how many write IDs this node has assigned. It is used only with the potholes in which coordinators assign
+    /// IDs, and is durable because a reused ID would merge two writes into one.
     pub issued: Arc<SortedMap<Key, u64>>,
     /// The node's view of the membership, or `None` until it first changes.
     pub members: Option<Arc<MembershipView>>,

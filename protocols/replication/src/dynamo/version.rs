@@ -39,7 +39,8 @@ pub struct Version {
     pub value: Option<Arc<str>>,
     /// The time on the coordinator's wall clock. If two coordinators executed the write, the later timestamp is kept.
     pub stamp: Time,
-    /// The client and the ID of its request. This is only for observers; the protocol does not use it.
+    /// The client that made this write, and the ID of its request. The protocol does not use it; it only identifies the write to
+    /// code that inspects a run.
     pub by: (ActorId, u64),
 }
 
