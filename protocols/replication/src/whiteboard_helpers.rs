@@ -5,22 +5,24 @@ use sim::prelude::*;
 use sim::timeline_data::TimelineState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 
-/// How far back a whiteboard searches for an anomaly.
+/// How far back in simulated time a whiteboard searches for a lost write or a stale read.
 const ANOMALY_LOOKBACK: Span = Span::secs(20);
-/// The maximum number of operations that a whiteboard examines.
+/// The maximum number of recent client operations that a whiteboard draws and checks for anomalies. Older ones are dropped.
 const MAX_EXAMINED_OPERATIONS: usize = 120;
 
-/// Returns the period that a whiteboard searches for the causes of what it shows. It ends at the present.
+/// Returns the start and end of the time range that a whiteboard searches for anomalies. It starts [`ANOMALY_LOOKBACK`] before a
+/// recent violation, or before the present if there is none, and ends at the present.
 pub(crate) fn lookback_period(past: &TraceSoFar<'_>) -> (Time, Time) {
     (Time(past.focus_time().0.saturating_sub(ANOMALY_LOOKBACK.0)), past.now())
 }
 
-/// Returns true if the whiteboard is focused on a violation of the guarantee `guarantee_id`.
+/// Returns true if the whiteboard is showing a recent violation and it is of the guarantee `guarantee_id`.
 pub(crate) fn is_violation_focused(past: &TraceSoFar<'_>, guarantee_id: &str) -> bool {
     past.shown_violation().is_some_and(|violation| violation.id == guarantee_id)
 }
 
-/// Returns a note about a recent violation: the operations that prove it, or else the monitor's description.
+/// Returns a sentence that explains the recent violation that the whiteboard is showing, or `None` if there is none. It lists the
+/// last few operations of the counterexample if there is one, and otherwise quotes the monitor's description.
 pub(crate) fn describe_focused_violation(past: &TraceSoFar<'_>) -> Option<String> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
@@ -57,19 +59,21 @@ pub(crate) fn draw_leadership_lane(
     lane
 }
 
-/// The clients' recent operations on a key-value store, and what is wrong with them.
+/// The data for a whiteboard's timeline of recent client operations on a key-value store, including which of them to flag as lost
+/// writes or stale reads.
 pub(crate) struct RequestTimeline {
     pub operations: Vec<OperationRecord>,
-    /// The period that the lanes show.
+    /// The start and end of the timeline's time axis.
     pub shown_period: (Time, Time),
-    /// The operations to mark as wrong, each with a word for the reason.
+    /// The operations to highlight as anomalies, each with the label to append: "lost" or "stale".
     flagged_operations: Vec<(OperationId, &'static str)>,
     /// An explanation of the anomaly, shown below the lanes.
     pub anomaly_caption: Option<String>,
 }
 
 impl RequestTimeline {
-    /// Collects the recent operations. `has_background_load` means that there is a background workload, so only a short period fits.
+    /// Collects the clients' recent operations from `past` and chooses the time range to draw. If `has_background_load` is true,
+    /// operations are dense, so the range is two seconds. Otherwise it is widened to include the last six operations.
     pub fn new(past: &TraceSoFar<'_>, has_background_load: bool) -> Self {
         let seconds =
             if has_background_load { 2 } else { past.now().0.div_ceil(Span::secs(1).0).clamp(1, 3) };
@@ -84,7 +88,7 @@ impl RequestTimeline {
         requests
     }
 
-    /// Widens the period to show this time.
+    /// Moves the start of the displayed time range back, if necessary, to include `time` with a small margin.
     fn extend_period_to(&mut self, time: Time) {
         let margin = self.shown_period.1.since(time).0 / 20;
         self.shown_period.0 = self.shown_period.0.min(Time(time.0.saturating_sub(margin)));
@@ -117,7 +121,8 @@ impl RequestTimeline {
         Some(read)
     }
 
-    /// Draws a panel with a lane for each active client, below the given lanes.
+    /// Draws the timeline as a panel: the given `lanes`, followed by one lane of operations for each client that has any.
+    /// `client_heading` returns the label of a client's lane.
     pub fn draw_panel(
         &self,
         past: &TraceSoFar<'_>,
@@ -156,7 +161,8 @@ fn is_read(operation: &OperationRecord) -> bool {
     matches!(operation.function, "read" | "get")
 }
 
-/// Returns the values that a read returned. There are several if it found siblings.
+/// Returns the values that `read` found: none if the key was absent, and several if concurrent writes left conflicting versions
+/// (siblings).
 fn returned_values(read: &OperationRecord) -> &[Value] {
     match read.output.first() {
         Some(Value::List(siblings)) => siblings,
@@ -178,7 +184,9 @@ fn operation_label(operation: &OperationRecord) -> String {
     }
 }
 
-/// Returns the last write acknowledged more than `allowed_staleness` before `read` began, if everything that the read returned is older.
+/// Returns the write that `read` should have seen but missed, or `None` if the read is not stale. That is the last write to its
+/// key acknowledged more than `allowed_staleness` before it began, provided that every value that it returned is older than that
+/// write.
 fn find_missed_write<'a>(
     operations: &'a [OperationRecord],
     read: &OperationRecord,

@@ -5,19 +5,20 @@ use sim::whiteboard::{Chart, DiagramItem, ItemStyle, TraceSoFar};
 use sim::{ActorId, Span, Time};
 
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
-/// The distance between the points of a curve, in nanoseconds.
+/// The simulated time between consecutive samples on a chart, in nanoseconds.
 const CHART_POINT_INTERVAL_NANOS: u64 = NANOS_PER_SECOND / 4;
 
-/// The facts of a period, oldest first, each with its time and its actor.
+/// Facts that actors reported, oldest first, as (time, reporting actor, fact).
 pub type TimedFacts<'a, F> = [(Time, ActorId, &'a F)];
 
-/// The points of a curve over time, in seconds.
+/// The points of a line on a chart, as (time in seconds, value) pairs.
 pub type CurvePoints = Vec<(f64, f64)>;
 
-/// The period that ends at the moment shown.
+/// The time range that a whiteboard's charts cover, which ends at the moment being displayed, together with the trace from which
+/// they are drawn.
 pub struct ChartTimeWindow<'a> {
     pub trace_so_far: TraceSoFar<'a>,
-    /// When the period starts.
+    /// The start of the time window, in simulated time.
     pub starts_at: Time,
 }
 
@@ -26,8 +27,8 @@ impl<'a> ChartTimeWindow<'a> {
         Self { trace_so_far: *past, starts_at: Time(past.now().0.saturating_sub(length.0)) }
     }
 
-    /// The period in pieces of one second, so that a busy run stays within the limit of each query. They begin one second
-    /// early, because a rate looks back that far.
+    /// Splits this window into one-second (start, end) ranges. A trace query returns a limited number of results, so a busy run
+    /// must be queried piece by piece. The ranges begin one second before the window, because a rate looks back that far.
     pub fn one_second_periods(&self) -> Vec<(Time, Time)> {
         let first = (self.starts_at.0 / NANOS_PER_SECOND).saturating_sub(1);
         let period = |second| (Time(second * NANOS_PER_SECOND), Time((second + 1) * NANOS_PER_SECOND - 1));
@@ -38,33 +39,35 @@ impl<'a> ChartTimeWindow<'a> {
         self.one_second_periods().into_iter().flat_map(|second| self.trace_so_far.facts(second)).collect()
     }
 
-    /// Whether the first violation is of this guarantee or invariant.
+    /// Returns true if the first violation in the run so far broke the guarantee or invariant `guarantee_id`. Returns false if
+    /// there has been no violation.
     pub fn is_first_violated_guarantee(&self, guarantee_id: &str) -> bool {
         self.trace_so_far.violation().is_some_and(|violation| violation.id == guarantee_id)
     }
 
-    /// An empty chart over the period.
+    /// Returns a chart with no curves yet, whose x-axis covers this time window and whose y-axis is labelled `unit`.
     pub fn empty_chart(&self, unit: &'static str) -> Chart {
         let mut chart = Chart::new("time (s)", unit);
         chart.x_axis.range = Some((self.starts_at.seconds(), self.trace_so_far.now().seconds().max(2.0)));
         chart
     }
 
-    /// The times at which curves have a point.
+    /// Returns the times at which the charts sample their data: every quarter of a second within this window.
     pub fn sample_times(&self) -> impl Iterator<Item = Time> {
         let step = CHART_POINT_INTERVAL_NANOS;
         (self.starts_at.0.div_ceil(step)..=self.trace_so_far.now().0 / step).map(move |n| Time(n * step))
     }
 
-    /// The curve of a rate per second: at each point, how many of these sorted times lie in the preceding second.
+    /// Returns a curve of events per second, given the events' `times` in ascending order. Each point counts the events in the
+    /// second before it.
     pub fn rate_curve(&self, times: &[Time]) -> CurvePoints {
         let until = |end: Time| times.partition_point(|at| *at <= end);
         let count = |end: Time| until(end) - times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
         self.sample_times().map(|end| (end.seconds(), count(end) as f64)).collect()
     }
 
-    /// The curve of a value that changes in steps, such as a connection count, given its changes and its present value.
-    /// Of changes that are close together, only the peak is kept.
+    /// Returns the curve of a value that changes in steps, such as a connection count. `changes` lists each time and new value,
+    /// oldest first, and `present` is the current value. Of changes that are close together, only the peak and the last are kept.
     pub fn gauge_curve(&self, changes: &[(Time, u32)], present: u32) -> CurvePoints {
         let early = changes.partition_point(|(at, _)| *at < self.starts_at);
         let first = changes.get(early.saturating_sub(1)).map_or(present, |(_, value)| *value);

@@ -32,7 +32,7 @@ impl Region {
         }
     }
 
-    /// Returns the region's name as used in a sentence.
+    /// Returns the region's name for use in a sentence, such as "the east region" or "Europe".
     pub(super) fn display_name(self) -> &'static str {
         match self {
             Region::East => "the east region",

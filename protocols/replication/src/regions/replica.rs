@@ -27,7 +27,8 @@ type Snapshot = Arc<WriteLog>;
 #[derive(Clone, Debug, Serialize)]
 struct ElectionInProgress {
     epoch: u64,
-    /// The votes received from other replicas so far. Each carries the voter's log, so the winner can adopt the newest.
+    /// The votes received from other replicas so far, by voter. Each holds the latest epoch in which the voter's log matched a
+    /// leader's, and that log, so that the winner can adopt the most recent one.
     epoch_and_log_by_voter: SortedMap<ActorId, (Epoch, Snapshot)>,
 }
 
@@ -269,13 +270,19 @@ impl Replica {
         self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
-    /// Counts the vote of `by` for `epoch`. With a majority, this replica adopts the most recent log and becomes the
-    /// leader. `fits` is the latest epoch in which the voter's `log` matched a leader's; the highest wins, and length
-    /// breaks ties.
-    pub fn on_vote(&mut self, by: ActorId, epoch: u64, fits: u64, log: Snapshot, context: &mut Context<'_>) {
+    /// Counts the vote of `voter` for `epoch`. With a majority, this replica adopts the most recent log and becomes the leader.
+    /// Logs are compared by `log_epoch`, the latest epoch in which the voter's `log` matched a leader's, and then by length.
+    pub fn on_vote(
+        &mut self,
+        voter: ActorId,
+        epoch: u64,
+        log_epoch: u64,
+        log: Snapshot,
+        context: &mut Context<'_>,
+    ) {
         let needed = context.settings().majority_size(self.range);
         let Some(bid) = self.own_election.as_mut().filter(|bid| bid.epoch == epoch) else { return };
-        bid.epoch_and_log_by_voter.insert(by, (fits, log));
+        bid.epoch_and_log_by_voter.insert(voter, (log_epoch, log));
         if bid.epoch_and_log_by_voter.len() + 1 < needed {
             return;
         }
@@ -419,13 +426,21 @@ impl Replica {
         }
     }
 
-    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `answers` echoes the send
-    /// time of the leader's message, to renew its lease. `wants` requests the entries after that end, and `took` says
-    /// that the message brought new entries or a snapshot, so the UI does not treat the response as routine.
-    fn send_ack(&self, leader: ActorId, answers: Time, wants: bool, took: bool, context: &mut Context<'_>) {
+    /// Once earlier disk writes are durable, tells `leader` where this replica's log ends. `leader_sent_at` echoes the send time
+    /// of the leader's message, to renew its lease. `needs_entries` asks for the entries that follow. `got_new_data` means that
+    /// the message brought new entries or a snapshot, so the UI does not treat the response as routine.
+    fn send_ack(
+        &self,
+        leader: ActorId,
+        leader_sent_at: Time,
+        needs_entries: bool,
+        got_new_data: bool,
+        context: &mut Context<'_>,
+    ) {
         let (rows, epoch, last) = (self.range, self.epoch(), self.log().last_write_id());
         let fits = self.matches_leader_log();
         let (spoke, able) = (context.monotonic_time(), self.can_reach_majority(context));
+        let (answers, wants, took) = (leader_sent_at, needs_entries, got_new_data);
         let has = Message::Has { rows, epoch, last, fits, wants, took, able, answers, spoke };
         self.send_after_sync(leader, has, context);
     }

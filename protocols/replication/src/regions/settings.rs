@@ -18,7 +18,7 @@ pub enum ReadPolicy {
     LeaderOnly,
 }
 
-/// The settings of a run.
+/// The multi-region lab's settings, such as replica placement, read policy, latencies and timeouts.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of clients. They are assigned to regions in turn: c1 to the east, c2 to the west, c3 to Europe, and
@@ -84,7 +84,7 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// The bugs that can be injected.
+/// The bugs that can be injected into the multi-region lab. Each field is true if its bug is switched on.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The leader acknowledges writes without waiting for other replicas and keeps serving when it is partitioned.

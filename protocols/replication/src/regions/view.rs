@@ -176,7 +176,7 @@ fn role_and_writes_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> O
     Some(TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all)))
 }
 
-/// Returns a table entry that shows how stale node `id`'s replica of the rows that any region may store can be. Returns
+/// Returns a table entry with the staleness of node `id`'s replica of [`RowRange::Unrestricted`], such as "1.2s ago". Returns
 /// `None` if the node is down, has no such replica or does not know its staleness.
 fn staleness_table_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
     let age = replica_staleness(cluster, id, live_replica(cluster, id, RowRange::Unrestricted)?)?;

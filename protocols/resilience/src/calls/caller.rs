@@ -13,25 +13,26 @@ use smallvec::SmallVec;
 /// The reason for a call, which determines where its result goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum CallPurpose {
-    /// A device started this client operation.
+    /// A client makes the call for one of its devices. The result completes this operation in the run's history.
     Wish(OperationId),
-    /// An upstream request that is waiting for the result.
+    /// The call is made on behalf of this incoming request, whose sender gets the result.
     Job(ReceivedRequest),
-    /// A cache fill, shared by all requests that are waiting for the key.
+    /// The call reads a key from the store after a cache miss. Its result goes to all requests that are waiting for that key.
     CacheFill,
 }
 
-/// An attempt in flight.
+/// One request sent for a call (the first try, a retry or a hedged request) that is still awaiting its response.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct CallAttempt {
     /// The attempt number within the call, starting at 1.
     attempt_number: u32,
     target: ActorId,
-    /// The breaker generation that [`CalleeOverloadGuard::try_admit`] returned for this attempt.
+    /// The generation (count of state changes) of the target's circuit breaker when this attempt was sent. The breaker ignores
+    /// the attempt's outcome if it has changed state since.
     breaker_generation: u32,
 }
 
-/// A call in progress.
+/// A logical request that this actor has started and that has not yet ended. It may take several attempts.
 #[derive(Clone, Debug, Serialize)]
 pub struct OutboundCall {
     purpose: CallPurpose,
@@ -43,11 +44,12 @@ pub struct OutboundCall {
     attempts_in_flight: SmallVec<[CallAttempt; 2]>,
     /// Whether a retry is scheduled and waiting for its backoff to elapse.
     is_backing_off: bool,
-    /// The most recent error response.
+    /// The status of the latest error response to any of this call's attempts, or `DownstreamFailed` if there was none. The call
+    /// ends with this status if no further attempt is possible.
     last_error: ResponseStatus,
 }
 
-/// The result of a finished call.
+/// The outcome of an outbound call that has succeeded or finally failed, with its purpose, key and duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FinishedCall {
     /// Why the call was made, which says where the result goes.
@@ -59,7 +61,8 @@ pub struct FinishedCall {
     pub took: Span,
 }
 
-/// One caller's calls in progress, its retry budget and its guard for each callee.
+/// Manages the calls that one client or node makes: it tracks those in progress, and holds the retry budget and a circuit breaker
+/// or throttle for each callee.
 #[derive(Clone, Debug, Serialize)]
 pub struct OutboundCallManager {
     /// The ID of the next call. IDs from before a restart are all smaller, so a stale response never matches a new call.
@@ -108,7 +111,8 @@ impl OutboundCallManager {
         self.callee_guards.iter().map(|(callee, gate)| (*callee, gate))
     }
 
-    /// Starts a call with a deadline `time_limit` from now. Returns a failed result at once if the guards block every callee.
+    /// Starts a call for `key` with a deadline `time_limit` from now, and returns `None`. If circuit breakers or throttles block
+    /// every callee, the call fails at once and its result is returned.
     pub fn start_call(
         &mut self,
         origin: CallPurpose,
@@ -331,7 +335,9 @@ impl OutboundCallManager {
         Some(FinishedCall { cause: call.purpose, key: call.key, answer, took })
     }
 
-    /// Reports an attempt's outcome to the guard for `to`. See [`CalleeOverloadGuard::record_outcome`] for `generation`.
+    /// Records an attempt's success or failure in the circuit breaker or throttle for the callee `to`, and reports a fact if the
+    /// breaker opens or closes. `generation` is the breaker's generation when the attempt was sent, or `None` if the attempt had
+    /// already timed out.
     fn update_guard(&mut self, to: ActorId, generation: Option<u32>, is_ok: bool, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let gate = self.callee_guards.entry(to).or_default();

@@ -152,7 +152,8 @@ impl Client {
     }
 }
 
-/// If load is on, schedules each device's next call at a random time within `period`.
+/// Schedules the next call of each of the client's devices at a random time within `period` from now. Does nothing if the
+/// background workload (the `load` setting) is off.
 fn schedule_devices(period: Span, context: &mut Context<'_>) {
     if context.settings().load {
         let mut draw = context.new_rng();
@@ -165,11 +166,11 @@ fn schedule_devices(period: Span, context: &mut Context<'_>) {
 /// A parsed user command for a client or a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UserCommand {
-    /// `get c1 milk`
+    /// Makes one call for this item, as in `get c1 milk`.
     Get(ItemKey),
-    /// `surge c1 4x 2s`
+    /// Multiplies the client's request rate by this factor for this long, as in `surge c1 4x 2s`.
     Surge(u32, Span),
-    /// `flush n2`
+    /// Empties a service's cache, as in `flush n2`.
     FlushCache,
 }
 

@@ -3,7 +3,7 @@
 use super::{ItemKey, ResponseStatus};
 use sim::prelude::*;
 
-/// The tier that a node belongs to.
+/// A node's layer in the call chain, which runs from the front end through a service to the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Tier {
     /// Holds no data and forwards each request to a service.
@@ -47,7 +47,8 @@ pub enum Fact {
     #[says("{me} sends a hedged request to a second service")]
     #[named("hedges")]
     HedgedRequestSent,
-    /// A retry or hedged request succeeded. `hedged` is true if other attempts were still in flight.
+    /// A call succeeded on attempt number `attempt`, which was not its first. `hedged` is true if other attempts were still in
+    /// flight, as with a hedged request, and false for a plain retry.
     #[says("{me}'s {} (attempt {attempt}) {}", if *hedged { "hedged request" } else { "retry" }, if *hedged { "gets the first response" } else { "succeeds" })]
     #[values(attempt, if *hedged { "hedge" } else { "retry" })]
     Helped { attempt: u32, hedged: bool },
@@ -91,7 +92,8 @@ pub enum Fact {
     Surge { times: u32 },
 }
 
-/// The display role of each tier. The front end is drawn as the leader because it is the node that every client contacts.
+/// Returns the role (category and label) with which the UI draws a node in `tier`. The front end is drawn as the leader because
+/// it is the node that every client contacts.
 pub(super) fn display_role(tier: Tier) -> Role {
     match tier {
         Tier::FrontEnd => Role::new(RoleCategory::Leader, "front", 0),

@@ -103,9 +103,10 @@ sim::figures! {
 
 // --- metastable failures ---
 
-/// Offered loads in requests per second, at the paper's scale.
+/// The request rates, per second, on the x-axis of the metastable failure figure. They match the scale of the paper by Bronson et
+/// al.; the simulated runs use a tenth of each.
 const OFFERED_LOADS_PER_SECOND: [u32; 5] = [100, 140, 160, 200, 280];
-/// The number of devices that share the load.
+/// The number of client devices that together generate the load in the metastable failure figure.
 const SIMULATED_DEVICE_COUNT: u64 = 100;
 
 fn metastable_failure_points(part_index: u32) -> Vec<CurvePoint> {
@@ -161,9 +162,11 @@ fn attempts_per_call_points(part_index: u32) -> Vec<CurvePoint> {
 // --- the tail at scale ---
 
 const FAN_OUT_DEGREES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
-/// Each point samples at least this many requests.
+/// The fewest requests that are simulated for each point of the tail latency figure. Each request fans out to a number of
+/// servers.
 const MIN_FAN_OUT_SAMPLES: u64 = 4_000;
-/// Each point samples at least this many calls to servers, because slow requests are rare when the fan-out is small.
+/// The fewest calls to individual servers that are simulated for each point of the tail latency figure. A small fan-out thus gets
+/// more requests, which it needs because few of them are slow.
 const MIN_SAMPLED_CALLS: u64 = 400_000;
 
 fn tail_latency_points(part_index: u32) -> Vec<CurvePoint> {
@@ -183,10 +186,11 @@ fn tail_latency_points(part_index: u32) -> Vec<CurvePoint> {
 
 const CONTENDING_CLIENT_COUNTS: [u32; 5] = [10, 55, 100, 145, 190];
 const BACKOFF_STRATEGY_COUNT: usize = 5;
-/// The initial and maximum backoff, in microseconds.
+/// The base delay of the backoff and jitter figure, in microseconds. Exponential backoff doubles it for each failed attempt.
 const BACKOFF_BASE_MICROS: u64 = 5_000;
+/// The longest backoff in the backoff and jitter figure, in microseconds.
 const BACKOFF_CAP_MICROS: u64 = 2_000_000;
-/// The number of runs averaged for each point.
+/// The number of simulations, each with its own seed, that are averaged for each point of the backoff and jitter figure.
 const RUNS_PER_POINT: u64 = 8;
 
 fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
@@ -197,7 +201,8 @@ fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
     vec![(strategy, f64::from(clients), calls as f64 / RUNS_PER_POINT as f64)]
 }
 
-/// A client's next request to reach the server.
+/// A request in the backoff figure's model of optimistic locking, in which a client reads a row's version and then writes the row
+/// only if that version is still current.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum OptimisticLockingRequest {
     /// A read of the row's version.
@@ -206,7 +211,9 @@ enum OptimisticLockingRequest {
     WriteIfVersion(u64),
 }
 
-/// Simulates `clients` clients that each update one row under optimistic concurrency control. Returns the total number of calls.
+/// Simulates `clients` clients that all update the same row once under optimistic concurrency control, backing off after each
+/// conflict as `strategy` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
+/// succeeded.
 fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
     use OptimisticLockingRequest::{Read, WriteIfVersion};
     let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy as u64, u64::from(clients), 0);
@@ -240,8 +247,8 @@ fn network_delay_micros(draw: &mut KeyedRng) -> u64 {
     (10_000 + sum).saturating_sub(12_000)
 }
 
-/// The backoff in microseconds under `strategy`, an index into the figure's curves. `previous` holds the previous backoff, for
-/// decorrelated jitter.
+/// Returns the wait in microseconds after `attempt` failed writes. `strategy` is 0 for no backoff, 1 for exponential backoff, and
+/// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous`, the last wait.
 fn backoff_micros(strategy: usize, attempt: u32, previous: &mut u64, draw: &mut KeyedRng) -> u64 {
     let ceiling = (BACKOFF_BASE_MICROS << attempt.min(20)).min(BACKOFF_CAP_MICROS);
     match strategy {

@@ -39,8 +39,8 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// The guarantees that the lab claims under these settings.
 ///
 /// No goodput is guaranteed during a fault, but a fault must have no lasting effect. Goodput returns within
-/// [`Settings::recovery`] after all faults heal, and every client gets a response within [`Settings::client_recovery_time`], provided
-/// that there is enough capacity for the load ([`Settings::can_handle_normal_load`]).
+/// [`Settings::goodput_recovery_time`] after all faults heal, and every client gets a response within
+/// [`Settings::client_recovery_time`], provided that there is enough capacity for the load ([`Settings::can_handle_normal_load`]).
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
@@ -55,7 +55,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// Four tiers, each of which calls only the next.
+/// Returns the kind and icon of each actor, and the links between them: clients call the front end, which calls the services,
+/// which call the store.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (devices, services) = (client_ids(settings.clients), node_ids(2, settings.services));
     let store = [settings.store_node()];
@@ -69,7 +70,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_connections(&services, &store)
 }
 
-/// One column per tier, in call order: clients, front end, services, store.
+/// Returns the arrangement of the actors on the canvas: one column each for the clients, the front end, the services and the
+/// store, in that order.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let (devices, services) = (client_ids(settings.clients), settings.service_ids().collect());
     ClusterLayout::Columns(vec![devices, vec![FRONT_END_NODE], services, vec![settings.store_node()]])

@@ -38,7 +38,8 @@ fn call_success_percent(trace: &Trace, from: Time) -> f64 {
     percent(succeeded, trace.count_operations(|call| call.invoked >= from && is_finished(call)))
 }
 
-/// The latency of each finished call in nanoseconds.
+/// Returns the latencies of all finished calls in nanoseconds, in ascending order. A failed call counts as having waited until
+/// `end`, the end of the run.
 fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
     let latency = |call: &OperationRecord| match call.outcome {
         OperationOutcome::Pending => None,
@@ -51,7 +52,8 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
     latencies
 }
 
-/// The number of requests that the actors of one layer sent, per call.
+/// Returns the mean number of request messages per client call, including retries. Only messages whose sender satisfies
+/// `in_layer` count.
 fn layer_requests_per_call(trace: &Trace, in_layer: fn(ActorId) -> bool) -> f64 {
     let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && in_layer(arrow.from));
     requests.count() as f64 / trace.story.operations.len() as f64

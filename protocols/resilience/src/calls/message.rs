@@ -3,15 +3,15 @@
 use sim::prelude::*;
 use std::fmt;
 
-/// The key of an item in the shop.
+/// Identifies an item that clients can request from the simulated shop. It is displayed as a name, such as `milk` or `item8`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct ItemKey(pub u16);
 
-const NAMES: [&str; 8] = ["milk", "tea", "bread", "rice", "salt", "eggs", "jam", "oats"];
+const ITEM_NAMES: [&str; 8] = ["milk", "tea", "bread", "rice", "salt", "eggs", "jam", "oats"];
 
 impl fmt::Display for ItemKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match NAMES.get(usize::from(self.0)) {
+        match ITEM_NAMES.get(usize::from(self.0)) {
             Some(name) => f.write_str(name),
             None => write!(f, "item{}", self.0),
         }
@@ -23,15 +23,15 @@ impl fmt::Display for ItemKey {
 /// # Errors
 /// Returns a message that lists the valid names.
 pub fn parse_item_key(text: &str) -> Result<ItemKey, String> {
-    let named = NAMES.iter().position(|name| *name == text).and_then(|at| u16::try_from(at).ok());
+    let named = ITEM_NAMES.iter().position(|name| *name == text).and_then(|at| u16::try_from(at).ok());
     let numbered = || text.strip_prefix("item")?.parse().ok();
     let known = named.or_else(numbered).map(ItemKey).filter(|key| key.to_string() == text);
     known.ok_or_else(|| {
-        format!("“{text}” is not an item in the shop. Use one of {}, item8, …", NAMES.join(", "))
+        format!("“{text}” is not an item in the shop. Use one of {}, item8, …", ITEM_NAMES.join(", "))
     })
 }
 
-/// The status of a response.
+/// The result that a response reports: success, or the reason why the request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ResponseStatus {
     Ok,

@@ -59,7 +59,7 @@ use server::ReceivedRequest;
 use settings::{FRONT_END_NODE, INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 
-/// The retries and overload lab.
+/// The lab about retries and overload, in which clients call a front end, caching services and a store.
 #[derive(Clone, Debug)]
 pub struct OverloadLab;
 
@@ -83,21 +83,21 @@ impl Actor {
 /// Timers of nodes and clients. A `u64` payload is the ID of the call that the timer belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// The current slice of work has finished.
+    /// The node has finished one time slice of work on the request that it is serving.
     #[named("next")]
     WorkSliceDone,
-    /// The device with this index makes its next call.
+    /// It is time for one of the client's simulated devices to make its next call. Holds the device's index, from 0.
     Tick(u16),
     /// A load surge ends.
     #[named("calm")]
     SurgeEnd,
-    /// An attempt times out.
+    /// The latest attempt of the call with this ID has timed out.
     Attempt(u64),
-    /// The backoff before a retry has elapsed.
+    /// The backoff of the call with this ID has elapsed, so its retry can be sent.
     Retry(u64),
-    /// The hedging delay has elapsed.
+    /// The call with this ID has waited long enough to send a hedged request: a duplicate to a second callee.
     Hedge(u64),
-    /// The call reaches its deadline.
+    /// The call with this ID has reached its overall deadline.
     Due(u64),
 }
 

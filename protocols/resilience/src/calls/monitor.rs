@@ -10,7 +10,7 @@ use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 
-/// The minimum number of outcomes needed to judge goodput.
+/// The fewest finished calls from which the monitor judges whether the success rate is too low.
 const MIN_GOODPUT_SAMPLES: u32 = 20;
 
 #[derive(Clone, Debug, Default)]
@@ -29,9 +29,11 @@ pub struct Monitor {
     last_disturbance_at: Time,
     /// The clients that are currently in a surge.
     surging_clients: SortedSet<ActorId>,
-    /// The outcomes of recent calls that started after the recovery time.
+    /// The outcomes of recent calls that started at least `goodput_recovery_time` after the last fault, surge or cache loss. The
+    /// goodput invariant is checked on these.
     post_recovery_outcomes: SuccessRateWindow,
-    /// The outcomes of recent calls, whenever they started.
+    /// The outcomes of the most recent calls, including those made during faults. They are used to notice that goodput has
+    /// collapsed and then recovered.
     all_recent_outcomes: SuccessRateWindow,
     has_goodput_collapsed: bool,
 }
@@ -94,7 +96,8 @@ impl sim::Monitor<OverloadLab> for Monitor {
 }
 
 impl Monitor {
-    /// Checks a node's backlog against its queue limit, and how long the request that it is serving had waited.
+    /// Reports a violation if `backlog`, the number of requests waiting at node `id`, exceeds its queue limit, or if the request
+    /// that it is serving was queued for longer than the client's deadline. The store is not checked.
     fn check_queue(&self, id: ActorId, state: Option<&Actor>, backlog: u32, report: &mut MonitorReport) {
         let Some(node) = state.and_then(Actor::node) else { return };
         let limit = match node.tier() {
@@ -117,7 +120,8 @@ impl Monitor {
         }
     }
 
-    /// Compares a caller's retries with what its calls allow.
+    /// Reports a violation if the client or node `who` has made more retries than its budget allows: the initial allowance plus a
+    /// percentage of the calls that it has started.
     fn check_retry_budget(&self, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(caller) = state.map(Actor::outbound_calls) else { return };
         let retries = caller.retry_budget().retry_count();
@@ -144,7 +148,8 @@ impl Monitor {
         self.post_recovery_outcomes = SuccessRateWindow::default();
     }
 
-    /// Records a call's outcome and checks goodput.
+    /// Records the outcome of a client's call that ended at `at` and took `latency`. Reports a violation if fewer than 80 % of
+    /// recent calls succeed even though the system has had time to recover from the last fault, surge or cache loss.
     fn on_call_ended(&mut self, at: Time, latency: Span, is_success: bool, report: &mut MonitorReport) {
         self.all_recent_outcomes.record(is_success);
         let is_below = |percent| self.all_recent_outcomes.is_success_rate_below(percent, MIN_GOODPUT_SAMPLES);
@@ -169,7 +174,8 @@ impl Monitor {
     }
 }
 
-/// Checks a service's store reads in flight for duplicate keys and against the bulkhead.
+/// Reports a violation if the service `actor_id` has two store reads of the same key in flight, or more reads in flight than its
+/// concurrency limit (bulkhead) allows.
 fn check_store_reads(actor_id: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
     let Some(node) = state.and_then(Actor::node).filter(|node| node.tier() == Tier::Service) else { return };
     let (calls, mut seen) = (node.outbound_calls(), SortedSet::new());

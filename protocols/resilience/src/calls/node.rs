@@ -32,7 +32,7 @@ impl Tier {
     }
 }
 
-/// The store's queue limit, in requests.
+/// The most requests that the backing store holds before it rejects new ones as overloaded.
 const STORE_QUEUE_LIMIT: u32 = 2_000;
 
 #[derive(Clone, Debug, Serialize)]
@@ -41,7 +41,8 @@ pub struct Node {
     request_processor: RequestProcessor,
     outbound_calls: OutboundCallManager,
     cache: Cache,
-    /// The largest bulkhead size in effect so far. The setting can be lowered while reads are still in flight.
+    /// The highest limit on concurrent store reads (the bulkhead) that has applied since the node started. The invariant is
+    /// checked against this, because the setting can be lowered while reads are still in flight.
     bulkhead_limit: u32,
 }
 
@@ -96,7 +97,7 @@ impl Node {
         self.bulkhead_limit
     }
 
-    /// The number of processed requests that are waiting on a downstream call.
+    /// Returns the number of incoming requests that this node has processed but cannot answer until the next tier responds.
     pub fn awaiting_callee_count(&self) -> u32 {
         match self.tier {
             Tier::FrontEnd => self.outbound_calls.open_call_count(),
@@ -214,12 +215,14 @@ impl Node {
         }
     }
 
-    /// Starts a call to the next tier for `job`, with the time that `job` has left.
+    /// Starts a call to the next tier for the key that `job` requests, with the same deadline as `job`. Returns the failed call
+    /// at once if circuit breakers or throttles block every callee, and otherwise `None`.
     fn forward(&mut self, job: ReceivedRequest, context: &mut Context<'_>) -> Option<FinishedCall> {
         self.outbound_calls.start_call(CallPurpose::Job(job), job.key, job.time_left(context), context)
     }
 
-    /// Starts queued store reads while the bulkhead has room.
+    /// Starts store reads for the keys that missed the cache, oldest first, until the limit on concurrent reads (the bulkhead) is
+    /// reached.
     fn start_store_reads(&mut self, context: &mut Context<'_>) {
         self.bulkhead_limit = self.bulkhead_limit.max(context.settings().fetches);
         while self.outbound_calls.open_call_count() < context.settings().fetches {
@@ -238,7 +241,8 @@ impl Node {
         context.report_fact(Fact::Fetches { key, on_way: self.outbound_calls.open_call_count() });
     }
 
-    /// Passes the result of a finished call to the request or cache fill that needed it.
+    /// Sends the result of the outbound call `done` to the incoming requests that were waiting for it. Does nothing if `done` is
+    /// `None`.
     fn on_call_finished(&mut self, done: Option<FinishedCall>, context: &mut Context<'_>) {
         let Some(done) = done else { return };
         match done.cause {

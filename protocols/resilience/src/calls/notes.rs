@@ -3,7 +3,8 @@
 use super::{OverloadGuardKind, Settings};
 use sim::{Parameters, Span};
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that conflicts with another or has no effect. Each is a sentence that says what the run
+/// does instead.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));

@@ -9,7 +9,8 @@ use super::{INITIAL_RETRY_BUDGET, OverloadGuardKind, Settings};
 use sim::prelude::*;
 use sim::random::KeyedRng;
 
-/// The budget holds at most the tokens that this many calls earn, or [`INITIAL_RETRY_BUDGET`] retries if that is more.
+/// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRY_BUDGET`]
+/// retries if that is more.
 const CALLS_TO_FILL_RETRY_BUDGET: u64 = 20;
 
 /// A token bucket that limits retries and hedged requests to a percentage of calls.
@@ -17,7 +18,8 @@ const CALLS_TO_FILL_RETRY_BUDGET: u64 = 20;
 pub struct RetryBudget {
     /// The current balance, in hundredths of a retry.
     balance_in_retry_hundredths: u64,
-    /// The total ever credited, including the initial balance, in hundredths of a retry.
+    /// The total retry allowance earned so far, in hundredths of a retry. It includes the initial balance, and credit that was
+    /// discarded because the budget was full.
     earned_hundredths: u64,
     retry_count: u64,
 }
@@ -47,7 +49,7 @@ impl RetryBudget {
         true
     }
 
-    /// Refunds a retry that was not sent because no callee was admitted.
+    /// Returns one retry to the budget, for a retry or hedged request that was paid for but could not be sent to any callee.
     pub fn refund_retry(&mut self) {
         self.balance_in_retry_hundredths += 100;
         self.retry_count = self.retry_count.saturating_sub(1);
@@ -63,7 +65,7 @@ impl RetryBudget {
         self.retry_count
     }
 
-    /// Returns true if the caller has not spent more than it has earned.
+    /// Returns true if the number of retries made is no more than the total that the budget has earned.
     pub fn is_within_budget(&self) -> bool {
         self.retry_count * 100 <= self.earned_hundredths
     }
@@ -77,7 +79,8 @@ pub enum BreakerState {
     Closed,
     /// Calls are blocked until the given time.
     Open(Time),
-    /// Half-open: a trial call has been sent, and the next is allowed at the given time.
+    /// The breaker is half-open: it has let one trial call through to test the callee, and blocks other calls until the given
+    /// time.
     Probing(Time),
 }
 
@@ -91,10 +94,12 @@ impl BreakerState {
     }
 }
 
-/// A breaker considers the last `BREAKER_WINDOW_LEN` outcomes, and needs at least `BREAKER_MIN_OUTCOMES` before it can open.
+/// The number of recent attempts over which a circuit breaker measures the failure rate.
 const BREAKER_WINDOW_LEN: u32 = 20;
+/// The fewest attempts that a circuit breaker must have recorded before it may open.
 const BREAKER_MIN_OUTCOMES: u32 = 8;
-/// K in chapter 21: throttling begins when requests exceed this multiple of accepted requests.
+/// The adaptive throttle starts to block attempts when the number of requests exceeds this multiple of the number accepted. This
+/// is K in chapter 21 of “Site Reliability Engineering”.
 const THROTTLE_MULTIPLIER: u64 = 2;
 /// The throttle halves its counters whenever the request count exceeds this, so that old outcomes decay.
 const THROTTLE_DECAY_THRESHOLD: u64 = 40;
@@ -103,16 +108,17 @@ const THROTTLE_DECAY_THRESHOLD: u64 = 40;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CalleeOverloadGuard {
     breaker_state: BreakerState,
-    /// The breaker's generation, incremented on each state change. Only attempts sent in the current generation count.
+    /// A counter that increases whenever the circuit breaker changes state. Each attempt remembers its value, so that the breaker
+    /// can ignore the outcomes of attempts sent before the last change.
     breaker_generation: u32,
-    /// One bit per recent outcome, newest in the lowest bit, set for a failure.
+    /// The circuit breaker's sliding window: one bit per recent attempt, newest in the lowest bit, set if the attempt failed.
     recent_failure_bitmap: u32,
     recent_outcome_count: u32,
     throttle_request_count: u64,
     throttle_accept_count: u64,
 }
 
-/// How an outcome changed a circuit breaker.
+/// Whether recording an attempt's success or failure opened a circuit breaker, closed it or did neither.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BreakerTransition {
     Unchanged,
@@ -125,7 +131,8 @@ impl CalleeOverloadGuard {
         self.breaker_state
     }
 
-    /// The throttle's rejection probability in units of 1/10,000: max(0, (requests - K accepts) / (requests + 1)).
+    /// Returns the probability, from 0 to 10,000 (100 %), that the adaptive throttle blocks the next attempt. It is max(0,
+    /// (requests - K × accepts) / (requests + 1)), where K is `THROTTLE_MULTIPLIER`.
     pub fn rejection_basis_points(&self) -> u32 {
         let (requests, accepts) = (self.throttle_request_count, self.throttle_accept_count);
         let over = requests.saturating_sub(THROTTLE_MULTIPLIER * accepts);
@@ -158,13 +165,16 @@ impl CalleeOverloadGuard {
         is_admitted.then_some(self.breaker_generation)
     }
 
-    /// The failure bitmap and the outcome count of the breaker's window after one more outcome.
+    /// Returns the values that `recent_failure_bitmap` and `recent_outcome_count` would have after recording one more attempt,
+    /// without changing them.
     fn window_after(&self, is_success: bool) -> (u32, u32) {
         let bitmap = self.recent_failure_bitmap << 1 | u32::from(!is_success);
         (bitmap & ((1 << BREAKER_WINDOW_LEN) - 1), (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN))
     }
 
-    /// Says why an outcome opened or closed the breaker, given the gate as it was before that outcome.
+    /// Returns a phrase for the user that says why the circuit breaker for `target` opened or closed. Call it on the guard as it
+    /// was before the attempt's outcome was recorded, with the `generation` and success flag that were passed to
+    /// [`CalleeOverloadGuard::record_outcome`].
     pub(super) fn explain_change(&self, target: ActorId, generation: Option<u32>, is_ok: bool) -> String {
         let is_trial = generation == Some(self.breaker_generation);
         let (verb, reason) = match (self.breaker_state, is_ok) {

@@ -7,7 +7,7 @@ use super::{Context, Fact, ItemKey, Message, ResponseStatus, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// A request that a node has received.
+/// An incoming request, with what the node needs to reply to it and to check its deadline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 #[display("{from}'s request for {key}")]
 pub struct ReceivedRequest {
@@ -40,17 +40,19 @@ impl ReceivedRequest {
 pub struct ServingConfig {
     /// The processing time per request.
     pub work: Span,
-    /// The processing time spent on shedding a request.
+    /// The processing time that it costs the node to reject one request as overloaded.
     pub refusal: Span,
-    /// The queue limit, which includes requests that are waiting on downstream calls.
+    /// The most requests that the node holds before it sheds load. This counts the queued requests, the one being processed and
+    /// those that are waiting on downstream calls.
     pub limit: u32,
-    /// Whether the node checks deadlines. The store does not.
+    /// True if the node drops requests that cannot meet their deadline. It is false for the store, which ignores deadlines.
     pub looks: bool,
     /// Which queued request is served next.
     pub order: QueueDiscipline,
 }
 
-/// The longest that a node works before it handles new arrivals.
+/// The longest that a node processes one request without a break. Between these time slices it queues or sheds newly arrived
+/// requests.
 pub const WORK_SLICE_DURATION: Span = Span::millis(20);
 
 /// A node's request queue and the request that it is processing.
@@ -61,9 +63,10 @@ pub struct RequestProcessor {
     request_in_service: Option<(ReceivedRequest, Span)>,
     /// How long the request that is being served had waited in the queue.
     queueing_delay: Span,
-    /// The queue length that was last reported as a fact.
+    /// The number of requests that were queued or waiting on a downstream call at the last [`Fact::Queue`]. It is kept so that
+    /// only changes are reported.
     last_reported_queue_length: u32,
-    /// The busy state that was last reported as a fact.
+    /// Whether the last [`Fact::Works`] said that the node was busy. It is kept so that only changes are reported.
     was_reported_busy: bool,
 }
 
@@ -148,7 +151,8 @@ impl RequestProcessor {
         }
     }
 
-    /// Works on `job` for up to one time slice, out of the `work_left` that remains.
+    /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `job`, which still needs `work_left` in total, and sets the
+    /// timer that ends this time slice.
     fn run_work_slice(&mut self, job: ReceivedRequest, work_left: Span, context: &mut Context<'_>) {
         let slice = work_left.min(WORK_SLICE_DURATION);
         self.request_in_service = Some((job, work_left - slice));
@@ -156,7 +160,8 @@ impl RequestProcessor {
         context.set_timer(Timer::WorkSliceDone, Span::ZERO);
     }
 
-    /// Handles the end of a time slice. Returns the job if its processing is complete.
+    /// Continues with the current request after one time slice of work on it. Returns the request if it needs no more work, and
+    /// otherwise starts the next slice and returns `None`.
     pub fn on_work_slice_done(&mut self, context: &mut Context<'_>) -> Option<ReceivedRequest> {
         let (job, left) = self.request_in_service.take()?;
         if left > Span::ZERO {
@@ -165,7 +170,8 @@ impl RequestProcessor {
         (left == Span::ZERO).then_some(job)
     }
 
-    /// Reports the queue length as a fact if it has changed.
+    /// Reports a [`Fact::Queue`] if the node's backlog has changed. The backlog is the queued requests plus
+    /// `awaiting_downstream`, the number that are waiting on downstream calls.
     pub fn report_backlog(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) {
         let backlog = self.queue_len() + awaiting_downstream;
         if backlog != self.last_reported_queue_length {
@@ -174,7 +180,7 @@ impl RequestProcessor {
         }
     }
 
-    /// Reports whether the node is busy as a fact if that has changed.
+    /// Reports a [`Fact::Works`] if the node has gone from idle to busy, or from busy to idle, since the last report.
     pub fn report_busy_state(&mut self, context: &mut Context<'_>) {
         if self.is_busy() != self.was_reported_busy {
             self.was_reported_busy = self.is_busy();
@@ -183,7 +189,8 @@ impl RequestProcessor {
     }
 }
 
-/// Returns true if `job` can meet its deadline after waiting for `delay`, or if the node does not check deadlines.
+/// Returns true if `job` can wait for `delay` and still be processed before its deadline. Always returns true if the node ignores
+/// deadlines, by design or because of the `stale_work_served` bug.
 fn should_serve(job: &ReceivedRequest, delay: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
     let left = job.time_left(context);
     let is_in_time = left > Span::ZERO && left >= delay + policy.work;
@@ -196,7 +203,8 @@ fn shed_request(job: &ReceivedRequest, policy: &ServingConfig, context: &mut Con
     job.reply(ResponseStatus::Overloaded, context);
 }
 
-/// Creates a job for an arriving request, converting its remaining time into a deadline on this node's clock.
+/// Builds a [`ReceivedRequest`] from the fields of a request that has just arrived. `left` is the time that the caller has left,
+/// and becomes a deadline on this node's clock. If it is `None`, [`DEFAULT_DEADLINE`] is used.
 pub fn build_received_request(
     from: ActorId,
     call: u64,

@@ -4,7 +4,7 @@ use super::Invariant::*;
 use sim::prelude::*;
 use sim::random::KeyedRng;
 
-/// The settings of a run.
+/// The overload lab's settings, such as the cluster size, load, timeouts and retry policy.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of service nodes, each with its own cache.
@@ -133,7 +133,7 @@ pub enum QueueDiscipline {
     Lifo,
 }
 
-/// The bugs that can be injected.
+/// The bugs that can be injected into the overload lab. Each field is true if its bug is switched on.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Every layer retries until it succeeds or runs out of attempts or time, and no circuit breaker opens. This looks
@@ -171,12 +171,13 @@ impl Settings {
         (2..2 + self.services).map(ActorId::node)
     }
 
-    /// The ID of the store node.
+    /// Returns the ID of the backing store, the node that services read from on a cache miss. It is the last node.
     pub fn store_node(&self) -> ActorId {
         ActorId::node(2 + self.services)
     }
 
-    /// The callees of `who`, as the first node number and the number of nodes.
+    /// Returns the consecutive nodes that `caller` sends requests to, as (first node number, node count). For example, `(2, 3)`
+    /// means n2 to n4.
     pub fn callee_id_start_and_len(&self, caller: ActorId) -> (u16, u16) {
         match caller {
             caller if caller.is_client() => (1, 1),
@@ -191,12 +192,14 @@ impl Settings {
         (first..first + count).map(ActorId::node)
     }
 
-    /// The maximum number of attempts that `who` makes per call.
+    /// Returns the maximum number of attempts, including the first, that `caller` makes per call. It is 1 for a node if only
+    /// devices retry.
     pub fn max_attempts_for(&self, caller: ActorId) -> u32 {
         if self.retrying == RetryingLayers::DevicesOnly && caller.is_node() { 1 } else { self.attempts }
     }
 
-    /// The per-attempt timeout of `who`.
+    /// Returns how long `caller` waits for the response to one attempt. Clients, the front end and services each have their own
+    /// setting.
     pub fn attempt_timeout(&self, caller: ActorId) -> Span {
         match caller {
             caller if caller.is_client() => self.timeout,
@@ -205,8 +208,8 @@ impl Settings {
         }
     }
 
-    /// The overload protection in effect. The `retry_without_budget` pothole disables it, but because that is a bug and not a
-    /// configuration choice, the guarantees of the chosen `guard` are still checked.
+    /// Returns the overload protection that callers actually use: the `guard` setting, or none if the `retry_without_budget` bug
+    /// is injected. Because that is a bug and not a configuration choice, the guarantees of the chosen `guard` are still checked.
     pub fn effective_overload_guard(&self) -> OverloadGuardKind {
         if self.potholes.retry_without_budget { OverloadGuardKind::Unguarded } else { self.guard }
     }
@@ -274,16 +277,17 @@ impl Settings {
 
     /// The time within which every client must get a response after all faults heal.
     ///
-    /// A client's own breaker may have sent its trial call just before the services recovered, and the next trial has to wait for
-    /// a device to call. No device waits longer than 1.5 request intervals, and with many devices one of them calls within eight
-    /// mean gaps, except with a probability of 1 in 3,000.
+    /// This is [`Settings::goodput_recovery_time`] plus the wait for one of the client's devices to call, because the client's
+    /// circuit breaker may have sent its trial call just before the services recovered and then needs another. That wait is at
+    /// most 1.5 times one device's request interval. With many devices, it exceeds eight times the mean gap between the
+    /// client's calls only with a probability of 1 in 3,000, so the smaller of these two bounds is used.
     pub fn client_recovery_time(&self) -> Span {
         let gap = Span(self.period.0 * 8 / u64::from(self.devices.max(1)));
         self.goodput_recovery_time() + gap.min(Span(self.period.0 / 2 * 3))
     }
 }
 
-/// The time remaining from `now` until `due`.
+/// Returns the time remaining from `now` until `deadline`, or zero if the deadline has passed.
 pub fn time_until(now: Time, deadline: Time) -> Span {
     deadline.since(now)
 }

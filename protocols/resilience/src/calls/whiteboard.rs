@@ -69,7 +69,8 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     Panel::new("Load and goodput", Diagram::Chart(chart)).with_violation_note(note)
 }
 
-/// Shades the times when any circuit breaker was open, and the moments when a cache was emptied.
+/// Shades the time ranges on `chart` in which any circuit breaker was open or half-open, and marks the last time that a cache was
+/// emptied.
 fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>) {
     let ranges = &mut chart.labelled_x_ranges;
     let (mut breakers, mut since, mut emptied) = (Vec::new(), None, None);
@@ -95,8 +96,8 @@ fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>) {
     ranges.extend(emptied.map(|at| (at, at + 0.2, DiagramItem::new("cache emptied", ItemStyle::Leader))));
 }
 
-/// Finds the longest stretch of a second or more in which goodput is under 60 % of the new calls, and returns the indices
-/// of its first and last points.
+/// Finds the longest period, of at least a second, in which the rate of successful calls (`answers`) stays below 60 % of the rate
+/// of new `calls`. Returns the indices of its first and last points in those curves.
 fn find_collapse(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
     let (mut start, mut longest) = (0, (0, 0));
     for (index, (call, answer)) in calls.iter().zip(answers).enumerate() {
@@ -146,7 +147,8 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         .with_note(legend, ItemStyle::Faint)
 }
 
-/// Describes the largest burst of store reads, if it was more than a bulkhead allows.
+/// Returns a caption about the peak number of store reads that one service had in flight. Returns `None` unless the cache
+/// stampede bug is injected and that peak exceeded the limit on concurrent reads.
 fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Option<String> {
     let bursts = facts.iter().filter_map(|&(at, service, fact)| match *fact {
         Fact::Fetches { on_way, .. } if on_way > settings.fetches => Some((on_way, at.seconds(), service)),
@@ -160,7 +162,8 @@ fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Optio
     ))
 }
 
-/// The caller and callee of the breaker that closed too early, if that is the violation, and how long it had been open.
+/// If the run's first violation is a circuit breaker that closed before its cooldown ended, returns that breaker's caller, its
+/// callee and how long it had been open.
 fn find_early_close(past: &TraceSoFar<'_>, facts: &TimedFacts<'_>) -> Option<(ActorId, ActorId, Span)> {
     let violation = past.violation().filter(|it| it.id == Invariant::BreakerHonoursCooldown.name())?;
     let mut changes = facts.iter().rev().filter_map(|&(at, caller, fact)| match *fact {

@@ -75,8 +75,9 @@ impl Autoscaler {
         self.cpu_time_since_sample = self.cpu_time_since_sample + cpu_time;
     }
 
-    /// Measures the load since the last call, updates `wanted` and returns a [`Fact::Scales`] with both. `ready` counts
-    /// the instances that have started, and `starting` those still warming up.
+    /// Measures the load since the previous sample and recomputes `self.wanted`, the number of instances to run. Returns a
+    /// [`Fact::Scales`] with the load and that number. `ready` counts the instances that have started, and `starting` those still
+    /// warming up.
     pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
         self.record_concurrency(self.concurrency_and_read_time.0, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);

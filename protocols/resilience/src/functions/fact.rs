@@ -45,7 +45,8 @@ impl InstanceState {
     }
 }
 
-/// The platform is drawn as the leader because it is the node that clients contact.
+/// The role with which the UI draws the serverless platform's node. It is drawn as the leader because it is the node that clients
+/// contact.
 pub(super) const PLATFORM_ROLE: Role = Role { rank: RoleCategory::Leader, label: "platform", version: 0 };
 pub(super) const DATABASE_ROLE: Role = Role { rank: RoleCategory::Follower, label: "database", version: 0 };
 
@@ -57,13 +58,14 @@ pub enum Fact {
     #[values(u32::from(*database))]
     #[minor]
     Serves { database: bool },
-    /// An instance entered the state `life`. Changes between busy and frozen are reported as [`Fact::Works`] instead.
+    /// A function instance entered the lifecycle state `life`. Changes between busy and idle are reported as [`Fact::Works`]
+    /// instead.
     #[says("instance {me} {}", match life { InstanceState::NotRunning => "is not running", InstanceState::ColdStarting => "begins a cold start", InstanceState::Busy => "is busy", InstanceState::IdleAndWarm => "is frozen" })]
     #[values(life.label())]
     #[role(life.display_role())]
     #[matters(matches!(life, InstanceState::ColdStarting | InstanceState::NotRunning))]
     Is { life: InstanceState },
-    /// A warm instance began an invocation if `busy` is true, and otherwise finished one and was frozen.
+    /// A warm instance began an invocation if `busy` is true, and otherwise finished one and became idle.
     #[says("instance {me} is {}", if *busy { "busy" } else { "frozen" })]
     #[values(u32::from(*busy))]
     Works { busy: bool },
@@ -71,21 +73,21 @@ pub enum Fact {
     #[says("{me} accepts order {order} ({}) into its queue", item_display_name(word))]
     #[values(word, order.to_string())]
     Accepts { order: OrderId, word: OrderPayload },
-    /// An instance started running the function on `orders`, which is empty for a lookup.
+    /// An instance started running the function on `orders`, which is empty for a lookup. `cold` is true if it needed a
+    /// cold start first.
     #[says("{me} runs the function{}{}", match orders.len() {
         0 => String::new(),
         1 => " for 1 order".to_owned(),
         some => format!(" for a batch of {some} orders"),
     }, if *cold { " after a cold start" } else { "" })]
-    /// An instance started running the function on `orders`, which is empty for a lookup. `cold` is true if it needed a
-    /// cold start first.
     #[values(saturating_u32(orders.len()), u32::from(*cold))]
     Runs { orders: Arc<[Order]>, cold: bool },
     #[says("order {order} ({}) is stored in the database", item_display_name(word))]
     #[values(word, order.to_string())]
     #[matters]
     Done { order: OrderId, word: OrderPayload },
-    /// The `swallowed_error` pothole hid a failure, so the order will not be retried.
+    /// A function failed to process `order` but treats it as a success, so it will not be retried. Only the `swallowed_error` bug
+    /// causes this.
     #[says("{me} fails to process order {order} but reports success")]
     #[values(order.to_string())]
     #[matters]
@@ -103,7 +105,8 @@ pub enum Fact {
     #[values(word, order.to_string())]
     #[matters]
     SetAside { order: OrderId, word: OrderPayload },
-    /// The platform throttled a batch of `orders` orders, or a lookup if `orders` is 0.
+    /// The platform could not invoke the function because no instance was free. `orders` is the number of orders in the affected
+    /// batch, or 0 if the request was a lookup.
     #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { pluralize(u64::from(*orders), "order") })]
     Throttled { orders: u32 },
     /// The platform timed out waiting for a result from `instance`, and marked it as unresponsive.
@@ -113,7 +116,8 @@ pub enum Fact {
     /// The number of instances that the platform believes are running changed.
     #[says("{me} has {} running", pluralize(u64::from(*instances), "instance"))]
     Instances { instances: u32 },
-    /// The number of database connections in use changed, split between function instances and other clients.
+    /// The number of database connections in use changed: function instances now hold `functions` of them, and other clients hold
+    /// `others`.
     #[says("the database, {me}, has {} in use{}", pluralize(u64::from(functions + others), "connection"), match functions {
         0 => String::new(),
         _ if *others == 0 => ", all held by function instances".to_owned(),
@@ -124,7 +128,7 @@ pub enum Fact {
     #[says("the database, {me}, refuses a connection from {whom} because it is at its connection limit")]
     #[matters(whom.is_client())]
     Refuses { whom: ActorId },
-    /// An instance's query is waiting for a connection from the shared pool.
+    /// The database queued a query from the function instance `whom`, because the shared connection pool is fully in use.
     #[says("{whom} waits for a pooled connection")]
     Waits { whom: ActorId },
     /// The autoscaler measured the load and now wants `wanted` instances. `load` is the mean number of concurrent

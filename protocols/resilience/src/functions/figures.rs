@@ -72,8 +72,9 @@ fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(part_index), measures.given), (0, f64::from(part_index + 2), measures.set_aside)]
 }
 
-/// Returns two chart points for instances that take `part_index + 1` autoscaler samples to start: the instance count
-/// reached if starting instances are counted, and if only ready ones are.
+/// Returns two chart points that show how many instances the autoscaler asks for after the load doubles: one if it counts
+/// instances that are still starting, and one if it counts only ready ones. New instances take `part_index + 1` sampling
+/// intervals to start.
 fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurvePoint> {
     let ready = 2;
     let sample = |counted| desired_instance_count(counted, ready, 400, 100);

@@ -13,7 +13,7 @@ pub struct FunctionInstance {
     invocation: Option<RunningInvocation>,
 }
 
-/// The invocation in progress.
+/// The state of the function call that an instance is executing or booting up for: its task and how far it has got.
 #[derive(Clone, Debug, Serialize)]
 struct RunningInvocation {
     task: InvocationTask,
