@@ -1,6 +1,6 @@
 //! A sliding window of recent outcomes, for the guarantees on goodput and latency.
 
-/// The number of outcomes in the window.
+/// How many of the most recent outcomes a [`SuccessRateWindow`] remembers.
 const MAX_OUTCOMES_IN_WINDOW: u32 = 48;
 
 /// A sliding window of recent successes and failures.
@@ -18,7 +18,8 @@ impl SuccessRateWindow {
         self.outcome_count = (self.outcome_count + 1).min(MAX_OUTCOMES_IN_WINDOW);
     }
 
-    /// The successes as the start of a sentence: “only 3 of the last 20”.
+    /// Describes how many of the recent outcomes were successes, as the start of a violation message: “only 3 of the last 20” or
+    /// “none of the last 20”.
     pub fn describe_successes(self) -> String {
         match self.success_bits.count_ones() {
             0 => format!("none of the last {}", self.outcome_count),

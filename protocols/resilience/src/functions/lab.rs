@@ -85,7 +85,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_connections(&[settings.back_office_client()], &[DATABASE_NODE])
 }
 
-/// One column per tier, in request order: clients, platform, instances, database, and then the back office.
+/// Returns how the actors are arranged on the canvas: one column each for the clients, the platform, the instances, the database
+/// and the back office (a client that queries the database directly).
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let (clients, instances) = (client_ids(settings.clients - 1), settings.instance_nodes().collect());
     let back_office = vec![settings.back_office_client()];

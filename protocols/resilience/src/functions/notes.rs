@@ -4,7 +4,8 @@ use super::Settings;
 use super::settings::ScalingMode;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that is ignored, overridden or in conflict with another. Each warning is a sentence that
+/// says what the run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));

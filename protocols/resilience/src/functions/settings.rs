@@ -3,7 +3,7 @@
 use super::Invariant::*;
 use sim::{ActorId, ParameterValue, Span};
 
-/// The settings of a run.
+/// The user-adjustable settings of the serverless functions lab.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The maximum number of function instances. Each instance serves one invocation at a time.
@@ -103,7 +103,7 @@ pub enum ScalingMode {
     Autoscaler,
 }
 
-/// How the queue retries orders.
+/// How the platform's queue retries a failed order: after a backoff, or after a visibility timeout as Amazon SQS does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum QueueRetryPolicy {
     /// Each failed order is retried with exponential backoff. A delivery that no function answered does not count.
@@ -116,7 +116,7 @@ pub enum QueueRetryPolicy {
     SqsPartialBatchResponse,
 }
 
-/// The bugs that can be injected.
+/// Switches for the deliberate bugs ("potholes") that a user can turn on in the serverless functions lab.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Each instance opens its own pool of ten database connections and keeps them while it is frozen.
@@ -172,7 +172,8 @@ impl Settings {
         ActorId::client(self.clients)
     }
 
-    /// Returns true if an autoscaler starts instances. The autoscaler potholes turn it on implicitly.
+    /// Returns true if an autoscaler starts the instances. That is the case if the settings select one, or if an injected
+    /// autoscaler bug (`scale_on_cpu` or `count_starting`) is on.
     pub fn uses_autoscaler(&self) -> bool {
         self.scaling == ScalingMode::Autoscaler || self.potholes.scale_on_cpu || self.potholes.count_starting
     }
@@ -188,7 +189,8 @@ impl Settings {
         self.count_timeouts || self.uses_sqs()
     }
 
-    /// The CPU time that the database spends on receiving a query, and again on completing it: a tenth of `query`.
+    /// The CPU time that the database spends on receiving a query, and again on completing it. It is a tenth of the time for
+    /// which a query occupies its connection.
     pub fn query_cpu_time(&self) -> Span {
         Span(self.query.0 / 10)
     }

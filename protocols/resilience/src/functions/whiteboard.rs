@@ -107,7 +107,8 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
         .with_violation_note(worst.map(|(_, error)| format!("Platform {error}.")))
 }
 
-/// The database's connections as one bar, and below it the share of each instance and of the back office.
+/// Returns the whiteboard panel that shows who holds the database's connections: one bar for all of them, and below it the share
+/// of each instance and of the back office client.
 fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (settings, database) = (cluster.settings, database_if_up(cluster));
     let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
@@ -167,7 +168,8 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
 /// One cell of the whiteboard's “Orders” grid: the order's ID, the name of the item ordered, and how to draw it.
 type OrderCell<'a> = (OrderId, &'a str, ItemStyle);
 
-/// Returns one row of the “Orders” panel: `heading` and `total_orders`, then a cell for each of the last few `orders`.
+/// Returns one row of the “Orders” panel. It is labelled with `heading` and the count `total_orders`, and has a cell for each of
+/// the last `MAX_ORDERS_PER_ROW` entries of `orders`.
 fn order_status_row(heading: &str, total_orders: usize, orders: &[OrderCell<'_>]) -> GridRow {
     let cell = |(id, word, style): &OrderCell<'_>| {
         Some(DiagramItem::new(&format!("{}\n{id}", item_display_name(word)), *style))

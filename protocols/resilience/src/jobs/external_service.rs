@@ -49,7 +49,8 @@ impl ExternalService {
         self.unsynced_writes.send_after_sync(from, answer, context);
     }
 
-    /// Performs the call unless it is a duplicate payment. Returns true if it was performed.
+    /// Makes the payment or sends the email, and records it in the ledger. Returns false, without charging, for a payment whose
+    /// idempotency key is already in the ledger. Emails are never deduplicated.
     fn try_execute(&mut self, key: IdempotencyKey, call: Activity, context: &mut Context<'_>) -> bool {
         let job = key.job;
         let has_key = |entry: &LedgerEntry| entry.key == key;

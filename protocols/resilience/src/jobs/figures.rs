@@ -44,7 +44,8 @@ sim::figures! {
     }
 }
 
-/// The final history length of one workflow that asks the model, pays and sends `part + 1` emails.
+/// Runs one workflow that asks the AI model, pays and sends `part_index + 1` emails. Returns a single point: its number of
+/// activities against the number of events in its final history.
 fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
     let mails = part_index + 1;
     let experiment = Experiment::new(&super::LAB).set(&format!("load=off later=0 mails={mails}"));
@@ -56,7 +57,8 @@ fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
     point.into_iter().collect()
 }
 
-/// The mean number of deliveries per task when `10 * part` percent of the only worker's messages to the service are lost.
+/// Runs the lab with `10 * part_index` percent of the only worker's messages to the workflow service lost. Returns a single
+/// point: that percentage against the mean number of deliveries per task.
 fn deliveries_per_task_points(part_index: u32) -> Vec<CurvePoint> {
     let lost = part_index * 10;
     let measures = Experiment::new(&super::LAB)

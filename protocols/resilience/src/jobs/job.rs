@@ -17,7 +17,7 @@ const MAX_LEDGER_PAGE: u64 = 1_000_000;
 pub struct JobId(pub u64);
 
 impl JobId {
-    /// The ID of the poison order that follows `index` earlier poison orders.
+    /// Returns the workflow ID of the poison order with this zero-based `index`. A poison order crashes the worker that runs it.
     pub fn nth_poison_job(index: u64) -> Self {
         Self(FIRST_POISON_JOB_ID + index)
     }
@@ -139,7 +139,7 @@ pub enum HistoryEvent {
 pub enum PendingTask {
     #[display("run the workflow code")]
     ReplayWorkflow,
-    /// An activity that has been scheduled but has not completed.
+    /// The workflow is waiting for this activity, which has been scheduled but has not completed.
     #[display("{it}")]
     Step(Activity),
     #[display("wait")]
@@ -212,7 +212,8 @@ impl Job {
 pub struct IdempotencyKey {
     pub job: JobId,
     pub step: u32,
-    /// Zero, unless the `key_per_try` pothole generates a new key for each attempt.
+    /// Zero normally. Under the `key_per_try` pothole (an injected bug), it is a random number that gives each attempt a
+    /// different key.
     pub salt: u16,
 }
 

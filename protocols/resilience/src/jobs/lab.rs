@@ -42,13 +42,15 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The fault classes that the lab tolerates and that chaos mode injects.
+/// Returns the faults that the lab claims to tolerate, which are also the ones that chaos mode injects at random: the standard
+/// set, plus poison orders and code deployments.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Verb("blank n1"), FaultClass::Verb("deploy n1")])
 }
 
-/// The guarantees that the lab claims under these settings: each payment happens once, and each email at least once. Termination
-/// and the absence of needless duplicates also require long enough timeouts and enough workers.
+/// Returns the guarantees that the lab claims under these settings. No order is paid for twice and, with unlimited retries, each
+/// email is sent at least once. Given long enough timeouts and enough workers, every workflow also ends, and no email is
+/// duplicated unless there is a fault.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
@@ -67,7 +69,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// The workflow service hands tasks to the workers, which call the two external services.
+/// Returns each node's kind and icon, and the links to draw: clients to the workflow service, and workers to the workflow service
+/// and to the payment and email services.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let workers = node_ids(2, settings.workers);
     let [pay, mail] = [true, false].map(|pays| settings.external_service_node(pays));
@@ -80,7 +83,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_connections(&workers, &[WORKFLOW_SERVICE_NODE, pay, mail])
 }
 
-/// One column per tier, in call order: clients, workflow service, workers, external services.
+/// Returns how the actors are arranged on the canvas: one column each for the clients, the workflow service, the workers and the
+/// external services.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let (clients, workers) = (client_ids(settings.clients), settings.worker_ids().collect());
     let external = [true, false].map(|pays| settings.external_service_node(pays)).into();

@@ -9,12 +9,14 @@ use std::sync::Arc;
 /// in the result. `free` is the number of additional tasks that the worker can take.
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
-    /// A client's order. A retry carries the same workflow ID.
+    /// A client's request `number`, which places an order by starting the workflow `job`. A retry carries the same workflow ID,
+    /// so it does not start a second workflow.
     #[says("order {job}")]
     #[detail("request {number}: order {job}")]
     #[asks]
     Order { number: u64, job: JobId },
-    /// Tells the client that its workflow has ended.
+    /// Answers the client's request `number` with how its workflow ended. `paid` says whether the payment is recorded as
+    /// completed, and is `None` if it was never scheduled.
     #[says("{}", if *end == WorkflowOutcome::Completed { "completed" } else { "dead-lettered" })]
     #[detail("response to request {number}: {}", describe_outcome(*end, *paid))]
     Reply { number: u64, end: WorkflowOutcome, paid: Option<bool> },
@@ -31,19 +33,23 @@ pub enum Message {
     #[says("ack")]
     #[detail("acknowledges the task of workflow “{job}”, so the service can delete it from the queue")]
     Acknowledge { job: JobId, at: u32 },
-    /// The outcome of a replay.
+    /// A worker has replayed the workflow code over its first `at` completed activities, and reports what the code does `next`.
+    /// `free` is how many more tasks the worker can take.
     #[says("{}", match next { ReplayOutcome::Do(call) => activity_label(*call), ReplayOutcome::Completed => "complete", ReplayOutcome::Stop { .. } => "replay error" })]
     #[detail("workflow “{job}” {next}")]
     Next { job: JobId, at: u32, next: ReplayOutcome, free: u32 },
-    /// The result of an activity.
+    /// A worker reports `answer`, the result of the workflow's activity with index `at`. `free` is how many more tasks the worker
+    /// can take.
     #[says("{answer}")]
     #[detail("result of activity {} of workflow “{job}”: {answer}", at + 1)]
     Report { job: JobId, at: u32, answer: ActivityResult, free: u32 },
-    /// A worker returns a task because an external service is not responding.
+    /// A worker returns the activity with index `at` to the workflow service, because the payment or email service is not
+    /// responding. `free` is how many more tasks the worker can take.
     #[says("nack")]
     #[detail("returns activity {} of workflow “{job}” to the queue because an external service is not responding", at + 1)]
     GiveBack { job: JobId, at: u32, free: u32 },
-    /// A worker's heartbeat, which lists the activities that it is running.
+    /// A worker's heartbeat. `tasks` lists the activities that it is running, as (workflow, activity index), and `free` is how
+    /// many more tasks it can take.
     #[says("heartbeat")]
     #[detail("the worker is running {} and has room for {}", join_or(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), pluralize(u64::from(*free), "more task"))]
     #[routine]
@@ -87,7 +93,8 @@ pub fn task_label(task: PendingTask) -> &'static str {
     }
 }
 
-/// Describes to the client how its workflow ended and whether the payment was made.
+/// Describes to the client how its workflow ended. For a dead-lettered workflow it also describes the payment: `paid` is `None`
+/// if it was never scheduled, `Some(true)` if it completed, and `Some(false)` if its result is unknown.
 pub fn describe_outcome(end: WorkflowOutcome, paid: Option<bool>) -> String {
     match (end, paid) {
         (WorkflowOutcome::Completed, _) => "the workflow completed".to_owned(),
@@ -102,7 +109,8 @@ pub fn format_job_names(jobs: &[JobId]) -> String {
     join_with(jobs, ", ")
 }
 
-/// Describes the payments on a ledger page in a sentence.
+/// Returns a sentence that lists `jobs` as the workflows with a payment on a ledger page, such as "the ledger page has payments
+/// for milk, tea".
 pub fn describe_payments(jobs: &[JobId]) -> String {
     match jobs {
         [] => "the ledger page has no payments".to_owned(),

@@ -67,7 +67,8 @@ use store::{DiskWrite, DurableJobStore};
 use worker::Worker;
 use workflow::ReplayOutcome;
 
-/// The durable execution lab.
+/// The durable execution lab: order workflows survive crashes because workers replay them from a recorded history, as in
+/// Temporal.
 #[derive(Clone, Debug)]
 pub struct JobsLab;
 
@@ -89,8 +90,8 @@ impl Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// A per-workflow timer. At the service, a visibility timeout, backoff or sleep ends. At a worker, the AI model responds or a
-    /// call to an external service times out.
+    /// The timer for the workflow with this ID. At the workflow service, it ends a visibility timeout, a backoff or a sleep. At a
+    /// worker, it fires when the AI model responds or a call to an external service times out.
     Job(u64),
     /// A worker sends its next heartbeat.
     #[named("beat")]

@@ -7,7 +7,8 @@ use super::{Activity, Actor, Fact, Invariant, JobId, JobsLab, Settings, Workflow
 use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 
-/// A workflow's side effects are remembered until this many others have ended after it, by which time its own end is durable.
+/// The monitor remembers a finished workflow's payment and emails until at least this many other workflows have ended. By then
+/// its own end is durable, so a crash cannot reopen it.
 const EFFECT_RETENTION_JOBS: u64 = 512;
 /// The interval for checking for stuck workflows when no facts arrive.
 const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
@@ -16,7 +17,7 @@ const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 #[derive(Clone, Copy, Debug)]
 struct OpenJob {
     started_at: Time,
-    /// How many times its latest task has been delivered.
+    /// How many times the workflow's latest task has been delivered to a worker.
     deliveries: u32,
     /// The index of the latest activity that a worker started, and that worker.
     latest_assignment: Option<(u32, ActorId)>,
@@ -29,7 +30,8 @@ struct JobSideEffects {
     /// One bit for each recipient that has been emailed.
     emailed_bitmap: u8,
     is_dead_lettered: bool,
-    /// How many jobs had ended when this job was last mentioned.
+    /// The monitor's count of ended workflows when this record was last used. It gives the record's age, so that old records can
+    /// be evicted.
     jobs_ended_at_mention: u64,
 }
 
@@ -50,7 +52,7 @@ pub struct Monitor {
     last_poison_job_at: Time,
 }
 
-/// The bit for an email's recipient, or 0 for any other call.
+/// Returns the bit in [`JobSideEffects::emailed_bitmap`] that stands for this email's recipient, or 0 if `call` is not an email.
 fn email_recipient_bit(call: Activity) -> u8 {
     if let Activity::Mail(whom) = call { 1 << whom.min(7) } else { 0 }
 }
@@ -201,7 +203,8 @@ impl Monitor {
         }
     }
 
-    /// Returns the effects of a job, and marks the job as recently mentioned.
+    /// Returns the record of a workflow's payment and emails, creating it if needed. Also marks the record as recently used,
+    /// which postpones its eviction.
     fn side_effects_of(&mut self, job: JobId) -> &mut JobSideEffects {
         let effects = self.side_effects.entry(job).or_default();
         effects.jobs_ended_at_mention = self.ended_job_count;
@@ -215,7 +218,8 @@ impl Monitor {
         }
     }
 
-    /// Reports the first email that a job has not sent. `status` says why the email is required.
+    /// Reports a violation if the workflow has not sent all its emails, naming the first missing one. `status` is a phrase for
+    /// the message that says why the emails were due, such as "completed".
     fn report_missing_email(&self, job: JobId, status: &str, report: &mut MonitorReport) {
         let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_bitmap);
         let mut emails = (0..self.emails_per_job).map(Activity::Mail);
@@ -241,7 +245,8 @@ impl Monitor {
         }
     }
 
-    /// Reports workflows that should have ended by now.
+    /// Reports a violation if a workflow is still open more than `recovery_bound` after it started and after the last disturbance
+    /// (a fault or a poison order).
     fn check_stuck_jobs(&mut self, at: Time, report: &mut MonitorReport) {
         self.last_stuck_check_at = at;
         let Some(healed_since) = self.health.healthy_since() else { return };

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use sim::names::{DisplayNames, Name};
 
-/// Returns the display wording of a text that must stay as it is because it is hashed.
+/// Converts text from the trace to the wording that users see. The original text is hashed into the trace, so editing it at its
+/// source would change recorded runs.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

@@ -3,7 +3,8 @@
 use super::Settings;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each combination of settings in which one overrides or limits another. Each warning is a sentence that
+/// says what the run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let Settings { rest, rest_most, hide, deliveries, .. } = settings;

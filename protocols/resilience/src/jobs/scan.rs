@@ -3,7 +3,8 @@
 use super::{Activity, Actor, DurableJobStore, Invariant, JobsLab, WORKFLOW_SERVICE_NODE, WorkflowOutcome};
 use sim::protocol::Cluster;
 
-/// Returns the current violations that are visible in the nodes that are up.
+/// Checks the current state of the running nodes, and returns each invariant violation that it finds with a sentence that
+/// describes it.
 pub(super) fn find_violations(cluster: &Cluster<'_, JobsLab>) -> Vec<(Invariant, String)> {
     let tool = |pays| cluster.actor_state(cluster.settings.external_service_node(pays))?.store();
     let mut violations = Vec::new();

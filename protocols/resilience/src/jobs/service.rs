@@ -24,7 +24,8 @@ pub enum TaskState {
     With(ActorId),
     /// Acknowledged by this worker, so it will never be redelivered.
     Acknowledged(ActorId),
-    /// Waiting for a backoff, after it timed out or was returned.
+    /// The task is waiting out a backoff delay before it is queued again, because it timed out, a worker returned it, or its
+    /// replay did not match the history.
     BackingOff,
     /// The workflow is sleeping on a timer.
     Sleeping,
@@ -100,7 +101,8 @@ impl WorkflowService {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    /// Sets a task's state, and starts the workflow's timer to expire after `span`.
+    /// Sets the state of the workflow's pending task, and sets a timer that ends that state after `span`. The timer serves as a
+    /// visibility timeout, a backoff or a sleep, depending on `state`.
     fn set_task_state_for(&mut self, job: JobId, state: TaskState, span: Span, context: &mut Context<'_>) {
         self.task_states.insert(job, state);
         context.set_timer(Timer::Job(job.0), span);
@@ -207,16 +209,18 @@ impl WorkflowService {
         }
     }
 
-    /// The pending task of a workflow that is open and has completed exactly `completed_count` activities.
+    /// Returns the workflow's pending task if the workflow is still open and has completed exactly `completed_count` activities,
+    /// and otherwise `None`. This filters out workers' messages about earlier tasks.
     fn task_at(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
         let job = self.store.job(job).filter(|job| job.outcome().is_none())?;
         (job.completed_activity_count() == completed_count).then(|| job.pending_task())
     }
 
-    /// Returns true if the workflow's pending task is activity `at` and is delivered to `worker`.
-    fn holds_activity(&self, worker: ActorId, job: JobId, at: u32) -> bool {
+    /// Returns true if `worker` currently holds the workflow's pending task, and that task is the activity with zero-based index
+    /// `activity_index`.
+    fn holds_activity(&self, worker: ActorId, job: JobId, activity_index: u32) -> bool {
         self.task_state(job) == Some(With(worker))
-            && matches!(self.task_at(job, at), Some(PendingTask::Step(_)))
+            && matches!(self.task_at(job, activity_index), Some(PendingTask::Step(_)))
     }
 
     fn record_worker_capacity(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
@@ -230,7 +234,8 @@ impl WorkflowService {
         }
     }
 
-    /// Records the capacity of a worker that finished a task, and prefers that worker among those with equal capacity.
+    /// Records the free slots of a worker that has just finished a task, and moves it to the front of the list, so that it wins
+    /// ties when the next task is assigned.
     fn prefer_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
         self.record_worker_capacity(worker, free_slots, context);
         self.worker_capacities.sort_by_key(|free| free.worker != worker);
@@ -246,7 +251,8 @@ impl WorkflowService {
         self.enqueue_task(job, context);
     }
 
-    /// Handles the outcome of a replay.
+    /// Acts on a worker's report of what the workflow code does next: schedules the activity or timer, or completes the workflow.
+    /// If the replay did not match the history, it dead-letters the workflow or retries later, depending on the settings.
     fn on_replay_result(&mut self, job: JobId, next: ReplayOutcome, context: &mut Context<'_>) {
         self.remove_task(job);
         context.rule("decide", || format!("learns that workflow “{job}” {next}"));
@@ -275,7 +281,8 @@ impl WorkflowService {
         }
     }
 
-    /// Removes a finished task, even if it has been requeued or delivered to another worker.
+    /// Forgets the delivery state of a workflow's finished task and takes it off the queue. This applies even if the task has
+    /// meanwhile been requeued or delivered to another worker.
     fn remove_task(&mut self, job: JobId) {
         if self.task_states.remove(&job) == Some(Queued) {
             self.task_queue.retain(|queued| *queued != job);
@@ -317,8 +324,9 @@ impl WorkflowService {
         }
     }
 
-    /// A worker's visibility timeout has expired, so its task is retried with exponential backoff. A job that may be crashing its
-    /// workers is dead-lettered after too many deliveries, unless it has started and retries are unlimited.
+    /// Handles a task whose visibility timeout expired at worker `from`, by redelivering it after an exponential backoff. The
+    /// task may be crashing its workers, so at the delivery limit the workflow is dead-lettered instead. With unlimited retries,
+    /// that limit applies only to a workflow's first task.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
         let is_first_task = self.task_at(job, 0) == Some(PendingTask::ReplayWorkflow);
@@ -376,8 +384,9 @@ impl WorkflowService {
         }
     }
 
-    /// Reserves a slot at the recently heard worker with the most capacity. The task's `previous` worker is chosen only as a last
-    /// resort.
+    /// Chooses a worker for a task and reserves one of its slots, or returns `None` if none is available. It takes the worker
+    /// with the most free slots among those that reported within the visibility timeout. `previous`, the worker that last had the
+    /// task, is chosen only as a last resort.
     fn pick_worker(&mut self, previous: Option<ActorId>, context: &Context<'_>) -> Option<ActorId> {
         let (now, timeout) = (context.monotonic_time(), context.settings().hide);
         let is_free = |it: &&mut WorkerCapacity| it.free_slots > 0 && now.since(it.reported_at) <= timeout;

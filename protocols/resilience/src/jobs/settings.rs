@@ -6,7 +6,7 @@ use sim::{ActorId, ParameterValue, Span};
 /// The workflow service's node.
 pub const WORKFLOW_SERVICE_NODE: ActorId = ActorId::node(1);
 
-/// The settings of a run.
+/// The user-adjustable settings of the durable execution lab.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of stateless workers that run workflows and their activities.
@@ -89,7 +89,8 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// How often the tasks of a job that has started are retried.
+/// Whether a task that keeps timing out is redelivered forever, or only up to the delivery limit. A workflow's first task is
+/// subject to the limit under either policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum RetryPolicy {
     Unlimited,
@@ -103,7 +104,7 @@ pub enum ReplayMismatchPolicy {
     Fail,
 }
 
-/// The bugs that can be injected.
+/// Switches for the deliberate bugs ("potholes") that a user can turn on in the durable execution lab.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The worker generates a new idempotency key for each attempt, so the payment service cannot recognise a retry.
@@ -155,12 +156,13 @@ impl Settings {
         actor.is_node() && (2..2 + self.workers).contains(&actor.number())
     }
 
-    /// The payment service's node if `pays`, and otherwise the email service's.
+    /// Returns the node ID of the payment service if `is_payment`, and otherwise that of the email service.
     pub fn external_service_node(&self, is_payment: bool) -> ActorId {
         ActorId::node(2 + self.workers + u16::from(!is_payment))
     }
 
-    /// The visibility timeout in effect, which the `short_visibility` pothole overrides.
+    /// The visibility timeout that the service actually uses: the configured one, unless the `short_visibility` pothole (an
+    /// injected bug) overrides it.
     pub fn effective_visibility_timeout(&self) -> Span {
         let too_short = Span((self.thinking.0 / 2).max(1_000_000));
         if self.potholes.short_visibility { too_short } else { self.hide }
@@ -171,12 +173,13 @@ impl Settings {
         Span((self.hide.0 / 4).max(1_000_000))
     }
 
-    /// The backoff before redelivering a task that has been delivered `given` times.
+    /// Returns how long to wait before redelivering a task that has been delivered `delivery_count` times. The delay doubles with
+    /// each delivery, up to the configured maximum.
     pub fn redelivery_backoff(&self, delivery_count: u32) -> Span {
         (self.rest * (1 << delivery_count.saturating_sub(1).min(20))).min(self.rest_most)
     }
 
-    /// An upper bound on a node's processing backlog when all other actors send to it at once.
+    /// An upper bound on how long a message waits for a node to process it when all other actors send to that node at once.
     fn max_queueing_delay(&self) -> Span {
         self.work * (8 + 8 * u64::from(self.clients))
     }
@@ -192,7 +195,8 @@ impl Settings {
         (self.max_round_trip() * 3 + self.thinking) * steps + self.pause + self.max_round_trip() * 3
     }
 
-    /// An upper bound on the time spent on a task that keeps timing out or crashing its workers.
+    /// An upper bound on the time that a task can spend being redelivered if it keeps timing out or crashing its workers. It adds
+    /// up the visibility timeouts, worker restarts and backoffs of all allowed deliveries.
     fn max_redelivery_time(&self) -> Span {
         // Count at least one backoff even if `deliveries` is 1, because a returned task also waits for one.
         let backoffs = (1..self.deliveries.max(2)).map(|given| self.redelivery_backoff(given).0).sum();

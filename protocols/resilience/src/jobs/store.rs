@@ -20,9 +20,9 @@ pub enum DiskWrite {
     Give(JobId, ActorId),
     /// The worker returned the task, which resets its delivery count.
     GiveBack(JobId),
-    /// The worker acknowledged the task.
+    /// This worker acknowledged the workflow's pending task, so the task will not be redelivered.
     Acknowledge(JobId, ActorId),
-    /// The workflow code scheduled an activity.
+    /// The workflow code scheduled this activity, which is appended to the workflow's history.
     Ask(JobId, Activity),
     /// The workflow code set a timer for this wall-clock time.
     Wait(JobId, Time),
@@ -32,7 +32,7 @@ pub enum DiskWrite {
     Fire(JobId),
     /// The workflow completed or was dead-lettered.
     End(JobId, WorkflowOutcome),
-    /// An external service records an action together with its idempotency key.
+    /// The payment or email service adds an activity that it carried out to its ledger, under the request's idempotency key.
     Book(IdempotencyKey, Activity),
 }
 
@@ -46,7 +46,7 @@ pub struct LedgerEntry {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableJobStore {
-    /// The number of deployments so far.
+    /// How many times a new version of the workflow code has been deployed.
     code_deployment_count: u32,
     jobs: SortedMap<JobId, Arc<Job>>,
     /// The latest workflow of each client.
@@ -110,7 +110,8 @@ impl DurableJobStore {
         });
     }
 
-    /// Appends a completed workflow task and the event that it decided on.
+    /// Appends the history events for a finished replay: the start and completion of the workflow task, followed by `decision`,
+    /// which is what the workflow code did next (such as scheduling an activity).
     fn append_decision(&mut self, job: JobId, decision: HistoryEvent) {
         self.append_history(job, &[WorkflowTaskStarted, WorkflowTaskCompleted, decision]);
     }

@@ -11,7 +11,7 @@ use sim::kit::inspector::*;
 use sim::view::Gauge;
 use std::sync::Arc;
 
-/// The maximum number of workflows shown, newest first.
+/// The maximum number of rows in the table of workflows, which lists the newest first.
 const MAX_SHOWN_JOBS: usize = 8;
 
 pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJobStore, view: &mut ActorView) {
@@ -68,7 +68,8 @@ fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
     view.add_field("tasks", "running activities", worker.running_activities().len(), "takes");
 }
 
-/// Summarises an external service's ledger. `fact` names the fact that adds an entry.
+/// Adds an external service's latest action and its number of ledger entries to `view`. `fact` is the name of the fact that the
+/// service reports when it adds an entry.
 fn add_ledger_to_view(store: &DurableJobStore, fact: &'static str, view: &mut ActorView) {
     let lines: usize = store.ledger_pages().map(|(_, lines)| lines.len()).sum();
     view.subline = match store.ledger_pages().last().and_then(|(_, lines)| lines.last()) {
@@ -84,14 +85,15 @@ pub(super) fn state_panels(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
     vec![jobs_panel(cluster), payments_panel(cluster)]
 }
 
-/// An external service's ledger: from its memory, or from its disk while it is down.
-fn ledger<'a>(cluster: &Cluster<'a, JobsLab>, is_payment: bool) -> Option<&'a DurableJobStore> {
+/// Returns the store that holds the payment service's ledger if `is_payment`, and otherwise the email service's. It is read from
+/// the node's memory, or from its disk while the node is down.
+fn ledger_store<'a>(cluster: &Cluster<'a, JobsLab>, is_payment: bool) -> Option<&'a DurableJobStore> {
     cluster.memory_or_disk(cluster.settings.external_service_node(is_payment), Actor::store)
 }
 
 /// How often an activity has really taken effect, according to the external service's ledger.
 pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: Activity) -> u32 {
-    ledger(cluster, call == Activity::Pay).map_or(0, |ledger| ledger.activity_execution_count(job, call))
+    ledger_store(cluster, call == Activity::Pay).map_or(0, |ledger| ledger.activity_execution_count(job, call))
 }
 
 fn pending_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {
@@ -173,7 +175,7 @@ fn job_status_entry(cluster: &Cluster<'_, JobsLab>, id: JobId, job: &Job) -> Tab
 }
 
 fn payments_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
-    let pages = ledger(cluster, true).into_iter().flat_map(DurableJobStore::ledger_pages);
+    let pages = ledger_store(cluster, true).into_iter().flat_map(DurableJobStore::ledger_pages);
     let jobs: Vec<JobId> = pages.flat_map(|(_, entries)| entries).map(|entry| entry.key.job).collect();
     let paid = jobs.iter().collect::<SortedSet<_>>().len();
     let detail = format!("for {}", pluralize(paid as u64, "order"));

@@ -14,7 +14,7 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, JobsLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// How many other workflows are listed.
+/// The maximum number of open workflows that the whiteboard lists below the one that it shows in detail.
 const MAX_OTHER_JOBS_SHOWN: usize = 3;
 /// The minimum and maximum length of time that the timeline panel covers.
 const TIMELINE_SPAN_BOUNDS: [Span; 2] = [Span::secs(1), Span::secs(2)];
@@ -24,17 +24,18 @@ const TIMELINE_SPAN_BOUNDS: [Span; 2] = [Span::secs(1), Span::secs(2)];
 enum WorkflowProblem {
     /// This activity took effect more than once.
     RepeatedActivity(Activity),
-    /// On replay, the code called `asks` where the history has `recorded`.
+    /// On replay, the workflow code called the activity `called` at a point where the history has the activity `recorded`.
     ReplayMismatch { recorded: Activity, called: Activity },
     /// The workflow keeps crashing workers.
     PoisonJob,
     /// The workflow was dead-lettered although it took a payment.
     DeadLetteredAfterPayment,
-    /// The workflow does not finish.
+    /// The workflow is stuck: it is still open long after it should have ended.
     NeverFinishes,
 }
 
-/// The cluster state and facts that the picture is drawn from, and the workflow that it focuses on.
+/// The inputs for drawing this lab's whiteboard: the cluster's state, the facts reported so far, and the workflow to show in
+/// detail.
 struct WorkflowWhiteboard<'a> {
     cluster: &'a Cluster<'a>,
     facts: &'a TimedFacts<'a>,
@@ -42,7 +43,8 @@ struct WorkflowWhiteboard<'a> {
     /// The workflow that is shown in detail.
     focused_job: JobId,
     problem: Option<WorkflowProblem>,
-    /// When the focused workflow's problem occurred, or the present if no single fact shows one.
+    /// When the focused workflow's problem occurred. It is the current time if there is no problem, or if no single event marks
+    /// it, as with a stuck workflow.
     problem_at: Time,
 }
 
@@ -58,7 +60,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     Whiteboard { panels }
 }
 
-/// A cell for an activity, with a remark on its second line.
+/// Returns a whiteboard grid cell that shows the activity's name, with `remark` on a second line. It is always `Some`.
 fn activity_cell(call: Activity, remark: &str, style: ItemStyle) -> Option<DiagramItem> {
     let name = match call {
         Activity::Mail(0) => "email customer".to_owned(),
@@ -74,7 +76,8 @@ fn grid_row(heading: &str, cells: Vec<Option<DiagramItem>>) -> GridRow {
 }
 
 impl WorkflowWhiteboard<'_> {
-    /// Chooses the workflow to show in detail: one with a problem, or else the oldest open one, or else the newest.
+    /// Chooses the workflow to show in detail: one with a problem, or else the oldest open one, or else the newest. Stores the
+    /// choice in `self`, and returns `None` if there is no workflow to show.
     fn choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
         let is = |guarantee| violation.is_some_and(|violation| violation.id == guarantee);
@@ -108,7 +111,8 @@ impl WorkflowWhiteboard<'_> {
         Some(())
     }
 
-    /// A workflow's completed activities. The service forgets old workflows, so those come from the facts.
+    /// Returns a workflow's completed activities with their results. If the service has already evicted the workflow from its
+    /// store, they are rebuilt from the facts in the trace.
     fn completed_activities(&self, id: JobId) -> Vec<RecordedActivity> {
         if let Some(job) = self.store.job(id) {
             return job.completed_activities().collect();
@@ -126,7 +130,8 @@ impl WorkflowWhiteboard<'_> {
         steps
     }
 
-    /// A workflow's history: its completed activities, and then its pending task.
+    /// Returns the grid row that shows a workflow's history: its completed activities, followed by its pending task if it is
+    /// still open.
     fn history_row(&self, id: JobId) -> GridRow {
         let recorded = |(call, answer)| activity_cell(call, &format!("{answer}"), ItemStyle::Plain);
         let mut cells: Vec<_> = self.completed_activities(id).into_iter().map(recorded).collect();
@@ -162,7 +167,8 @@ impl WorkflowWhiteboard<'_> {
         self.store.job(self.focused_job).map_or(PendingTask::NoTask, |job| job.pending_task())
     }
 
-    /// The calls that the workflow's code made in its latest replay.
+    /// Returns the grid row that shows the focused workflow's latest replay: the `steps` taken from its history, followed by any
+    /// new call, mismatch or crash.
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
             Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
@@ -189,7 +195,8 @@ impl WorkflowWhiteboard<'_> {
         grid_row(&format!("its replay{worker}"), cells)
     }
 
-    /// What the payment and email services have really done for each activity.
+    /// Returns the grid row that shows how many payments or emails each activity of the focused workflow really caused, according
+    /// to the external services' ledgers. It covers the completed `steps` and any pending activity.
     fn side_effects_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let pending = if let PendingTask::Step(call) = self.pending_task() { Some(call) } else { None };
         let effect = |call: Activity| {
@@ -260,7 +267,8 @@ impl WorkflowWhiteboard<'_> {
         format!("{} {what}.", capitalized(&id.describe()))
     }
 
-    /// The label of a fact in the lanes, if it is about the chosen workflow.
+    /// Returns the label that marks `fact` on the timeline, such as "charged" or "timeout". Returns `None` if the fact is not
+    /// about the focused workflow or is of a kind that the timeline omits.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
         use ItemStyle::{Faint, InTransition, Plain, Violation};
         let repeated = |call| error_style_if(self.problem == Some(RepeatedActivity(call)), Plain);

@@ -16,13 +16,14 @@ pub struct RunningActivity {
     pub call: Activity,
     /// Whether the worker is still waiting for the AI model.
     pub thinks: bool,
-    /// The number of calls made to the external service.
+    /// How many times the worker has called the payment or email service for this activity, including retries.
     attempt_count: u32,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Worker {
-    /// The incarnation number of the worker process.
+    /// A counter that increases each time the worker process starts. When the node boots, it is reset to the node's own start
+    /// count.
     incarnation: u32,
     /// False between a crash of the worker process and its restart.
     is_process_running: bool,

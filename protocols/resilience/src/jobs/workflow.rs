@@ -9,7 +9,8 @@ use super::{Activity, ActivityResult, RecordedActivity};
 use serde::Serialize;
 use std::slice::Iter;
 
-/// The outcome of a replay.
+/// What the workflow code did when it was rerun against its recorded history: it called a new activity, ran to completion, or
+/// made a call that differs from the history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum ReplayOutcome {
     /// The code called an activity that has not run yet.
@@ -37,13 +38,14 @@ impl ReplayCursor<'_> {
 
 /// Replays this version of the workflow code against `recorded`, and returns what the code does next.
 pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: &[u8]) -> ReplayOutcome {
-    let result = purchase(&mut ReplayCursor(recorded.iter()), version, recipients);
+    let result = purchase_workflow(&mut ReplayCursor(recorded.iter()), version, recipients);
     result.err().unwrap_or(ReplayOutcome::Completed)
 }
 
-/// The workflow: an agent asks a model whether the purchase can wait, pays, and emails each recipient. Even-numbered versions
-/// send the first email before they pay.
-fn purchase(cursor: &mut ReplayCursor<'_>, version: u32, recipients: &[u8]) -> Result<(), ReplayOutcome> {
+/// The workflow code for one order. It asks an AI model whether the purchase can wait, sleeps if so, pays, and emails each
+/// recipient. Even-numbered versions send the first email before they pay. Returns `Err` where the replay stops early, at a new
+/// call or a mismatch.
+fn purchase_workflow(cursor: &mut ReplayCursor<'_>, version: u32, recipients: &[u8]) -> Result<(), ReplayOutcome> {
     if cursor.replay_activity(Activity::AskAiModel)? == ActivityResult::BuyLater {
         cursor.replay_activity(Activity::Sleep)?;
     }

@@ -15,7 +15,8 @@ use std::sync::Arc;
 pub enum ShopClientRequest {
     /// Places an order.
     Buy(Order),
-    /// Looks up the latest order of `whom`, by default the client itself. `only` pins the read to one server.
+    /// Looks up the latest order placed by client `whom`, or by this client if `whom` is `None`. If `only` is set, the read is
+    /// sent to that server and no other.
     Look { whom: Option<ActorId>, only: Option<ActorId> },
 }
 
@@ -35,7 +36,7 @@ pub struct ClientState {
     architecture: Architecture,
     /// The servers that can serve reads, according to the latest response.
     servers_accepting_reads: ServerSet,
-    /// The index within `servers` of the server that this client reads from.
+    /// The index within `servers_accepting_reads` of the server that this client reads from, modulo the size of that set.
     read_server_index: u32,
     /// The highest applied log index in any response that the client has received.
     highest_seen_log_index: u64,
@@ -73,7 +74,8 @@ impl ClientState {
         }
     }
 
-    /// Returns true if this request needs a call to the external partner.
+    /// Returns true if `request` orders the one item that an external company (the partner) supplies, and the shop runs as
+    /// microservices. Only then does the shop have to call that company.
     fn needs_partner(&self, request: &ShopClientRequest) -> bool {
         let is_supplied = matches!(request, Buy(order) if order.good == PARTNER_SUPPLIED_ITEM);
         self.architecture == Architecture::Microservices && is_supplied

@@ -6,15 +6,15 @@ use sim::names::{DisplayNames, NameKind};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A node's role.
+/// What a node does: it is the leader or a follower of the monolith, or the front end or one of the microservices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum NodeRole {
     /// Appends orders to the log and replicates them.
     Leader,
     Follower,
-    /// Accepts orders and calls the services in series.
+    /// The entry point of the microservices, which accepts orders and calls the services one after another.
     FrontEnd,
-    /// Performs one step of each order.
+    /// The microservice that performs this step of every order, such as charging the client.
     Service(OrderStep),
 }
 
@@ -55,7 +55,8 @@ pub enum Fact {
     Joins { who: ActorId },
     #[says("{who} has caught up and now counts towards the quorum")]
     CaughtUp { who: ActorId },
-    /// A server has exceeded its thread limit, because it needs one thread per peer and one for clients.
+    /// A server stops serving because it needs `needed` threads (one per peer and one for clients), which exceeds its limit of
+    /// `most`.
     #[says("{me} stops serving because it needs {needed} threads but is limited to {most}")]
     #[matters]
     NoThread { needed: u32, most: u32 },
@@ -87,7 +88,8 @@ pub enum Fact {
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
-    /// The client's `nth` order completed. `partner` is true if it needed the external partner.
+    /// The client's `nth` order completed, with a latency of `took`. `partner` is true if the order needed a call to the external
+    /// company that supplies one of the shop's items.
     #[says("{me}'s order completes after {} ms", took.0 / 1_000_000)]
     #[values(took.0 / 1_000_000)]
     #[matters]
@@ -102,7 +104,8 @@ pub enum Fact {
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },
 }
 
-/// Describes, as a verb phrase, a step that a service applies to an order or undoes.
+/// Describes what a service did to order `number` of `client`, as a verb phrase such as "reserves 3 items for c1's order 2".
+/// `is_undone` is true if the service reversed the step.
 fn describe_step(client: ActorId, number: u64, step: OrderStep, item_count: u32, is_undone: bool) -> String {
     let (items, order) = (pluralize(u64::from(item_count), "item"), format!("{client}'s order {number}"));
     match (step, is_undone) {

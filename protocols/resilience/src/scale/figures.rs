@@ -103,7 +103,8 @@ sim::figures! {
 
 // --- the universal scalability law ---
 
-/// The Cisco benchmark, as (concurrency, operations per second).
+/// Published measurements from a benchmark at Cisco (Schwartz 2015), as (concurrency, operations per second). The universal
+/// scalability law is fitted to them.
 const CISCO_THROUGHPUT_POINTS: &[(f64, f64)] = &[
     (1.0, 955.16),
     (2.0, 1_878.91),
@@ -139,7 +140,8 @@ const CISCO_THROUGHPUT_POINTS: &[(f64, f64)] = &[
     (32.0, 12_074.39),
 ];
 
-/// The universal scalability law: throughput at concurrency N is `base_throughput`·N/(1 + α(N−1) + βN(N−1)).
+/// The parameters of the universal scalability law: throughput at concurrency N is `base_throughput`·N/(1 + α(N−1) + βN(N−1)),
+/// where α is `contention` and β is `coherency_cost`.
 #[derive(Clone, Copy, Debug)]
 struct UniversalScalabilityLaw {
     base_throughput: f64,
@@ -174,7 +176,8 @@ impl UniversalScalabilityLaw {
     }
 }
 
-/// Solves three linear equations by Gauss-Jordan elimination.
+/// Solves three linear equations in three unknowns by Gauss-Jordan elimination, and returns the unknowns. Each row holds an
+/// equation's three coefficients followed by its right-hand side.
 fn solve_linear_system(mut rows: [[f64; 4]; 3]) -> [f64; 3] {
     for column in 0..3 {
         let pivot = rows[column];

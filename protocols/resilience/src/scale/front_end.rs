@@ -21,7 +21,8 @@ struct PendingServiceCall {
     /// The price per item, once the pricing service has responded.
     unit_price: u64,
     deadline: Time,
-    /// Whether the order certainly has not been recorded, so that it can be rolled back. False after a restart.
+    /// Whether the order may still be rolled back, which requires certainty that its final step (recording the order) has not
+    /// run. It is false once that step is requested or a rollback has begun, and after a restart.
     can_roll_back: bool,
 }
 
@@ -30,7 +31,8 @@ pub struct FrontEnd {
     journal: GroupCommitJournal,
     latest_order_by_client: SortedMap<ActorId, OrderRecord>,
     pending_call_by_client: SortedMap<ActorId, PendingServiceCall>,
-    /// Clients whose orders are waiting for another order to finish. Used only by the `one_queue` pothole.
+    /// The clients whose orders are waiting for another order to finish. Orders wait only under the `one_queue` pothole, an
+    /// injected bug that makes the front end process one order at a time.
     queued_clients: VecDeque<ActorId>,
     utilisation_meter: UtilisationMeter,
 }
@@ -52,7 +54,7 @@ impl FrontEnd {
         &self.utilisation_meter
     }
 
-    /// Returns the numbers of orders in progress and of queued orders.
+    /// Returns (the number of orders in progress, the number of orders waiting to start).
     pub fn running_and_queued_counts(&self) -> (usize, usize) {
         (self.pending_call_by_client.len(), self.queued_clients.len())
     }
@@ -217,7 +219,8 @@ impl FrontEnd {
         }
     }
 
-    /// Replies without waiting for the fsync. If a crash loses that write, the resumed order reaches the same outcome.
+    /// Tells the client whether its latest order completed or was rolled back, without waiting for that outcome to be synced to
+    /// disk. This is safe because, if a crash loses the write, the resumed order reaches the same outcome.
     fn reply_to_client(&self, client: ActorId, context: &mut Context<'_>) {
         let Some(record) = self.latest_order_by_client.get(&client) else { return };
         let is_done = record.stage == OrderStage::Completed;

@@ -8,11 +8,12 @@ use std::collections::VecDeque;
 pub struct GroupCommitJournal {
     /// For each write that is not durable yet, the log's length at the time of that write.
     unsynced_log_lengths: VecDeque<u64>,
-    /// The number of durable writes, and the log's length at the last of them.
+    /// How far the disk has been synced, as (the number of writes synced since startup, the log's length after the last of them).
     durable_writes_and_length: (u64, u64),
     /// The fsync in progress, and the number of writes that it covers.
     sync_in_flight: Option<(SyncId, u64)>,
-    /// Outgoing messages, each held until the given number of writes is durable.
+    /// Outgoing messages that are waiting for an fsync, as (write count, recipient, message). Each is sent once the total number
+    /// of durable writes reaches its write count.
     messages_awaiting_sync: VecDeque<(u64, ActorId, Message)>,
 }
 
@@ -22,7 +23,7 @@ impl GroupCommitJournal {
         Self { durable_writes_and_length: (0, log_length), ..Self::default() }
     }
 
-    /// The durable length of the log. It is valid only for a log that is never truncated.
+    /// Returns how many log entries have been synced to disk. The result is valid only for a log that is never truncated.
     pub fn durable_log_length(&self) -> u64 {
         self.durable_writes_and_length.1
     }

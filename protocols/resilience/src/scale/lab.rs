@@ -42,8 +42,8 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     if can_grow { faults.with(&[FaultClass::Verb("add {node}")]) } else { faults }
 }
 
-/// The guarantees that the lab claims under these settings. If any server may serve reads, they can be stale but are still
-/// monotonic. The latency target applies only without faults, and only if no timeout is too short.
+/// Returns the guarantees that the lab claims under these settings. If any server may serve reads, then reads can be stale, so
+/// they are monotonic but not linearizable. The latency target applies only without faults, and only if no timeout is too short.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let tolerated = fault_model(settings);
@@ -67,7 +67,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims
 }
 
-/// Either the monolith's replicas, or a front end and the four services that it calls.
+/// Returns each node's kind and icon, and the links to draw. The nodes are either the monolith's replicas, or a front end and the
+/// four services that it calls.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (first, clients) = ([Settings::ORDER_ENTRY_NODE], client_ids(settings.clients));
     if settings.shape == Architecture::Monolith {
@@ -87,7 +88,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_connections(&clients, &first)
 }
 
-/// A circle for the monolith, and columns in call order for the microservices.
+/// Returns how the actors are arranged on the canvas: in a circle for the monolith, and in columns (clients, front end, services)
+/// for the microservices.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     if settings.shape == Architecture::Monolith {
         return ClusterLayout::Circle;

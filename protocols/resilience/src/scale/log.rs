@@ -5,7 +5,7 @@ use super::shop_state::OrderStepChange;
 use super::{Architecture, Order, OrderId, ShopState};
 use sim::prelude::*;
 
-/// The payload of a log entry.
+/// What a log entry records: a client's order, or the addition of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum EntryPayload {
     Order(OrderId, Order),
@@ -63,7 +63,7 @@ impl Log {
         self.entries.len()
     }
 
-    /// The entry at this index, starting at 1.
+    /// Returns the entry at `index`, or `None` if there is none. Log indexes start at 1.
     pub fn get(&self, index: u64) -> Option<&LogEntry> {
         self.entries.get(index.checked_sub(1)?)
     }
@@ -104,23 +104,23 @@ pub enum DiskWrite {
     Add(LogEntry),
     /// Truncates the log to this length.
     Cut(u64),
-    /// A checkpoint: the first `upto` entries have been applied, so a restart resumes from there. See [`ShopState::evaluate_step`] for
-    /// `twice`.
+    /// A checkpoint: the first `upto` log entries have been applied, so a restart resumes from there. `twice` is true if they
+    /// were applied by the old code that charges gift orders twice (see [`ShopState::evaluate_step`]).
     CarriedOut { upto: u64, twice: bool },
-    /// A service applied or compensated a step.
+    /// A microservice applied one step of an order, such as charging the client, or reversed it.
     Change(OrderStepChange),
-    /// The front end's state for a client's latest order.
+    /// The front end saves its record of this client's latest order, replacing the previous record.
     Case(ActorId, OrderRecord),
 }
 
-/// A node's durable state. A server has a log and a checkpoint of its books, a service has its books, and the front end has each
-/// client's latest order.
+/// A node's on-disk state. A monolith server stores a log and a checkpoint of the shop's state, a microservice stores its current
+/// shop state, and the front end stores each client's latest order.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DurableState {
     /// The architecture that the node first started with.
     pub shape: Option<Architecture>,
     pub log: Log,
-    /// The shop's state at a server's last checkpoint, or a service's current state.
+    /// The shop's state. For a monolith server, this is its last checkpoint, and for a microservice, its current state.
     pub books: ShopState,
     /// The index of the last log entry that the checkpoint includes.
     pub carried_out: u64,

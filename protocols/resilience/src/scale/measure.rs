@@ -29,7 +29,7 @@ fn is_order(operation: &OperationRecord) -> bool {
     operation.function == "write"
 }
 
-/// The percentage of finished orders that failed or took longer than `limit` milliseconds.
+/// Returns the percentage of finished orders that failed or took longer than `limit_ms` milliseconds.
 fn late_order_percent(trace: &Trace, limit_ms: f64) -> f64 {
     let is_finished = |it: &OperationRecord| is_order(it) && it.outcome != OperationOutcome::Pending;
     let is_slow = |it: &OperationRecord| it.latency().is_some_and(|took| took.milliseconds() > limit_ms);

@@ -32,7 +32,8 @@ pub enum Message {
     #[detail("request {number}: {order}")]
     #[asks]
     Buy { number: u64, order: Order },
-    /// Looks up the latest order of `whom`. The result may be stale, but must reflect at least the log index `seen`.
+    /// A client asks for the latest order placed by client `whom`. `number` is the request ID. The result may be stale, but must
+    /// come from a server that has applied the log at least up to index `seen`.
     #[says("look up {whom}")]
     #[detail(
         "request {number}: look up {whom}'s latest order, from a server that has applied at least {seen} of \
@@ -56,8 +57,8 @@ pub enum Message {
     #[routine(entries.is_empty())]
     #[bytes(60 + 40 * u32::try_from(entries.len()).unwrap_or_default())]
     Append { life: u32, after: u64, before: u32, entries: Arc<[LogEntry]>, committed: u64 },
-    /// A follower's response to an append. If `fits`, its durable log matches the leader's up to `upto`. Otherwise the leader
-    /// must resend from after `upto`.
+    /// A follower's response to an append from the leader with incarnation number `life`. If `fits` is true, the follower's
+    /// durable log matches the leader's up to index `upto`. Otherwise the leader must resend the entries after `upto`.
     #[says("{} {upto}", if *fits { "ack" } else { "nack" })]
     #[detail("{}", if *fits {
         format!("the follower's log matches the leader's up to index {upto}")
@@ -66,7 +67,8 @@ pub enum Message {
     })]
     #[routine]
     Has { life: u32, upto: u64, fits: bool },
-    /// The front end asks a service to apply a step to the first `upto` items, or to compensate it if `undo`.
+    /// The front end asks a service to apply `step` to the first `upto` items of an order, at `price` per item. If `undo` is
+    /// true, it asks the service to reverse that step instead.
     #[named(step.action_name(*undo))]
     #[says("{} {}", step.action_name(*undo), if *undo { order.pieces } else { *upto })]
     #[detail("requests the “{}” step for {}'s order {} ({order}){}", step.action_name(*undo), id.client, id.number, match upto {

@@ -98,7 +98,8 @@ impl Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// A server processes the batch of work that has accumulated.
+    /// A server handles the work that has accumulated since it set this zero-delay timer: it starts an fsync, replicates new
+    /// entries if it is the leader, and applies committed entries.
     #[named("go")]
     ProcessBatch,
     #[named("beat")]
@@ -106,7 +107,9 @@ pub enum Timer {
     /// The utilisation meter starts a new one-second window.
     #[named("second")]
     UtilisationTick,
-    /// A retransmission timeout, keyed by follower or client number. At a service, it marks the external partner's response.
+    /// A timer for the node or client with this number. The leader uses it to resend entries to a follower, and the front end to
+    /// retry the service call of a client's order. At a service, it simulates the arrival of the external supplier's response for
+    /// a client's order.
     Again(u16),
     #[named("think")]
     ClientNextRequest,

@@ -7,9 +7,10 @@ use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use std::collections::VecDeque;
 
-/// The minimum number of orders needed to judge latency.
+/// How many orders the monitor must have counted before it may report that the latency target was missed.
 const MIN_LATENCY_SAMPLES: u32 = 10;
-/// Throughput before and after a server joins is compared by the time that this many orders take.
+/// The number of orders in one throughput sample. To detect a slowdown, the monitor compares how long this many orders take just
+/// before and just after a server joins.
 const THROUGHPUT_WINDOW_ORDERS: usize = 16;
 
 #[derive(Clone, Debug, Default)]
@@ -17,19 +18,26 @@ pub struct Monitor {
     latency_target: Span,
     max_client_recovery_time: Span,
     health: ClusterHealth,
-    /// For each recent order that started after the recovery time, whether it met the latency target.
+    /// Whether each recent order met the latency target. Orders that started during a fault, or within `max_client_recovery_time`
+    /// of its healing, are not counted.
     latency_target_outcomes: SuccessRateWindow,
     was_server_added: bool,
-    /// The first server and checksum seen at each applied log index.
+    /// Maps a number of applied log entries to the first server seen at that point and the checksum of its state. Other servers'
+    /// checksums must match it.
     first_checksum_by_log_index: SortedMap<u64, (ActorId, u32)>,
-    /// For each (client, customer), the latest of that customer's orders that the client has seen.
+    /// Maps (reading client, ordering client) to the sequence number of the newest order by the second that the first has seen.
+    /// It is used to check monotonic reads.
     latest_seen_orders: SortedMap<(ActorId, ActorId), u64>,
-    /// The completion times of recent orders, and how long that many orders took before the last server joined.
+    /// The completion times of the last `THROUGHPUT_WINDOW_ORDERS` orders, oldest first. It is cleared when a server joins.
     order_completion_times: VecDeque<Time>,
+    /// How long the last `THROUGHPUT_WINDOW_ORDERS` orders before the latest server joined took to complete, from first to last.
+    /// It is `None` if there were too few orders, or once it has been compared with the time after the join.
     pre_join_window_span: Option<Span>,
-    /// For each client and step, the latest order's ID and the number of items that the step has been applied to.
+    /// How far each step of each client's latest order has got. Maps (client, step) to (the order's request number, the number of
+    /// items that the step has been applied to).
     applied_item_counts: SortedMap<(ActorId, OrderStep), (u64, u32)>,
-    /// For each client, the last finished order's ID and the number of items that every step must have been applied to.
+    /// For each client, its last finished order as (request number, expected item count). Every step must have been applied to
+    /// that many items: all of them if the order completed, and 0 if it was rolled back.
     last_finished_orders: SortedMap<ActorId, (u64, u32)>,
 }
 
@@ -116,7 +124,8 @@ impl Monitor {
         }
     }
 
-    /// Compares a server's checksum with the first checksum seen after the same number of entries.
+    /// Reports a violation if `sum`, the checksum of `server`'s state after it applied `entries` log entries, differs from the
+    /// first checksum that any server had at that point.
     fn check_checksum(&mut self, server: ActorId, entries: u64, sum: u32, report: &mut MonitorReport) {
         let (other, known) = *self.first_checksum_by_log_index.entry(entries).or_insert((server, sum));
         report.violation_if(known != sum, Invariant::ReplicasAgree, || {
@@ -125,7 +134,8 @@ impl Monitor {
         });
     }
 
-    /// Checks that `client` is never shown an older order of `customer` than one that it already knows.
+    /// Checks monotonic reads. `client` has just learned that the latest order of `customer` is its `nth`, which is a violation
+    /// if `client` already knew of a later one.
     fn check_read(&mut self, client: ActorId, customer: ActorId, nth: u64, report: &mut MonitorReport) {
         let known = self.latest_seen_orders.entry((client, customer)).or_default();
         report.violation_if(nth < *known, Invariant::MonotonicReads, || {
@@ -151,7 +161,8 @@ impl Monitor {
         }
     }
 
-    /// Records an order's outcome, and returns true if the latency target applied to it.
+    /// Records whether an order that ended at `at` met the latency target (`in_time`), and reports a violation if most recent
+    /// orders missed it. Returns false, recording nothing, if the order overlapped a fault or the recovery period after one.
     fn track_latency(&mut self, at: Time, latency: Span, in_time: bool, report: &mut MonitorReport) -> bool {
         let Some(since) = self.health.healthy_since() else { return false };
         // At the start of a run there is nothing to recover from.
