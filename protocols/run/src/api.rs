@@ -14,7 +14,8 @@ use sim::names::{DisplayNames, Name, NameKind};
 use sim::ordered::SortedMap;
 use sim::parameter::{Parameter, ParameterKind};
 
-/// The event limit for one call of [`run_json_request`], which blocks the page until it returns.
+/// The maximum number of events that one call to [`run_json_request`] simulates, because the call blocks the web page until it
+/// returns.
 const MAX_EVENTS_PER_WEB_CALL: u64 = 2_000_000;
 
 /// A request for a run. Each field uses the same syntax as the command line.
@@ -44,7 +45,7 @@ pub enum ApiRequestError {
     Part {
         /// The invalid part, such as `set nodes=99`.
         place: String,
-        /// What is wrong with it.
+        /// The reason why this part of the request is invalid.
         cause: ParseRunErrorKind,
     },
     /// The request is not JSON or has the wrong structure.
@@ -288,7 +289,8 @@ fn display_alias_for_id(names: DisplayNames, kind: NameKind, id: &str) -> Option
     names.get(kind, id).and_then(Name::alias_word)
 }
 
-/// A guarantee's ID, alias, title, definition and violation.
+/// Describes the lab's guarantee `id` as a JSON object with the keys `id`, `alias`, `title`, `definition` and `violation` (the
+/// name for a violation of it).
 pub fn guarantee_to_json(lab: &dyn Lab, id: &str) -> Value {
     let name = crate::guarantees::describe_guarantee(lab, id);
     json!({

@@ -37,11 +37,11 @@ pub enum ViolationCause {
         /// The pothole's display title.
         title: &'static str,
     },
-    /// A fault outside the guarantee's fault model occurred.
+    /// The violation is attributed to a fault that the guarantee's fault model does not cover.
     Outside {
         /// The command that injected the fault.
         command: Arc<str>,
-        /// The event in which that command ran.
+        /// The event in which the fault was injected.
         event: EventId,
         /// A description such as `outside the fault model: n1's disk is wiped`.
         sentence: String,
@@ -136,11 +136,11 @@ pub fn attribute_violation(run: &Run, trace: &Trace, guarantee: &str, event: Eve
 /// Whether an invariant that has not been violated is currently guaranteed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvariantApplicability {
-    /// It is guaranteed to hold now.
+    /// The invariant is guaranteed to hold at this point of the run.
     AppliesNow,
-    /// It is guaranteed once all faults have healed, and a fault is still active.
+    /// The invariant is guaranteed only after all faults have healed, and a fault is still active.
     SuspendedUntilFaultsHeal,
-    /// It is not guaranteed, because of the settings or a fault outside the fault model.
+    /// The invariant is not guaranteed, because of the settings or because a fault outside its fault model occurred.
     NotGuaranteed,
 }
 

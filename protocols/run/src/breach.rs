@@ -8,10 +8,10 @@ use sim::time::Time;
 pub struct GuaranteeViolation {
     /// The time of the violation.
     pub at: Time,
-    /// The event at which it occurred.
+    /// The event at which the guarantee was violated.
     pub event: EventId,
     /// A one-sentence description of the violation.
     pub sentence: String,
-    /// The client operations involved.
+    /// The client operations involved in the violation.
     pub operations: Vec<OperationId>,
 }

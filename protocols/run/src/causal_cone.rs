@@ -16,8 +16,8 @@ use sim::time::Time;
 use sim::timeline_data::{MessageArrow, MessageOutcome, OperationRecord};
 use sim::trace::{ActorSet, CausalLinks, EventKind, EventRecord, Trace};
 
-/// The maximum number of events at one instant to search for the command that started an actor. Restarting all actors
-/// starts them one after another.
+/// How many earlier events at the same instant are searched for the command that started an actor or fired its timer. The command
+/// may be many events back, because restarting all actors produces one event per actor.
 const MAX_COMMAND_LOOKBACK_EVENTS: u64 = 128;
 
 /// A set of event IDs, stored as a bitmap.
@@ -65,7 +65,8 @@ impl EventSet {
     }
 }
 
-/// Returns the direct causes of an event: its trigger, the actor's previous event and the command that forced it.
+/// Returns the direct causes of an event, each if there is one: `[the event that sent the message or set the timer, the same
+/// actor's previous event, the command that restarted the actor or fired the timer]`.
 #[inline]
 pub fn direct_causes(trace: &Trace, event: EventId, record: EventRecord) -> [Option<EventId>; 3] {
     let earlier = |cause: EventId| (cause < event).then_some(cause);
@@ -76,8 +77,8 @@ pub fn direct_causes(trace: &Trace, event: EventId, record: EventRecord) -> [Opt
     [earlier(record.trigger), earlier(record.previous), by_command]
 }
 
-/// Finds the command that restarted an actor or fired its timer. That command ran at the same instant, and only its
-/// effects on other actors lie between it and `event`.
+/// Returns the event of the command that caused `event`, which is an actor's start or a timer firing, or `None` if no command
+/// did. Such a command ran at the same instant, so the search goes back only over other starts and timers at that instant.
 fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Option<EventId> {
     let starts = record.kind == EventKind::ActorStarted;
     // Actors that exist from the beginning are not started by a command.
@@ -98,22 +99,22 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
     None
 }
 
-/// Whether the command at index `mark_index` fires a timer of `actor`. A timer that was merely due at the same instant is not
-/// caused by a command aimed at another actor.
+/// Whether the command at `mark_index` in `trace.story.marks` is a `fire` command that may target `actor`. This rules out a timer
+/// that merely expired at the same instant as a command aimed at another actor.
 fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
-    let Some(mark_index) =
-        trace.story.marks.get(mark_index as usize).filter(|mark_index| &*mark_index.word == "fire")
+    let Some(mark) =
+        trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire")
     else {
         return false;
     };
-    match sim::command::parse_command(&mark_index.text) {
+    match sim::command::parse_command(&mark.text) {
         Ok(Command::Fire { who: ActorSelector::Actor(whose), .. }) => actor == Some(whose),
         Ok(Command::Fire { .. }) => true,
         _ => false,
     }
 }
 
-/// An optional time for each actor.
+/// A map from actor to time, stored as vectors indexed by actor number.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct TimeByActor {
     time_by_node: Vec<Option<Time>>,
@@ -200,7 +201,7 @@ fn propagate_causal_past_to_cause(cause: EventId, is_in_past: bool, bitmap: &mut
     }
 }
 
-/// Adds the command that forced `event`, if any, to the bitmap.
+/// If a command caused `event`, by restarting an actor or firing a timer, sets the bit of that command's event in `bitmap`.
 #[cold]
 fn add_triggering_command(trace: &Trace, event: EventId, bitmap: &mut [u64]) {
     let Some(record) = trace.event(event) else { return };
@@ -212,16 +213,16 @@ fn causal_links_of(trace: &Trace, event: EventId) -> Option<CausalLinks> {
     trace.events.causal_links(usize::try_from(event.0).ok()?)
 }
 
-/// How something is causally related to the selected event.
+/// How an item (an event, a message or a client operation) is related to the selected event by happens-before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CausalRelation {
-    /// It is the selected event or message.
+    /// The item is the selected event or message itself.
     SelectedEvent,
-    /// It happens before the selected event.
+    /// The item happens before the selected event, so it may have influenced that event.
     Past,
-    /// The selected event happens before it.
+    /// The item happens after the selected event, so that event may have influenced it.
     Future,
-    /// It is concurrent with the selected event.
+    /// The item is concurrent with the selected event: neither happens before the other.
     Concurrent,
 }
 
@@ -230,13 +231,14 @@ pub enum CausalRelation {
 /// A message has the past of its send event and the future of its delivery event.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CausalCone {
-    /// The event whose past the cone holds. For a message, this is the send event.
+    /// The event whose causal past was computed: the selected event, or the send event of the selected message.
     pub first: EventId,
-    /// The event whose future the cone holds. For a message, this is the delivery event. Otherwise it equals `first`.
+    /// The event whose causal future was computed: the delivery event of the selected message, or the same as `first` if an event
+    /// is selected.
     pub last: EventId,
-    /// The time of the event `last`.
+    /// The time of the selected event, or of the selected message's delivery.
     pub at: Time,
-    /// The actor at which `last` happened. `None` for a command.
+    /// The actor that handled the event `self.last`, or `None` if that event is a command.
     pub actor: Option<ActorId>,
     causal_past: EventSet,
     causal_future: EventSet,
@@ -244,12 +246,13 @@ pub struct CausalCone {
     last_causal_past_event_times: TimeByActor,
     /// The time of each actor's first event in the causal future.
     first_causal_future_event_times: TimeByActor,
-    /// The number of trace events processed so far.
+    /// The number of events at the start of the trace that `causal_future` already accounts for. It is `u64::MAX` if only the
+    /// causal past is wanted.
     processed_event_count: u64,
 }
 
 impl CausalCone {
-    /// Computes the cone of an event.
+    /// Computes the causal past and future of `event`.
     pub fn of_event(trace: &Trace, event: EventId) -> Self {
         Self::of_message(trace, event, event)
     }
@@ -287,8 +290,8 @@ impl CausalCone {
         }
     }
 
-    /// Extends the future with the events recorded since the last call. If the run has branched before the cone's
-    /// event, create a new cone instead.
+    /// Extends the causal future to cover the events added to `trace` since the last update. If the run has since been changed at
+    /// a point before the selected event, create a new cone instead.
     pub fn add_new_events_to_future(&mut self, trace: &Trace) {
         let events = trace.events.len() as u64;
         if self.processed_event_count >= events {
@@ -317,7 +320,7 @@ impl CausalCone {
         &self.causal_future
     }
 
-    /// Classifies an event as past, future or concurrent.
+    /// Returns whether `event` is the selected event, is in its causal past or future, or is concurrent with it.
     #[inline]
     pub fn classify_event(&self, event: EventId) -> CausalRelation {
         if event == self.first || event == self.last {
@@ -350,7 +353,8 @@ impl CausalCone {
         }
     }
 
-    /// Classifies a client operation by its invocation and response events.
+    /// Returns how a client operation is causally related to the selected event. It counts as selected if its invocation or
+    /// response is. Otherwise the response decides, or the invocation if the response is missing or concurrent.
     pub fn classify_operation(&self, operation: &OperationRecord) -> CausalRelation {
         let ends = [operation.completed_by, Some(operation.invoked_by)];
         let sides =

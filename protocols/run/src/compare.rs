@@ -30,7 +30,7 @@ pub struct TraceDivergence {
 struct ComparableEvent<'a> {
     at: Time,
     actor: Option<ActorId>,
-    /// A code for the kind of event and, for a timer, its identity.
+    /// A number that identifies the kind of event. For a timer event, it also encodes which timer fired.
     event_kind_code: u64,
     /// The sender, recipient and type of a message.
     sender_recipient_and_type: Option<(ActorId, ActorId, &'static str)>,
@@ -86,7 +86,8 @@ pub fn first_divergence(here: &Trace, there: &Trace, from: EventId) -> Option<Tr
     Some(TraceDivergence { at: a.at.min(b.at), event, here: told(here, a), there: told(there, b) })
 }
 
-/// The first of these events in which the actors state different facts.
+/// Compares the facts that the actors reported during `events` in the two traces. Returns the first difference, or `None` if
+/// there is none.
 ///
 /// Two runs can have exactly the same events and still differ: a store that refuses a write replies at the same time as one
 /// that accepts it.

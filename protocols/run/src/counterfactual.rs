@@ -22,17 +22,21 @@ use sim::trace::Trace;
 /// Violations after more than this many events are not analysed, because about twenty runs of that length would be too
 /// slow.
 const MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS: u64 = 200_000;
-/// Commands are tested only if the violation occurs within this many events.
+/// The search tests which commands a violation needs, by rerunning without each one, only if the violation occurs within this
+/// many events of the start of the run.
 const MAX_EVENTS_FOR_COMMAND_TRIALS: u64 = 40_000;
-/// The maximum number of commands tested. The most recent ones are chosen.
+/// The maximum number of commands that are tested as causes of a violation, by rerunning without each one. The most recent
+/// commands are chosen.
 const MAX_COMMANDS_TESTED_AS_CAUSES: usize = 16;
 /// A violation within this time after the original one counts as the same violation, merely delayed.
 const SAME_VIOLATION_TIME_TOLERANCE: Span = Span::millis(1_000);
-/// The maximum number of events considered to happen atomically with one command.
+/// A command and the events that it triggers immediately form one atomic step. This limits how many events are scanned to find
+/// the end of that step.
 const MAX_EVENTS_SIMULTANEOUS_WITH_COMMAND: u64 = 64;
 /// The number of events simulated between checks for a violation.
 const EVENTS_PER_WORK_SLICE: u64 = 500;
-/// The checkers' step budget for one trial.
+/// The maximum number of steps that the consistency checkers may take on one trial run. Beyond it, the guarantee is treated as
+/// not having held.
 const MAX_CHECKER_STEPS_PER_TRIAL: u64 = 2_000_000;
 
 /// The counterfactual causes of a violation.
@@ -42,10 +46,10 @@ pub struct CounterfactualCauses {
     pub goal: SearchGoal,
     /// The event at which it was violated.
     pub broken: EventId,
-    /// The decisive step. Fixing the pothole just before this event prevents the violation, and fixing it just after
-    /// does not.
+    /// The decisive step: the event at which the pothole did its damage, if one was found. Fixing the pothole just before this
+    /// event prevents the violation, and fixing it just after does not.
     pub mistake: Option<ExplanationStep>,
-    /// The moments just before and just after the decisive step.
+    /// The positions in the run just before and just after the event at which the pothole did its damage (`mistake`).
     pub between: Option<(RunPosition, RunPosition)>,
     /// The events of the commands without which the violation does not occur.
     pub needed: Vec<EventId>,
@@ -70,7 +74,8 @@ impl CounterfactualTrial {
         Self { execution: RunExecution::new(&run), goal, simulate_until, max_events, checker_steps_used: 0 }
     }
 
-    /// Simulates within the `event_budget` budget. Returns whether the guarantee held, or `None` if that is not known yet.
+    /// Continues the trial and subtracts the work done from `event_budget`. Returns whether the guarantee held, or `None` if the
+    /// budget ran out first. A trial that exceeds its limit on events or checker steps returns `Some(false)`.
     fn advance_until_verdict_known(&mut self, event_budget: &mut u64) -> Option<bool> {
         let over = |execution: &RunExecution, until| {
             execution.trace().events.iter().next_back().is_some_and(|last| last.at > until)
@@ -113,13 +118,16 @@ impl CounterfactualTrial {
     }
 }
 
-/// The trial that the search is running.
+/// The kind of trial (a rerun with one change) that the counterfactual search is currently running.
 enum CounterfactualStage {
-    /// Fix the pothole after this many events: first after the violation, then at the start, then by bisection.
+    /// Reruns with the pothole disabled after this many events. The search first tries just after the violation, then at the
+    /// start of the run, and then bisects between the two.
     FixBugAfterEvents(u64),
-    /// Fix it just before the decisive step, to see what would have happened there instead.
+    /// Reruns with the pothole disabled just before the event that the bisection found, to see what would have happened there
+    /// instead.
     FixBugBeforeDecisiveStep,
-    /// Omit the command at this index in `CounterfactualSearch::untested_command_indices_and_events`.
+    /// Reruns without one command, to test whether the violation needs it. Holds an index into
+    /// `CounterfactualSearch::untested_command_indices_and_events`.
     WithoutCommand(usize),
     Done,
 }
@@ -129,9 +137,9 @@ pub(crate) struct CounterfactualSearch {
     causes: CounterfactualCauses,
     simulate_until: Time,
     pothole_id_and_title: Option<(&'static str, &'static str)>,
-    /// The bisection bounds: fixing the pothole after `bisection_low_event_count` events prevents the violation, and after `bisection_high_event_count` events does
-    /// not.
+    /// The lower bound of the bisection: fixing the pothole after this many events still prevents the violation.
     bisection_low_event_count: u64,
+    /// The upper bound of the bisection: fixing the pothole after this many events no longer prevents the violation.
     bisection_high_event_count: u64,
     stage: CounterfactualStage,
     /// The user's commands to test: each one's index in the run and the event in which it ran.
@@ -185,12 +193,13 @@ impl CounterfactualSearch {
         }
     }
 
-    /// Returns the result. Call this after [`Self::advance`] has returned true.
+    /// Returns the causes that the search found. Call this after [`Self::simulate_and_report_if_done`] has returned true.
     pub fn into_causes(self) -> CounterfactualCauses {
         self.causes
     }
 
-    /// Builds the run for the current stage, or returns `None` if no trials remain.
+    /// Builds the modified run that the search simulates next, with the pothole fixed or a command removed. Returns `None` if no
+    /// trials remain.
     fn next_trial_run(&self, playback: &Playback) -> Option<Run> {
         let mut run = playback.run().clone();
         run.commands = crate::run::enabled_commands(&run.commands);
@@ -223,7 +232,7 @@ impl CounterfactualSearch {
         run.commands.insert(index, TimedCommand::new(at, mended));
     }
 
-    /// Simulates about `event_budget` events. Returns true when the search has finished.
+    /// Continues the search for about `event_budget` simulated events. Returns true once the search has finished.
     pub fn simulate_and_report_if_done(&mut self, playback: &Playback, mut event_budget: u64) -> bool {
         while event_budget > 0 {
             if self.current_trial.is_none() {
@@ -255,7 +264,7 @@ impl CounterfactualSearch {
         matches!(self.stage, CounterfactualStage::Done)
     }
 
-    /// Records whether the guarantee held in the finished trial and chooses the next stage.
+    /// Records the result of the trial that has just finished, and sets `stage` to the trial to run next.
     fn record_trial_and_advance_stage(
         &mut self,
         playback: &Playback,
@@ -307,8 +316,9 @@ impl CounterfactualSearch {
         };
     }
 
-    /// Describes the decisive step by a fact that occurs only with the bug, or failing that by one that occurs only
-    /// with the fix.
+    /// Describes the event at which the bug did its damage, by comparing the original trace with `fixed_trace`, in which the bug
+    /// was fixed just before that event. Prefers a fact that is reported only with the bug. Otherwise it mentions any fact that
+    /// is reported only with the fix.
     fn describe_decisive_step(&self, playback: &Playback, fixed_trace: &Trace) -> Option<ExplanationStep> {
         let trace = playback.trace();
         // A command and the events that it triggers happen atomically.

@@ -25,7 +25,7 @@ use crate::loss_cause::MessageLossCauseFinder;
 pub struct ExplanationStep {
     /// The time of the step.
     pub at: Time,
-    /// The event to jump to.
+    /// The event that this step describes. The UI can jump to it.
     pub event: EventId,
     /// A one-sentence description of what happened.
     pub sentence: String,
@@ -35,7 +35,7 @@ pub struct ExplanationStep {
 
 /// The maximum number of events visited when following one chain of causes.
 const MAX_CAUSAL_CHAIN_EVENTS: u32 = 2_000;
-/// The maximum number of an actor's events searched for the other responses of a quorum.
+/// How many of a node's earlier events are searched for the responses that, together with the latest one, formed a quorum.
 const MAX_QUORUM_RESPONSE_LOOKBACK_EVENTS: usize = 200;
 /// The maximum number of events collected from the causal past of a violation.
 const MAX_CAUSAL_PAST_EVENTS: usize = 100_000;
@@ -44,13 +44,14 @@ const MAX_EXPLANATION_STEPS: usize = 10;
 /// The maximum number of steps in the explanation of a violation, unless its counterexample has more operations.
 const MAX_VIOLATION_EXPLANATION_STEPS: usize = 10;
 
-/// Follows the description of a command that chaos issued.
+/// The suffix for the description of a command that came from random fault injection (chaos) rather than from the user.
 const CHAOS_COMMAND_SUFFIX: &str = " (chaos)";
 
 /// Describes the events of a trace in words and explains their causes.
 pub(crate) struct TraceExplainer<'a> {
     trace: &'a Trace,
-    /// The run's fault commands, parsed on first use.
+    /// Finds the fault command that caused a message to be lost. It is created on first use, because it has to parse the run's
+    /// commands.
     loss_cause_finder: OnceCell<MessageLossCauseFinder<'a>>,
 }
 
@@ -78,7 +79,7 @@ fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String 
     }
 }
 
-/// Describes how a message was lost, as the predicate of a sentence.
+/// Returns a phrase that says how a message was lost, such as "is blocked by a partition".
 fn describe_loss(end: MessageOutcome) -> &'static str {
     match end {
         MessageOutcome::LostToPartition => "is blocked by a partition",
@@ -117,7 +118,8 @@ impl<'a> TraceExplainer<'a> {
         self.trace.names().title(NameKind::Message, kind)
     }
 
-    /// A message's type as a noun. Types that a learner's program invents have no title, so they are quoted.
+    /// Returns the message's type as a noun phrase, such as `vote request`. A type without a title, such as one defined by a
+    /// learner's program, is quoted instead: `“ping” message`.
     fn message_type_noun(&self, arrow: &MessageArrow) -> String {
         let kind = self.trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         match self.trace.names().get(NameKind::Message, kind) {
@@ -132,7 +134,8 @@ impl<'a> TraceExplainer<'a> {
         format!("the {message} from {sender} to {receiver} {is_lost}", is_lost = describe_loss(arrow.end))
     }
 
-    /// Describes the event's command or its most significant fact. Returns `None` if it has neither.
+    /// Describes the command that the event ran or, failing that, the most significant fact that an actor reported during it.
+    /// Returns `None` if the event has neither.
     fn describe_command_or_fact(&self, event: EventId, record: EventRecord) -> Option<String> {
         if let Some(mark) = self.describe_command(event, record) {
             return Some(mark);
@@ -153,7 +156,8 @@ impl<'a> TraceExplainer<'a> {
         Some(format!("{told}{by}{nothing}"))
     }
 
-    /// Describes an event by its command or fact, or failing that by its kind.
+    /// Describes an event in one sentence. Uses the command that the event ran or the most significant fact that it reported, and
+    /// otherwise just the kind of event, as in "n1 starts".
     pub fn describe_event(&self, event: EventId, record: EventRecord) -> String {
         self.describe_command_or_fact(event, record).unwrap_or_else(|| self.describe_event_kind(record))
     }
@@ -207,7 +211,8 @@ impl<'a> TraceExplainer<'a> {
         responses
     }
 
-    /// The step that names the senders of [`Self::quorum_responses`], if there are several.
+    /// If `event` delivers the last response of a quorum, returns an explanation step that names all the nodes that responded.
+    /// Returns `None` if [`Self::quorum_responses`] finds fewer than two.
     fn explain_quorum(&self, event: EventId, record: EventRecord) -> Option<ExplanationStep> {
         let responses = self.quorum_responses(event, record);
         let (last, first) = (*responses.first()?, responses.last()?.end_event);
@@ -263,8 +268,8 @@ impl<'a> TraceExplainer<'a> {
         Some((ExplanationStep { at: arrow.ended, event: at, sentence, note: None }, arrow))
     }
 
-    /// For a timer that fired although no message was lost, finds the crash or pause of the node whose message had set
-    /// it.
+    /// Explains a timeout for which no message was lost. If the timer was set on receiving a message, and that message's sender
+    /// is down or paused when the timer fires, returns a step that describes the crash or pause.
     fn explain_timeout_by_stopped_sender(&self, record: EventRecord) -> Option<ExplanationStep> {
         let EventKind::Timer(_) = record.kind else { return None };
         let set = self.trace.event(record.trigger)?;
@@ -278,7 +283,8 @@ impl<'a> TraceExplainer<'a> {
         self.explanation_step(band.event, told.unwrap_or_else(|| format!("{from} stops responding")))
     }
 
-    /// Returns the step for the fault command that caused a message to be lost.
+    /// Returns an explanation step that describes the fault command, such as a partition, that caused this message to be lost.
+    /// Returns `None` if no such command is found.
     fn explain_loss_cause(&self, arrow: &MessageArrow) -> Option<ExplanationStep> {
         let mark = self.loss_cause_finder().cause_of_loss(arrow)?;
         self.explanation_step(mark.event, self.describe_command(mark.event, self.trace.event(mark.event)?)?)
@@ -401,8 +407,9 @@ impl<'a> TraceExplainer<'a> {
         (fact.actor == operation.client).then(|| fact.sentence.to_string())
     }
 
-    /// Returns the commands that influenced a causal path: those on it, those that caused the loss of a message sent
-    /// from it, and those that made one of its timers fire.
+    /// Returns the events of the commands that influenced the events in `path`. These are the commands in `path` itself, those
+    /// that caused the loss of a message sent by an event in `path` between `first` and `last`, and those that led to a timeout
+    /// in `path`.
     fn commands_influencing_causal_path(
         &self,
         path: &SortedSet<EventId>,

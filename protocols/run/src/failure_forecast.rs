@@ -22,25 +22,28 @@ use sim::trace::HistoryStep;
 
 /// The maximum number of moments at which the run is forked.
 pub const MAX_FORK_POINTS: usize = 40;
-/// The default number of futures per moment.
+/// The default number of futures (reseeded runs) to simulate from each fork point.
 pub const DEFAULT_FUTURES_PER_FORK: u32 = 100;
-/// The minimum number of samples on each side of a jump before it is reported.
+/// A jump in failure probability is reported only if the fork points before and after it each have at least this many conclusive
+/// results.
 const MIN_SAMPLES_FOR_PROBABILITY_JUMP: u32 = 12;
 /// The minimum increase in failure probability that counts as a jump.
 const MIN_PROBABILITY_JUMP: f64 = 0.25;
-/// The minimum time for which futures continue past the original violation.
+/// The minimum time for which each reseeded run continues past the time of the original violation, so that a violation that
+/// merely comes later is still caught. The run is never extended beyond its original end.
 const MIN_SIMULATED_TIME_PAST_VIOLATION: Span = Span::millis(1_000);
 
 /// A moment at which the run is forked, and the event just before it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ForkPoint {
-    /// The moment at which the futures diverge.
+    /// The position in the run from which each fork uses fresh randomness.
     pub at: RunPosition,
-    /// The preceding event, or `None` at the start of the run.
+    /// The event just before the fork point, or `None` if the fork is at the start of the run.
     pub event: Option<EventId>,
-    /// A one-sentence description of that event.
+    /// A one-sentence description of the event just before the fork point.
     pub told: String,
-    /// The number of significant events skipped since the previous step because there were too many to try.
+    /// The number of significant events since the previous fork point that got no fork point of their own, because of
+    /// [`MAX_FORK_POINTS`].
     pub between: usize,
 }
 
@@ -58,13 +61,13 @@ pub struct ReseededContinuationsPlan {
 /// How many of the reseeded continuations (futures) from one fork point violated the guarantee.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct FailureProbabilityEstimate {
-    /// The number of futures simulated, excluding inconclusive ones.
+    /// The number of futures (reseeded runs) from this fork point that gave a conclusive result.
     pub tried: u32,
-    /// The number of those futures that violated the guarantee.
+    /// How many of the `tried` futures violated the guarantee.
     pub broken: u32,
-    /// The index of the first future from this fork point that violated the guarantee.
+    /// The lowest index among this fork point's futures that violated the guarantee, or `None` if none did.
     pub breaks: Option<u32>,
-    /// The index of the first future from this fork point in which the guarantee held.
+    /// The lowest index among this fork point's futures in which the guarantee held, or `None` if there is none.
     pub escapes: Option<u32>,
 }
 
@@ -87,41 +90,43 @@ impl FailureProbabilityEstimate {
     }
 }
 
-/// A sharp increase in failure probability between two consecutive steps.
+/// A sharp increase in failure probability between two consecutive fork points.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct FailureProbabilityJump {
-    /// The index of the step with the higher probability. The event just before its moment caused the increase.
+    /// The index of the fork point just after the jump. The event just before that fork point caused the increase.
     pub step: usize,
-    /// The failure probability at the previous step.
+    /// The estimated failure probability, from 0 to 1, at the fork point just before the jump.
     pub before: f64,
-    /// The failure probability at this step.
+    /// The estimated failure probability, from 0 to 1, at the fork point just after the jump.
     pub after: f64,
 }
 
-/// The conclusion about when the violation became likely.
+/// The point of a failing run at which its violation became likely, or the reason why no single point was found.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum PointOfNoReturn {
-    /// There are too few samples for a conclusion.
+    /// Too few reseeded runs have given a result to draw a conclusion.
     TooFewSamples,
-    /// The probability jumped at one step.
+    /// The failure probability rose sharply between two consecutive fork points.
     At(FailureProbabilityJump),
-    /// Most futures fail even when forked at the start of the run.
+    /// The violation was likely from the outset: more than three quarters of the reseeded runs fail even when forked at the
+    /// start.
     BeforeRunStart,
-    /// The outcome was open until the violation itself: many futures from the last fork point still avoid it.
+    /// The violation stayed avoidable until it happened: even from the last fork point, at least a quarter of the reseeded runs
+    /// avoid it.
     AvoidableUntilViolation,
-    /// The probability rises gradually, with no large jump.
+    /// The failure probability rises gradually over the run, with no large jump between two fork points.
     ProbabilityRisesGradually,
 }
 
-/// Returns the earliest violation of an offered guarantee or an invariant up to the moment shown, with its time and
-/// event.
+/// Returns the earliest violation up to the playback's current position, as `(violated property, time, event)`. Invariants count,
+/// and so do the guarantees that the run's settings offer.
 pub fn first_violation(playback: &Playback) -> Option<(SearchGoal, Time, EventId)> {
     playback.all_violations().into_iter().min_by_key(|(_, _, event)| *event)
 }
 
 impl ReseededContinuationsPlan {
-    /// Plans `futures_per_fork` futures per step for the earliest violation up to the moment shown. Returns `None` if there is
-    /// no violation.
+    /// Creates a plan to analyse the earliest violation up to the playback's current position, with `futures_per_fork` reseeded
+    /// runs from each fork point. Returns `None` if there is no violation.
     pub fn new(playback: &Playback, futures_per_fork: u32) -> Option<Self> {
         let (goal, first_violation_time, event) = first_violation(playback)?;
         let mut base_run = playback.run().clone();
@@ -162,23 +167,25 @@ impl ReseededContinuationsPlan {
         &self.fork_points
     }
 
-    /// The total number of futures across all steps.
+    /// The total number of futures (reseeded runs) to simulate, over all fork points.
     pub fn future_count(&self) -> u64 {
         self.fork_points.len() as u64 * u64::from(self.futures_per_fork)
     }
 
-    /// Whether the plan has no futures.
+    /// Whether the plan has no fork points, and therefore nothing to simulate.
     pub fn is_empty(&self) -> bool {
         self.fork_points.is_empty()
     }
 
-    /// Maps a future's number to its step and its index within that step.
+    /// Converts a future's number in the whole plan to `(fork point index, index among that fork point's futures)`. Futures are
+    /// numbered round-robin across the fork points.
     fn fork_and_future_index(&self, future_number: u64) -> (usize, u32) {
         let steps = self.fork_points.len().max(1) as u64;
         ((future_number % steps) as usize, (future_number / steps) as u32)
     }
 
-    /// Returns future `future_index` of `fork_index`: the base run with fresh randomness from that step onwards.
+    /// Returns the base run, reseeded at fork point `fork_index`. Each `future_index` gives different randomness from that point
+    /// onwards. Returns `None` if there is no such fork point.
     pub fn run_for_forked_future(&self, fork_index: usize, future_index: u32) -> Option<Run> {
         let at = self.fork_points.get(fork_index)?.at;
         let mut run = self.base_run.clone();
@@ -187,8 +194,8 @@ impl ReseededContinuationsPlan {
         Some(run)
     }
 
-    /// Simulates the future with this number. Returns whether it violates the guarantee, or `None` if that is
-    /// inconclusive.
+    /// Simulates one future (a reseeded run) to completion, identified by its number in the whole plan. Returns whether it
+    /// violates the guarantee, or `None` if the result is inconclusive.
     pub fn simulate_future_for_violation(&self, future_number: u64) -> Option<bool> {
         let (step, which) = self.fork_and_future_index(future_number);
         let mut check = ExecutionUntilViolation::new(self.run_for_forked_future(step, which)?, self.goal);
@@ -197,15 +204,16 @@ impl ReseededContinuationsPlan {
     }
 }
 
-/// Whether a finished future violated the guarantee. `None` if the simulation or its checkers gave up.
+/// Returns whether a finished simulation violated the guarantee or invariant being analysed, or `None` if the simulator or the
+/// checkers gave up before reaching a verdict.
 fn was_goal_violated(check: ExecutionUntilViolation) -> Option<bool> {
     let holds = check.is_goal_known_to_hold();
     let broke = check.violation().is_some();
     (broke || holds).then_some(broke)
 }
 
-/// Chooses the fork points before the violation: the start, and an even sample of the significant facts, commands and
-/// responses.
+/// Chooses the points at which to fork the run: its start, and an evenly spaced sample of the events before `violation_event`
+/// that report a significant fact, run a command or complete a client operation.
 fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<ForkPoint> {
     let trace = playback.trace();
     let facts = trace.facts.range(..trace.facts.first_index_at_or_after(violation_event));
@@ -244,12 +252,13 @@ pub struct ForkedFuturesEstimator {
     failure_probability_estimates: Vec<FailureProbabilityEstimate>,
     finished_future_count: u64,
     next_future_number: u64,
-    /// The number and state of the future that [`Self::advance_and_check_done`] is simulating.
+    /// The partly simulated future (reseeded run) that the next call to [`Self::advance_and_check_done`] resumes, with its number
+    /// in the plan.
     future_being_simulated: Option<(u64, ExecutionUntilViolation)>,
 }
 
 impl ForkedFuturesEstimator {
-    /// Starts on `plan` with no results.
+    /// Creates an estimator for `plan` that has not simulated anything yet.
     pub fn new(plan: ReseededContinuationsPlan) -> Self {
         let failure_probability_estimates =
             vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
@@ -267,17 +276,17 @@ impl ForkedFuturesEstimator {
         &self.plan
     }
 
-    /// The results so far, one per step.
+    /// The failure probability estimates so far, one for each fork point, in chronological order.
     pub fn estimates(&self) -> &[FailureProbabilityEstimate] {
         &self.failure_probability_estimates
     }
 
-    /// The number of futures finished.
+    /// The number of futures (reseeded runs) simulated so far, including inconclusive ones.
     pub fn finished_future_count(&self) -> u64 {
         self.finished_future_count
     }
 
-    /// Whether every future has finished.
+    /// Whether all the futures (reseeded runs) in the plan have been simulated.
     pub fn is_done(&self) -> bool {
         self.finished_future_count >= self.plan.future_count()
     }
@@ -334,7 +343,7 @@ impl ForkedFuturesEstimator {
         pairs.max_by(|a, b| (a.after - a.before).total_cmp(&(b.after - b.before)))
     }
 
-    /// Concludes when the violation became likely, based on the futures finished so far.
+    /// Estimates at which point of the run the violation became likely, from the futures (reseeded runs) simulated so far.
     pub fn estimate_when_violation_became_likely(&self) -> PointOfNoReturn {
         if let Some(jump) = self.largest_probability_jump() {
             return PointOfNoReturn::At(jump);

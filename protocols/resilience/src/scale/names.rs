@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use sim::names::{DisplayNames, Name};
 
-/// Returns the display wording of a text that must stay as it is because it is hashed.
+/// Returns the wording to display for a string from the trace, such as `lookup` for `look`. The recorded strings cannot be
+/// changed, because they contribute to the trace hash.
 pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

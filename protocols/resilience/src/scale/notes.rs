@@ -5,7 +5,8 @@ use super::{Architecture, Settings};
 use sim::Parameters;
 use sim::names::DisplayNames;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that is overridden or ignored because of another setting, such as `nodes` with
+/// microservices.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, batch, .. } = settings;

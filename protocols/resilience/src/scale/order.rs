@@ -113,7 +113,8 @@ impl OrderStep {
         ORDER_STEPS.into_iter().find(|step| *step > self)
     }
 
-    /// The verb for this step, or for its compensation if `is_compensation`.
+    /// Returns the verb for this step, such as `charge`. If `is_compensation` is true, returns the verb for undoing the step,
+    /// such as `refund`.
     pub fn action_name(self, is_compensation: bool) -> &'static str {
         match (self, is_compensation) {
             (OrderStep::LookUpPrice, _) => "price",

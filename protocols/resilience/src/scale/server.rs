@@ -19,7 +19,7 @@ const ENTRIES_PER_CHECKSUM: u64 = 16;
 /// A server writes a checkpoint every this many entries, so that a restart need not replay the whole log.
 const ENTRIES_PER_CHECKPOINT: u64 = 512;
 
-/// A read that can be served once the server has applied index `seen`.
+/// A client's read, which the server can answer once it has applied its log up to `min_applied_index`.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct PendingRead {
     client: ActorId,
@@ -37,7 +37,7 @@ struct FollowerProgress {
     next_index_after_timeout: u64,
     /// The highest index known to be durable on the follower (Raft's `matchIndex`).
     match_index: u64,
-    /// The number of unacknowledged messages in flight.
+    /// The number of append messages sent to this follower and not yet acknowledged.
     appends_in_flight: u64,
     /// Whether any entries were sent since the last heartbeat.
     has_sent_since_heartbeat: bool,
@@ -288,7 +288,8 @@ impl Server {
 
     // --- replication ---
 
-    /// Schedules a round of work behind the messages that have already arrived, so that they are batched into it.
+    /// Schedules a call to `process_work_batch` with a zero-delay timer, unless one is already scheduled. Messages that have
+    /// already arrived are handled first, so their work joins the same batch.
     fn schedule_work_batch(&self, context: &mut Context<'_>) {
         if !context.is_timer_set(Timer::ProcessBatch) {
             context.set_timer(Timer::ProcessBatch, Span::ZERO);
@@ -328,7 +329,8 @@ impl Server {
         }
     }
 
-    /// Sends a heartbeat with the commit index to each follower that has had no recent entries or has an old commit index.
+    /// Sends a heartbeat (an empty append) to each follower that was sent no entries since the last heartbeat, or has not been
+    /// sent the current commit index. Followers with appends in flight are skipped.
     fn on_heartbeat(&mut self, context: &mut Context<'_>) {
         let Some(leader) = &mut self.leader_state else { return };
         let (life, committed) = (leader.incarnation, self.commit_index);
@@ -357,15 +359,16 @@ impl Server {
         self.replicate_to(server, context);
     }
 
-    /// Handles a follower's response to an append. See [`Message::Has`] for the arguments.
-    fn on_ack(&mut self, server: ActorId, life: u32, upto: u64, fits: bool, context: &mut Context<'_>) {
+    /// Handles a follower's response to an append that this leader sent in its incarnation `incarnation`. If `accepted`, the
+    /// follower's durable log matches the leader's up to `index`. Otherwise the leader must resend the entries after `index`.
+    fn on_ack(&mut self, server: ActorId, incarnation: u32, index: u64, accepted: bool, context: &mut Context<'_>) {
         let committed = self.commit_index;
-        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == life) else { return };
+        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == incarnation) else { return };
         let Some(peer) = leader.followers.get_mut(&server) else { return };
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);
-        if fits {
-            peer.match_index = peer.match_index.max(upto);
+        if accepted {
+            peer.match_index = peer.match_index.max(index);
             peer.next_index_after_timeout = peer.next_index_after_timeout.max(peer.match_index + 1);
             peer.next_index = peer.next_index.max(peer.next_index_after_timeout);
             if !peer.counts_towards_quorum && peer.match_index >= committed {
@@ -374,7 +377,7 @@ impl Server {
                 context.report_fact(Fact::CaughtUp { who: server });
             }
         } else {
-            peer.next_index_after_timeout = upto.max(peer.match_index) + 1;
+            peer.next_index_after_timeout = index.max(peer.match_index) + 1;
             peer.next_index = peer.next_index_after_timeout;
         }
         if peer.appends_in_flight == 0 {
@@ -400,8 +403,9 @@ impl Server {
         }
     }
 
-    /// Appends the leader's entries, deleting any that conflict. Returns the matching index and true, or the index to resend from
-    /// and false.
+    /// Appends the leader's entries after `prev_index`, deleting any local entries that conflict. On success, returns `(index,
+    /// true)`, where the logs now match up to `index`. On rejection, returns `(index, false)`, and the leader must resend the
+    /// entries after `index`.
     fn on_append(
         &mut self,
         incarnation: u32,

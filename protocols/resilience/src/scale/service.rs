@@ -7,7 +7,7 @@ use super::shop_state::{OrderStepDecision, ShopState};
 use super::{Architecture, Context, Event, Fact, GroupCommitJournal, NodeRole, Timer, UtilisationMeter};
 use sim::prelude::*;
 
-/// A call from the front end.
+/// A request from the front end to apply or compensate one step of an order.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct OrderStepRequest {
     from: ActorId,
@@ -23,7 +23,7 @@ pub struct Microservice {
     step: OrderStep,
     journal: GroupCommitJournal,
     shop_state: ShopState,
-    /// The calls that are waiting for the external partner, by client.
+    /// For each client, the reservation request that is waiting for a response from the external supplier.
     calls_awaiting_partner: SortedMap<ActorId, OrderStepRequest>,
     utilisation_meter: UtilisationMeter,
 }

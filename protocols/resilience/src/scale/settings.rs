@@ -107,7 +107,8 @@ pub struct Settings {
     pub potholes: Potholes,
 }
 
-/// The bugs that can be injected. Those that apply only to microservices also select that architecture.
+/// The lab's potholes: planted bugs that can be switched on. Enabling `call_per_item` or `one_queue` also switches the
+/// architecture to microservices.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Each order gets its own message and its own fsync, and waits for the previous order.
@@ -148,7 +149,8 @@ impl Settings {
         ActorId::node(2 + step as u16)
     }
 
-    /// Returns the numbers of initial nodes and of spares.
+    /// Returns `(initial nodes, spare nodes)` for the chosen architecture. Spares are servers that can be added during the run,
+    /// and only the monolith has them.
     pub fn node_and_spare_counts(&self) -> (u16, u16) {
         match self.shape {
             Architecture::Monolith => (self.nodes, self.spares),
@@ -167,7 +169,8 @@ impl Settings {
         (batch, self.window, self.resend)
     }
 
-    /// The cumulative item count for the next call to a service that has handled `done` of `pieces` items.
+    /// Returns how many of an order's items a service should have handled after the next call, given that it has handled
+    /// `handled_items` so far. This is normally `total_items`, but the `call_per_item` pothole advances one item at a time.
     pub fn next_call_item_total(&self, handled_items: u32, total_items: u32) -> u32 {
         if self.potholes.call_per_item { handled_items + 1 } else { total_items }
     }
@@ -181,7 +184,8 @@ impl Settings {
         self.potholes.half_deployed && node == not_upgraded
     }
 
-    /// An upper bound on a node's processing backlog when all clients send at once, including the resulting coordination.
+    /// An upper bound on the time that a node needs to work off its backlog when all clients send a request at once, including
+    /// the messages that it exchanges with other nodes as a result.
     fn max_queueing_delay(&self) -> Span {
         let clients = u64::from(self.clients);
         let per_client = self.order_processing_time() + self.query;

@@ -8,7 +8,7 @@ use OrderStepDecision::{Duplicate, New, Superseded};
 use sim::digest::mix_into_hash;
 use sim::prelude::*;
 
-/// A step's progress on one order.
+/// How far one step, such as reserving or charging, has been applied to a client's latest order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct OrderStepProgress {
     /// The request ID of the order.
@@ -21,7 +21,8 @@ pub struct OrderStepProgress {
     pub undone: bool,
 }
 
-/// A state change, which is stored as one disk record.
+/// The change to the shop's state from applying or compensating one step of an order. A microservice writes it to disk as one
+/// record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct OrderStepChange {
     pub client: ActorId,
@@ -34,15 +35,16 @@ pub struct OrderStepChange {
 /// The result of evaluating a requested step against the current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OrderStepDecision {
-    /// The step is new and requires this change.
+    /// The step or compensation has not been applied yet. Holds the change that applies it.
     New(OrderStepChange),
-    /// The step is a duplicate.
+    /// The step or compensation has already been applied, so nothing changes.
     Duplicate,
     /// The order has been superseded or rolled back, so the step must be ignored.
     Superseded,
 }
 
-/// The shop's state: each step's progress per client, and each client's latest order.
+/// The shop's business state. For each client, it holds the latest recorded order and the progress of each order step, such as
+/// reserving or charging.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ShopState {
     progress_by_client_and_step: SortedMap<(ActorId, OrderStep), OrderStepProgress>,
@@ -53,8 +55,8 @@ pub struct ShopState {
 }
 
 impl ShopState {
-    /// Evaluates applying `step` to the first `item_count` items of an order, without changing the state. `misreads_gift_flag` selects the old code,
-    /// which reads the gift flag as “charge again”.
+    /// Decides what applying `step` to the first `item_count` items of an order would change, without changing the state. `price`
+    /// is per item. If `misreads_gift_flag` is true, a gift order is charged twice, as the old version of the shop's code does.
     pub fn evaluate_step(
         &self,
         step: OrderStep,
@@ -80,7 +82,8 @@ impl ShopState {
         New(OrderStepChange { client: id.client, step, order: *order, mark })
     }
 
-    /// Evaluates the compensation of `step`, whether or not the step itself has arrived.
+    /// Decides what compensating (undoing) `step` of an order would change, without changing the state. A step that has not been
+    /// applied yet can be compensated too, so that its request is ignored if it arrives later.
     pub fn evaluate_compensation(&self, step: OrderStep, id: OrderId, order: &Order) -> OrderStepDecision {
         match self.progress_of(id.client, step) {
             Some(mark) if mark.number > id.number => Superseded,

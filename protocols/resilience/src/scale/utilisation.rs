@@ -3,7 +3,7 @@
 use super::{Context, Fact, Timer};
 use sim::prelude::*;
 
-/// The work done in one second.
+/// A node's processing time during one second, and the numbers of orders and reads that it handled in that second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CpuTimeTotals {
     /// The time spent on orders and reads.
@@ -15,7 +15,7 @@ pub struct CpuTimeTotals {
 }
 
 impl CpuTimeTotals {
-    /// The percentages of the second spent on client work and on coordination.
+    /// Returns `(client work, coordination with other nodes)`, each as a percentage of one second of processing time.
     pub fn utilisation_percents(&self) -> (u64, u64) {
         (self.client_work_time.0 / 10_000_000, self.coordination_time.0 / 10_000_000)
     }

@@ -61,7 +61,7 @@ fn node_role(actor: &Actor) -> Option<NodeRole> {
     })
 }
 
-/// A role's title, short enough to label a bar.
+/// Returns a short name for a node's role, such as `pricing`, to label a bar in a chart.
 fn short_role_title(part: NodeRole) -> &'static str {
     match part {
         NodeRole::FrontEnd => "front end",

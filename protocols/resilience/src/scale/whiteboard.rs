@@ -10,7 +10,8 @@ use sim::prelude::drawing::*;
 type Cluster<'a> = sim::protocol::Cluster<'a, ScalingLab>;
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
-/// Throughput at each cluster size is measured over at most this period, just before the size changed or before now.
+/// The length of the window over which throughput is measured for each cluster size. The window ends when the size changed, or
+/// now for the current size, and is shorter if the cluster had that size for less time.
 const THROUGHPUT_SAMPLE_PERIOD: Span = Span::secs(2);
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -37,7 +38,7 @@ fn cluster_members(cluster: &Cluster<'_>) -> ServerSet {
     }
 }
 
-/// The work that a node did in the last second, or `None` if it is down.
+/// Returns the node's processing time and request counts for the last complete second, or `None` if it is down.
 fn last_second_of(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
     Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_totals())
 }
@@ -59,13 +60,14 @@ fn node_heading(node: ActorId, settings: &Settings) -> DiagramItem {
     DiagramItem::new(&node_label(node, settings), ItemStyle::Plain).selecting(node)
 }
 
-/// Whether the servers need more threads than they may have.
+/// Whether the `thread_per_peer` pothole makes the monolith's servers exceed their thread limit in a cluster of `members`.
 fn is_over_thread_limit(settings: &Settings, members: ServerSet) -> bool {
     let needs_too_many = settings.potholes.thread_per_peer && members.count() > settings.threads;
     settings.shape == Architecture::Monolith && needs_too_many
 }
 
-/// Orders and reads per second at each size that the cluster has recently had.
+/// Returns two curves of measured throughput against the number of servers: `[orders per second, reads per second]`. They cover
+/// the sizes that the cluster had during `recent`, and `servers` is its current size.
 fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> [CurvePoints; 2] {
     let (mut points, mut counts) = ([Vec::new(), Vec::new()], [0.0; 2]);
     let (mut servers, mut end) = (servers, recent.trace_so_far.now());
@@ -89,7 +91,8 @@ fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFa
     points
 }
 
-/// The most orders and reads per second that the processors and the disk of this many servers can handle.
+/// Returns the theoretical maximum `[orders per second, reads per second]` for a monolith with `servers` servers, as limited by
+/// processing time and fsync latency.
 fn order_and_read_capacity(settings: &Settings, servers: f64) -> [f64; 2] {
     let batch = settings.replication_params().0.min(settings.clients.max(1).into()) as f64;
     let replication = 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
@@ -138,7 +141,7 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
     panel.with_note("Dots: measured. Dashed: calculated capacity.", ItemStyle::Faint)
 }
 
-/// The front end and the services that it calls in turn.
+/// Builds the panel that shows the front end and the four services that it calls in sequence, each with its current request rate.
 fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Panel {
     let (settings, is_violated) = (cluster.settings, recent.trace_so_far.violation().is_some());
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };

@@ -82,7 +82,7 @@ impl ExportFormat {
     }
 }
 
-/// The error for a file name with an unrecognised extension. Holds the end of the name.
+/// The error for a file name with an unrecognised extension. Holds the last 40 characters of the name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "cannot tell the export format from the name “{0}”. Use the extension .svg, .png, .shiviz, .perfetto.json or \
@@ -99,13 +99,13 @@ pub enum ExportError {
          time range"
     )]
     TooMuch {
-        /// The name of the format.
+        /// The name of the export format, for the error message.
         format: &'static str,
         /// What was counted, such as `events`.
         what: &'static str,
-        /// The actual count.
+        /// How many items, such as events, the export would contain.
         count: u64,
-        /// The limit.
+        /// The maximum number of items, such as events, that the format allows.
         most: u64,
     },
     /// Nothing happened in this time range.
@@ -120,9 +120,9 @@ pub struct ExportSource<'a> {
     pub trace: &'a Trace,
     /// The title, such as `Raft, seed 7`.
     pub title: &'a str,
-    /// The lab's word for a role's version number, such as `term`.
+    /// The lab's name for the number that is shown next to a node's role, such as `term` in "leader, term 3".
     pub version: &'a str,
-    /// The operations of a counterexample, to be highlighted.
+    /// The client operations that demonstrate the violation. The export highlights them.
     pub proof: &'a [OperationId],
     /// The time of the violation, if there is one.
     pub broken_at: Option<Time>,
@@ -206,7 +206,7 @@ fn describe_event(source: &ExportSource<'_>, event: EventId, record: EventRecord
     collapse_whitespace(&source.trace_explainer().describe_event(event, record))
 }
 
-/// Collapses whitespace, because a line break would start a new record.
+/// Replaces each run of whitespace with one space, because a line break would start a new record in a line-based export format.
 fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -17,15 +17,15 @@ use sim::timeline_data::{MessageOutcome, OperationOutcome, TimelineState};
 use sim::trace::{EventKind, EventRecord};
 use std::fmt::Write as _;
 
-/// The maximum duration of an event's slice, in nanoseconds.
+/// The maximum duration of the slice (the bar in Perfetto's timeline) that represents one event, in nanoseconds.
 pub const MAX_SLICE_DURATION_NANOS: u64 = 20_000;
 /// The maximum number of events exported. At about 300 bytes each, a larger file would not open in a browser.
 pub const MAX_EXPORTED_EVENTS: u64 = 500_000;
-/// The process ID for the user's commands.
+/// The Perfetto process ID of the top-level track, which shows the run's commands.
 const COMMAND_TRACK_PERFETTO_PID: u64 = 0;
-/// The thread ID for an actor's state.
+/// The Perfetto thread ID of the track that shows an actor's state over time.
 const ACTOR_STATE_TRACK_ID: u64 = 1;
-/// The thread ID for an actor's events.
+/// The Perfetto thread ID of the track that shows an actor's events.
 const EVENTS_THREAD_ID: u64 = 2;
 
 /// A writer of Chrome trace files, one record per line. It is public so that traces from outside the simulator can use
@@ -45,7 +45,8 @@ impl ChromeTraceWriter {
         self.0 + "\n]}\n"
     }
 
-    /// Appends a record with the given phase. `fields` holds its other fields as JSON.
+    /// Appends a trace record. `phase` is Chrome's code for the record type, such as `X` for a slice. `fields` holds the
+    /// remaining JSON members, separated by commas and without braces.
     pub fn add_record(&mut self, phase: &str, fields: std::fmt::Arguments<'_>) {
         let before = if self.0.ends_with('[') { "\n" } else { ",\n" };
         let _ = write!(self.0, "{before}{{\"ph\":\"{phase}\",{fields}}}");
@@ -177,7 +178,8 @@ fn write_state_slices(
     }
 }
 
-/// Writes a slice per event. Returns the process ID and timestamp of each event's slice, which flows bind to.
+/// Writes a Perfetto slice for each selected event. Returns a map from event ID to the slice's `(process ID, start in
+/// nanoseconds)`, so that message arrows can be attached to the slices.
 fn write_event_slices(
     source: &ExportSource<'_>,
     part: &ExportSelection,
@@ -210,8 +212,9 @@ fn write_event_slices(
     placed.into_iter().map(|(event, process, start)| (event, (process, start))).collect()
 }
 
-/// Shifts the timestamps of `(process, timestamp)` pairs, given in time order, so that no two events of a process
-/// coincide. Returns each slice's duration: [`MAX_SLICE_DURATION_NANOS`], or the time until the process's next event if that is shorter.
+/// Makes the slices of each Perfetto process non-overlapping. `events` yields `(process ID, start in nanoseconds)` in time order,
+/// and a start is moved later, in place, if it is not after the process's previous one. Returns each slice's duration:
+/// [`MAX_SLICE_DURATION_NANOS`], or the time until the process's next event if that is shorter.
 pub fn separate_slices_and_compute_durations<'a>(
     events: impl Iterator<Item = (u64, &'a mut u64)>,
 ) -> Vec<u64> {
@@ -240,7 +243,8 @@ fn event_category(kind: EventKind) -> &'static str {
     }
 }
 
-/// Writes a flow for each delivered message and an instant event for each lost one.
+/// Writes a Perfetto flow (an arrow between two slices) for each delivered message, and an instant event for each lost one.
+/// `slice_starts` is the result of [`write_event_slices`].
 fn write_message_flows(
     source: &ExportSource<'_>,
     part: &ExportSelection,

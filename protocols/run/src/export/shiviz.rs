@@ -16,14 +16,15 @@ use std::fmt::Write as _;
 
 /// The regular expression that ShiViz parses the log with. It is the first line of the file.
 pub const LOG_PARSER_REGEX: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
-/// The name of the host that commands appear on.
+/// The name of the extra ShiViz host on which commands appear, since they belong to no actor.
 pub const COMMANDS_HOST_NAME: &str = "hand";
 /// The maximum number of events exported. ShiViz draws every event and becomes unusable beyond several thousand.
 pub const MAX_EXPORTED_EVENTS: u64 = 20_000;
 /// The maximum number of vector clock entries held in memory during an export.
 const MAX_VECTOR_CLOCK_ENTRIES: u64 = 64_000_000;
 
-/// The index of the host whose clock an event ticks: the actor's lane, or one past the last lane for a command.
+/// Returns the index of the ShiViz host that an event belongs to: the index of its actor's lane, or one past the last lane for a
+/// command. Returns `None` for an event with no host, such as the loss of a message.
 fn event_host_index(source: &ExportSource<'_>, record: EventRecord) -> Option<usize> {
     let lanes = &source.trace.story.lanes;
     match record.kind {
@@ -90,7 +91,8 @@ pub fn export_shiviz(source: &ExportSource<'_>, part: &ExportSelection) -> Resul
     Ok(file)
 }
 
-/// Writes the second line of an event: its host and vector clock.
+/// Writes the second line of an event's ShiViz log entry: the host's name and its vector clock, such as `n1 {"n1":3, "n2":1}`.
+/// `host` and the positions in `clock` are indices into `lanes`.
 fn write_vector_clock(file: &mut String, lanes: &[ActorId], host: usize, clock: &[u32]) {
     let name =
         |host: usize| lanes.get(host).map_or_else(|| COMMANDS_HOST_NAME.to_owned(), ToString::to_string);

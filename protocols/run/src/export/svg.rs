@@ -20,9 +20,11 @@ use std::fmt::Write as _;
 
 /// The maximum number of message arrows. More would merge into a grey area and take minutes to render.
 pub const MAX_MESSAGE_ARROWS: u64 = 20_000;
-/// The maximum number of timers, and of facts, that are marked individually.
+/// The limit on markers in a diagram, applied separately to timers and to facts. Above it, no timers are marked at all, and only
+/// the first facts are.
 const MAX_EVENT_MARKERS: usize = 600;
-/// Arrows are labelled with their message type only if at most this many are drawn prominently.
+/// The maximum number of message arrows, not counting faint ones such as heartbeats, that a diagram can have and still label them
+/// with their message types.
 const MAX_LABELLED_ARROWS: usize = 60;
 
 /// A colour as red, green and blue components.
@@ -437,7 +439,8 @@ impl SvgWriter<'_> {
         }
     }
 
-    /// Draws timers as strokes and significant facts as dots, within the limit on markers.
+    /// Marks timer events with short vertical lines and significant facts with dots. See [`MAX_EVENT_MARKERS`] for how many are
+    /// drawn.
     fn draw_timers_and_facts(&mut self) {
         let trace = self.source.trace;
         let range = self.selection.event_indices(trace);

@@ -38,19 +38,20 @@ enum AdversaryMove {
     Pause,
     /// Pauses the clients, so that no new request interferes with what the nodes are doing.
     PauseClients,
-    /// Loses the target's latest message.
+    /// Drops the message whose sending triggered this move.
     DropMessage,
-    /// Holds the target's latest message back, so that it arrives stale.
+    /// Delays the message whose sending triggered this move, so that it is stale when it arrives.
     DelayMessage,
-    /// Delivers the target's latest message on time and again much later.
+    /// Duplicates the message whose sending triggered this move. If the lab tolerates delays, one copy arrives much later.
     ReplayMessage,
     /// Duplicates everything that the target sends or receives for a while.
     DuplicateTraffic,
-    /// Delays everything that the target sends to one peer for a while.
+    /// Adds latency to the link from the target to one random peer, for a limited time.
     DelayLink,
 }
 
-/// Each move, the fault class that permits it, and its weight.
+/// Every fault that the adversary can inject, as `(move, fault class, weight)`. A move is used only if the lab tolerates its
+/// fault class, and a higher weight makes it more likely.
 const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
     (AdversaryMove::Isolate, FaultClass::Partition, 8),
     (AdversaryMove::HoldMessages, FaultClass::Delay, 4),
@@ -68,12 +69,15 @@ const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
     (AdversaryMove::DelayLink, FaultClass::Delay, 1),
 ];
 
-/// The timers with which a standard client gives up on a request, and sends its next one.
+/// The names of two timers of the standard client: the first makes it give up on its current request, and the second makes it
+/// send the next one.
 const CLIENT_TIMEOUT_AND_THINK_TIMERS: [&str; 2] = ["give-up", "think"];
 
-/// One randomly drawn fault policy, and its state in a run.
+/// Injects faults into a run in reaction to what the nodes do. It follows a randomly chosen policy, such as "isolate every new
+/// leader".
 pub(super) struct Adversary {
-    /// The random seed that determines which fault each kind of trigger causes.
+    /// The seed of the adversary's policy, which determines the fault that each kind of trigger (such as a role change) usually
+    /// leads to.
     policy_seed: u64,
     rng: KeyedRng,
     /// The moves that this policy uses, repeated according to their weight.
@@ -85,9 +89,9 @@ pub(super) struct Adversary {
     request_with_fault_basis_points: u32,
     /// The command that would end the current partition, if there is one.
     reconnect_command: Option<Command>,
-    /// Triggers are ignored until then, so that the cluster can make progress.
+    /// The adversary injects no faults before this time, so that the cluster can make progress after the previous fault.
     ignore_triggers_until: Time,
-    /// If no trigger has caused a move by then, the adversary makes a random one.
+    /// If no trigger has led to a fault by this time, the adversary injects a random one.
     fallback_random_move_at: Time,
 }
 
@@ -142,7 +146,8 @@ impl Adversary {
         }
     }
 
-    /// Adds fault commands to the run if the policy reacts to a trigger of the latest event, or if a fault is overdue.
+    /// Reacts to the latest event, whose noteworthy activity, such as a role change, is listed in `triggers`. Adds fault commands
+    /// to the run if the policy responds to one of them, or adds a random fault if none has been injected for too long.
     pub fn react_to_triggers(&mut self, triggers: &[FaultTrigger], execution: &mut RunExecution) {
         let now = execution.now();
         if self.weighted_moves.is_empty() || self.node_count == 0 || now < self.ignore_triggers_until {
@@ -198,7 +203,7 @@ impl Adversary {
         is_waiting.then(|| fire(at, give_up)).into_iter().chain([fire(soon, think)]).collect()
     }
 
-    /// Decides whether the policy reacts to this trigger. If so, returns the fault to inject, its target and the trigger.
+    /// Decides whether the adversary reacts to `trigger`. If so, returns `(fault to inject, target node, Some(trigger))`.
     fn choose_move_for_trigger(
         &mut self,
         trigger: &FaultTrigger,
@@ -318,7 +323,8 @@ impl Adversary {
         commands.into_iter().map(|command| TimedCommand::new(at, command)).collect()
     }
 
-    /// Ends the current partition, and starts the one that this move asks for.
+    /// Returns the commands that heal the current partition, if any, and then create the partition that the move `kind` calls for
+    /// between `target` and `peers`.
     fn replace_partition(
         &mut self,
         kind: AdversaryMove,
