@@ -19,7 +19,7 @@ pub struct Run {
     pub seed: u64,
     /// The level of random fault injection.
     pub chaos: ChaosLevel,
-    /// The virtual time at which the run ends. Chaos faults heal at 80 % of this time.
+    /// The virtual time at which the run ends. Randomly injected faults are healed once 80 % of this time has passed.
     pub end: Time,
     /// The scheduled commands, including disabled ones, sorted by moment.
     pub commands: Vec<TimedCommand>,
@@ -82,7 +82,8 @@ impl Run {
         }
     }
 
-    /// Replaces the aliases in its commands with IDs. Call this after adding commands that a user typed.
+    /// Replaces the user-facing names (aliases) in the run's commands with their stable IDs, such as `planned-restart` with
+    /// `refresh`. Call this after adding commands that a user typed.
     pub fn resolve_aliases(&mut self) {
         let names = self.lab.names();
         self.commands.iter_mut().for_each(|timed| names.resolve_aliases(&mut timed.command));
@@ -124,9 +125,10 @@ pub struct ParsedRun {
     pub run: Run,
     /// The moment that was on screen when the run was saved. Defaults to the start.
     pub shown: RunPosition,
-    /// The [`short_digest`] of the trace at that moment, if one was saved.
+    /// The [`short_digest`] of the trace up to the moment `shown`, if one was saved.
     pub digest: Option<u64>,
-    /// A warning that explains why the run may differ from what its sender saw.
+    /// A warning that the run may not replay as it did when it was saved, for example because the lab has changed since or the
+    /// text is truncated.
     pub warning: Option<String>,
 }
 

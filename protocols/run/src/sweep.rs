@@ -1,6 +1,6 @@
 //! Repeats a run with many seeds. [`execute_with_seed`] is a pure function of the seed, so a caller can distribute a sweep over threads,
-//! workers or machines, and [`SweepSummary`] aggregates the results in any order. [`twice`] is a cheap determinism check: it
-//! executes a seed in two different ways and compares the events.
+//! workers or machines, and [`SweepSummary`] aggregates the results in any order. [`check_seed_determinism`] is a cheap
+//! determinism check: it executes a seed in two different ways and compares the events.
 
 use crate::guarantee_status::ViolationCause;
 use crate::measures;
@@ -55,7 +55,8 @@ impl fmt::Display for SeedRange {
 }
 
 impl SeedRange {
-    /// Returns the seeds for shard number `shard`, counting from 0, when the range is dealt round-robin to `shard_count` shards.
+    /// Splits the range round-robin into `shard_count` parts, so that a sweep can be divided among machines, and returns the
+    /// seeds of part `shard`, counting from 0. Part 1 of 3 of `3..10` is 4 and 7.
     pub fn seeds_for_shard(self, shard: u64, shard_count: u64) -> impl Iterator<Item = u64> {
         let shard_count = shard_count.max(1);
         let first = self.from.saturating_add(shard);
@@ -66,14 +67,15 @@ impl SeedRange {
 /// A violation that a sweep found.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SweepViolationRecord {
-    /// The schema version.
+    /// The version of the JSON output format ([`JSON_SCHEMA_VERSION`]).
     pub schema: u32,
-    /// The seed.
+    /// The seed of the run in which the violation occurred.
     pub seed: u64,
-    /// The ID of the violated guarantee, if it is a guarantee.
+    /// The ID of the violated guarantee, such as `linearizable`. `None` if the violation is of an invariant that is not reported
+    /// as a guarantee.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guarantee: Option<&'static str>,
-    /// The ID of the violated invariant, if it is an invariant.
+    /// The ID of the violated invariant. `None` if the violation is of a guarantee that is not one of the lab's invariants.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invariant: Option<&'static str>,
     /// The time of the violation, in nanoseconds.
@@ -82,32 +84,34 @@ pub struct SweepViolationRecord {
     pub sentence: String,
     /// A sentence that attributes the violation to a pothole, a fault or the settings.
     pub blame: String,
-    /// The command line that reproduces it.
+    /// The command line that reproduces the run with this violation.
     pub replay: String,
 }
 
-/// The result of one seed.
+/// The result of executing a run with one seed of a sweep.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SeedResult {
-    /// The seed.
+    /// The seed that the run was executed with.
     pub seed: u64,
-    /// How many events happened.
+    /// The number of events simulated in this run.
     pub events: u64,
-    /// The trace hash.
+    /// A hash of the run's whole trace, for comparing executions.
     pub digest: u64,
     /// The violations found.
     pub violations: Vec<SweepViolationRecord>,
-    /// Guarantees that could not be decided.
+    /// The IDs of the guarantees that the checkers could neither confirm nor refute.
     pub undecided: Vec<&'static str>,
-    /// For each of the lab's invariants, whether it is a coverage goal (`sometimes`) that this run reached.
+    /// One flag per invariant of the lab, in declaration order. It is true if the invariant is a coverage goal (a `sometimes`
+    /// condition) and this run reached it.
     pub reached: Vec<bool>,
-    /// The values of the lab's measures.
+    /// The value of each of the lab's measures (metrics) in this run, in declaration order.
     pub measures: Vec<f64>,
     /// The outcomes of the client operations.
     pub operations: OperationCounts,
     /// Why the run was stopped early, if it was.
     pub stopped: Option<String>,
-    /// If anything is undecided, a description with the command line that reproduces the run.
+    /// If the run was stopped early or a guarantee has no verdict: a message that says so and gives the command line that
+    /// reproduces the run.
     pub open: Option<String>,
 }
 
@@ -220,7 +224,8 @@ pub fn replay_command_line(run: &Run) -> String {
     line
 }
 
-/// The options that select a run's external program, each after a space.
+/// Returns the command-line flags that make `potholes run` use the external `program`. Each flag has a leading space, so the
+/// result can be appended to a command line.
 fn external_program_cli_flags(run: &Run, program: &sim::ProgramSource) -> String {
     let mut text = String::new();
     // With `--bin`, these settings do not take the lab's defaults, so they are always spelled out.
@@ -257,7 +262,7 @@ fn shell_quote(text: &str) -> String {
     "seed {seed} is not deterministic. At event {event}, the first run had {first} and the second had {second}"
 )]
 pub struct NondeterminismError {
-    /// The seed.
+    /// The seed whose two executions differed.
     pub seed: u64,
     /// The first event that differs.
     pub event: EventId,
@@ -267,7 +272,8 @@ pub struct NondeterminismError {
     pub second: String,
 }
 
-/// Checks determinism by executing a seed twice: once straight through, and once in small steps with a fork before each.
+/// Checks determinism by executing `run` with `seed` twice and comparing the traces. The first execution runs straight through;
+/// the second advances in small steps and clones the simulation before each one.
 ///
 /// # Errors
 /// Returns the first difference.
@@ -275,7 +281,7 @@ pub fn check_seed_determinism(run: &Run, seed: u64) -> Result<(), Nondeterminism
     check_run_determinism(&run.with_seed(seed))
 }
 
-/// Like [`twice`], with the run's own seed.
+/// Checks determinism by executing `run` twice with its own seed and comparing the traces, as [`check_seed_determinism`] does.
 ///
 /// # Errors
 /// Returns the first difference.
@@ -337,7 +343,7 @@ pub struct SweepSummary {
     pub violations: u64,
     /// The number of events simulated in all seeds.
     pub events: u64,
-    /// The number of seeds that left a guarantee undecided or were stopped early.
+    /// The number of seeds whose run was stopped early, or ended without a verdict on whether some guarantee held.
     pub undecided: u64,
     /// The number of seeds that were run twice to check determinism.
     pub twice: u64,
@@ -348,7 +354,7 @@ pub struct SweepSummary {
 }
 
 impl SweepSummary {
-    /// Creates an empty summary.
+    /// Creates an empty summary for a sweep that repeats `run` with many seeds.
     pub fn new(run: &Run) -> Self {
         Self {
             run: run.clone(),
@@ -378,7 +384,8 @@ impl SweepSummary {
         }
     }
 
-    /// Returns each `sometimes` invariant with the number of seeds that reached it.
+    /// Returns the name of each coverage goal (a condition that should `sometimes` occur), with the number of seeds that reached
+    /// it.
     pub fn coverage_goal_counts(&self) -> Vec<(&'static str, u64)> {
         let invariants = self.run.lab().invariants().iter().zip(&self.violating_seed_counts_by_invariant);
         invariants
@@ -387,7 +394,7 @@ impl SweepSummary {
             .collect()
     }
 
-    /// Returns the `sometimes` invariants that no seed reached, which are gaps in the sweep's coverage.
+    /// Returns the names of the coverage goals (conditions that should `sometimes` occur) that no seed reached.
     pub fn unreached_coverage_goals(&self) -> Vec<&'static str> {
         self.coverage_goal_counts()
             .into_iter()
@@ -410,7 +417,8 @@ impl SweepSummary {
         self.run.lab().measures().iter().zip(&self.samples_by_measure).map(spread).collect()
     }
 
-    /// Returns the last line of a sweep's JSON output. The caller supplies the elapsed real time.
+    /// Returns the summary as the JSON object that ends a sweep's JSON output. `wall_ms` is how long the sweep took, in
+    /// milliseconds of real time.
     pub fn to_json(&self, wall_ms: u64) -> Value {
         let mut measures = serde_json::Map::new();
         for (measure, found) in self.measure_distributions() {
@@ -451,7 +459,7 @@ impl SweepSummary {
 /// The distribution of a measure over the seeds of a sweep.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MeasureDistribution {
-    /// The number of seeds that have a value.
+    /// The number of seeds that produced a value for this measure.
     pub seeds: usize,
     /// Whether lower values are worse.
     pub low_is_bad: bool,
@@ -467,7 +475,8 @@ pub struct MeasureDistribution {
     pub max: f64,
 }
 
-/// With fewer values than this, the 1st and 99th percentiles are just the minimum and the maximum.
+/// The minimum number of seeds for which a tail percentile is reported. With fewer, the 1st and 99th percentiles are just the
+/// minimum and the maximum.
 const MIN_SEEDS_FOR_TAIL_PERCENTILE: usize = 100;
 
 impl MeasureDistribution {

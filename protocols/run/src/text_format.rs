@@ -32,11 +32,11 @@ use sim::time::{ParseSpanError, RunPosition, Time};
 pub const FORMAT_VERSION: u32 = 1;
 /// The maximum size of a run's text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 256 * 1024;
-/// The maximum length of a line, in bytes. It fits the longest command and its moment, even if the canonical form is
-/// longer than the input was.
+/// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time, even when saving
+/// the command makes it longer than it was typed.
 pub const MAX_LINE_BYTES: usize = 20 * 1024;
 
-/// The length at which a recording is split into lines.
+/// The maximum number of bytes of an external program's recorded output that are written on one `recording` line.
 const RECORDING_LINE_WRAP_BYTES: usize = 4_000;
 
 /// An error in the text of a run, with its line number.
@@ -91,7 +91,7 @@ pub enum ParseRunErrorKind {
     /// The run's length is zero or exceeds the maximum.
     #[error("a run must be longer than zero and at most ten hours, not {0}")]
     Length(String),
-    /// A moment is after the end of the run.
+    /// The `shown` time is after the end of the run, or a command is scheduled after the maximum run length.
     #[error("{0} is after the end of the run")]
     AfterEnd(RunPosition),
     /// A parameter is unknown or its value is invalid.
@@ -108,7 +108,7 @@ pub enum ParseRunErrorKind {
     /// A program was given for a lab that does not run user programs.
     #[error("the lab “{0}” does not run user programs. Lines that start with | belong to the lab “yours”")]
     NoCode(&'static str),
-    /// The program is invalid.
+    /// The user's program, given in the lines that start with `|`, is invalid.
     #[error(transparent)]
     Code(#[from] code::ProgramError),
     /// The program exceeds its size limit.
@@ -166,7 +166,7 @@ pub fn parse_seed(text: &str) -> Result<u64, ParseRunErrorKind> {
 /// Parses the length of a run.
 ///
 /// # Errors
-/// Fails if the text is not a duration, or if the duration is zero or exceeds [`LONGEST`].
+/// Fails if the text is not a duration, or if the duration is zero or exceeds [`MAX_RUN_LENGTH`].
 pub fn parse_run_length(text: &str) -> Result<Time, ParseRunErrorKind> {
     let time: Time = text.parse()?;
     if time == Time::ZERO || time > MAX_RUN_LENGTH {
@@ -183,13 +183,15 @@ pub fn has_run_header(text: &str) -> bool {
     matches!(split_first_word(first), ("potholes", format) if format.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Whether the text of a run has the `shown` line with which Potholes ends every file and link.
+/// Whether the text of a run has a `shown` line, which records the time that was on screen. Potholes writes that line last in
+/// every file and link, so a text without it may be truncated.
 pub(crate) fn has_shown_moment_line(text: &str) -> bool {
     text.lines().any(|line| split_first_word(line.trim()).0 == "shown")
 }
 
-/// Whether `text` could be the beginning of a run that Potholes saved. Potholes always writes the lab's revision, so a run
-/// that goes on after a `lab` line without one was written by hand, and has no reason to end with `shown`.
+/// Whether `text` may be a saved run whose end was cut off, because it lacks the final `shown` line. Handwritten runs need no
+/// such line and are exempt. They are recognised by a `lab` line that has no revision and is not the last line, since Potholes
+/// always writes the revision.
 fn may_be_truncated(text: &str) -> bool {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let lab = lines.find(|line| split_first_word(line).0 == "lab").unwrap_or_default();
@@ -197,7 +199,7 @@ fn may_be_truncated(text: &str) -> bool {
     !by_hand && !has_shown_moment_line(text)
 }
 
-/// The warning for a run that lacks its last line.
+/// The warning for a run's text that lacks its final `shown` line and so may be truncated.
 const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends with a “shown” line, and this one has none. Copy it again, or \
      add “shown 0s” if you wrote it by hand";
 
@@ -210,9 +212,9 @@ struct RunTextParser {
     has_length_line: bool,
     expected_digest: Option<u64>,
     shown_moment: Option<RunPosition>,
-    /// The lines of the program read so far.
+    /// The source of the user's program, joined from the `|` lines read so far.
     program_source: Option<String>,
-    /// The parts of the recording read so far.
+    /// The recorded output of an external program, joined from the `recording` lines read so far.
     recording_read_so_far: Option<String>,
     /// The line number of each command. Commands are validated at the end, once all parameters are known.
     command_line_numbers: Vec<u32>,
@@ -337,7 +339,8 @@ impl RunTextParser {
         Ok(())
     }
 
-    /// Runs the checks that need the whole text: commands must be valid for the lab, and moments must be in range.
+    /// Builds the parsed run after the last line, with the checks that need the whole text: commands must be valid for the lab,
+    /// and times must be in range. An error that concerns the whole text is reported at `last_line_number`.
     fn finish(self, last_line_number: u32) -> Result<ParsedRun, ParseRunError> {
         let at_end = |cause| ParseRunError { line: last_line_number, cause };
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
@@ -404,8 +407,8 @@ impl Run {
         parse(text, labs)
     }
 
-    /// Like [`Run::parse`], for a text that was saved or sent: [`ParsedRun::warning`] also says if it may have been cut short.
-    /// Most prefixes of a run's text are valid texts of other runs.
+    /// Like [`Run::parse`], but also sets [`ParsedRun::warning`] if the text may be truncated. Use it for text that was saved or
+    /// sent: a truncated run usually still parses, but as a different run.
     ///
     /// # Errors
     /// Says which line is wrong, and why.
@@ -420,15 +423,16 @@ impl Run {
         Ok(opened)
     }
 
-    /// Whether the run still fits in a file or link after adding a command of `extra_bytes` bytes. The canonical text can be
-    /// longer than the input was (`a|b` becomes `a | b`).
+    /// Whether the run's text would stay within [`MAX_TEXT_BYTES`] after adding a command of `extra_bytes` bytes. The saved text
+    /// can be longer than what was typed (`a|b` becomes `a | b`).
     pub fn fits_size_limit(&self, extra_bytes: usize) -> bool {
         // Space for the new command's moment and for the `shown` and `digest` lines.
         const BYTES_RESERVED_FOR_FINAL_LINES: usize = 200;
         self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_TEXT_BYTES
     }
 
-    /// Serialises the run as text. The same run and moment always produce the same text.
+    /// Serialises the run in the text format, optionally with the moment on screen (`shown`) and the trace hash at that moment
+    /// (`digest`). The same inputs always produce the same text.
     pub fn to_text(&self, shown: Option<RunPosition>, digest: Option<u64>) -> String {
         let about = self.lab().about();
         let mut text = format!("potholes {FORMAT_VERSION}\nlab {} {}\n", about.id, about.revision);

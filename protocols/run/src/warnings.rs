@@ -10,7 +10,8 @@ use sim::protocol::ActorCounts;
 use sim::trace::Trace;
 use sim::{ActorId, Parameters};
 
-/// Notes on settings that contradict each other or are overruled.
+/// Returns warnings about settings that contradict or override each other, at the start of the run or after one of its `set`
+/// commands.
 pub fn setting_warnings(run: &Run) -> Vec<String> {
     let names = run.lab().names();
     let of = |parameters: &Parameters| {
@@ -35,7 +36,8 @@ pub fn setting_warnings(run: &Run) -> Vec<String> {
     notes
 }
 
-/// Each `X_min` that is above its `X_max`: the two settings as users type them, and the note.
+/// Finds each pair of settings `X_min` and `X_max` whose minimum is above its maximum. For each pair, returns the two names as
+/// users type them, and a warning.
 fn inverted_range_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<([&'static str; 2], String)> {
     let inverted = |low: &'static sim::Parameter| {
         let (_, high) = parameters.find(&format!("{}_max", low.id.strip_suffix("_min")?)).ok()?;
@@ -53,7 +55,8 @@ fn inverted_range_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<
     parameters.specs().iter().filter_map(inverted).collect()
 }
 
-/// A note on one of a run's commands, if it needs one. Kinds of message are checked against the `trace`, if there is one.
+/// Returns a warning if `command` cannot work as written, for example because it partitions a node from itself. Given a `trace`,
+/// it also warns about a message type that has never been sent.
 pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> Option<String> {
     let shared = |one: &[ActorSelector], other: &[ActorSelector]| {
         one.iter().find_map(|who| match who {
@@ -122,7 +125,7 @@ fn unknown_actor_warning(args: &[std::sync::Arc<str>], population: ActorCounts) 
     })
 }
 
-/// All notes on a run that has been executed to its end.
+/// Returns all warnings about the settings and enabled commands of `run`. `trace` must cover the run to its end.
 pub fn warnings_for_finished_run(run: &Run, trace: &Trace) -> Vec<String> {
     let commands = crate::run::enabled_commands(&run.commands);
     let on_commands = commands.iter().filter_map(|timed| {

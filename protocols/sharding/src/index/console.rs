@@ -9,7 +9,8 @@ use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings,
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// The interval for status reports, and for resending a restart command that has not completed.
+/// How often index servers report their status to the console, and how often the console resends a restart command that has not
+/// completed.
 pub(super) const STATUS_REPORT_INTERVAL: Span = Span::millis(200);
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -21,7 +22,8 @@ pub struct OperatorConsole {
     unsynced_writes: UnsyncedWrites,
     /// Whether the last command has completed and its target is serving again.
     is_last_restart_done: bool,
-    /// The servers that have reported serving since the last command, with the time of their latest report.
+    /// When each index server last reported that it is serving. Cleared whenever a restart command is issued, so that older
+    /// reports do not count.
     last_serving_report_at: SortedMap<ActorId, Time>,
 }
 
@@ -82,7 +84,8 @@ impl OperatorConsole {
         }
     }
 
-    /// Handles an index server's status report.
+    /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe. `order`
+    /// is the sequence number of the last restart command that the server executed.
     fn on_status(&mut self, from: ActorId, serving: bool, order: u64, context: &mut Context<'_>) {
         if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
             // The report predates the restart command.

@@ -41,7 +41,7 @@ pub enum Fact {
     #[says("storage server {me} is in service")]
     #[role(IN_SERVICE_ROLE)]
     InService,
-    /// A storage server renewed its lease. `back` is true if it had been out of service.
+    /// A storage server renewed its lease with the response to lookup `number`. `back` is true if it had been out of service.
     #[says(
         "storage server {me} receives the response to its lookup request {number} and renews its lease{}",
         if *back { ", which puts the server back in service" } else { "" }
@@ -53,7 +53,7 @@ pub enum Fact {
     #[says("storage server {me} is out of service because it has no valid lease")]
     #[role(OUT_OF_SERVICE_ROLE)]
     OutOfService,
-    /// A storage server sent a lookup, after `tries` consecutive timeouts.
+    /// A storage server sent the lookup with ID `number` to index server `node`, after `tries` consecutive timeouts.
     #[says("storage server {me} sends lookup request {number} to index server {node}{after_timeouts}", after_timeouts = timeout_count_suffix(*tries))]
     #[matters(*tries > 0)]
     Asks { node: ActorId, number: u64, tries: u64 },

@@ -31,7 +31,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// Clients call storage servers, which call the index servers, which the console restarts.
+/// Declares each node's kind and connections for the app to show: clients call storage servers, storage servers call index
+/// servers, and the console restarts index servers.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (index, storage) = (node_ids(2, settings.index), node_ids(2 + settings.index, settings.storage));
     Roster::default()

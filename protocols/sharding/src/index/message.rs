@@ -5,7 +5,7 @@ use sim::prelude::*;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 #[bytes(60)]
 pub enum Message {
-    /// A storage server's lookup of its membership data.
+    /// A storage server asks an index server for its membership data. `number` is the lookup ID, which the response repeats.
     #[says("lookup {number}")]
     #[detail("lookup request {number} asks the index for the storage server's membership data")]
     #[asks]
@@ -14,7 +14,7 @@ pub enum Message {
     #[detail("response to lookup request {number}, with the storage server's membership data")]
     #[bytes(4_000)]
     Answer { number: u64 },
-    /// The console's command to restart an index server.
+    /// The operator console tells an index server to restart. `order` is the command's sequence number.
     #[says("restart")]
     #[detail("restart command {order}")]
     #[asks]
@@ -28,13 +28,13 @@ pub enum Message {
     )]
     #[routine]
     Report { serving: bool, order: u64 },
-    /// A client's request to a storage server.
+    /// A client's request to a storage server. `number` is the request ID, which the reply repeats.
     #[asks]
     Get { number: u64 },
     #[named("reply")]
     #[says("ok")]
     Here { number: u64 },
-    /// A storage server rejects a request because it has no valid lease.
+    /// A storage server rejects the client request with ID `number`, because it has no valid lease.
     #[named("reply")]
     #[says("unavailable")]
     #[detail("the storage server is out of service")]
@@ -52,6 +52,6 @@ pub struct RestartCommand {
 /// never changes in this lab.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct DurableRestartState {
-    /// `None` until the first restart command.
+    /// The last restart command that this node issued or accepted, or `None` if there has been none.
     pub last_command: Option<RestartCommand>,
 }

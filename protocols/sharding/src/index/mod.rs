@@ -10,7 +10,7 @@
 //! An index server must load its index before it can respond. S3's index had not been fully restarted for years, and had grown so
 //! large that loading took hours.
 //!
-//! # Storage servers                              [`storage::Storage`]
+//! # Storage servers                              [`storage::StorageServer`]
 //! Storage servers retry lookups with backoff. In DynamoDB's outage, the responses had grown since the timeouts were chosen (the
 //! setting `cost`), and the metadata service lacked the capacity for all servers at once, so a brief network disruption was
 //! enough. The outage ended when AWS paused the lookups and added capacity (here `shed=on`, a longer `backoff` or a smaller
@@ -20,7 +20,7 @@
 //! In S3 the index is on the path of every request (`on_path=on`), so an index outage is felt at once. DynamoDB's storage servers
 //! look up their membership periodically, and keep serving while their lease is valid.
 //!
-//! # The operator console                         [`console::Console`]
+//! # The operator console                         [`console::OperatorConsole`]
 //! The console performs rolling restarts of the index servers. The command that began S3's outage removed more servers than
 //! intended, so the whole index had to be restarted while every request waited for it.
 //!
@@ -68,7 +68,7 @@ pub enum Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// The console resends its restart command, or an index server sends its status report.
+    /// A periodic tick, on which an index server sends its status report and the console resends any unfinished restart command.
     #[named("pace")]
     StatusTick,
     /// An index server finishes loading its index.

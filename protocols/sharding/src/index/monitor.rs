@@ -8,12 +8,12 @@ use smallvec::SmallVec;
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// The index servers that are in a planned restart.
-    restarting: SmallVec<[ActorId; 4]>,
+    in_planned_restart: SmallVec<[ActorId; 4]>,
     /// The storage servers that are in service.
     in_service: SmallVec<[ActorId; 16]>,
     /// The lease duration, or `None` if storage servers hold no leases.
     lease_duration: Option<Span>,
-    /// Each storage server's latest lookup, its send time and the lease's expiry, on that server's own clock.
+    /// Each storage server's lease, as reconstructed from the facts that it reports. All times are on that server's own clock.
     leases: SortedMap<ActorId, TrackedLease>,
 }
 
@@ -33,18 +33,18 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
         Invariant::report_coverage(fact, report);
         self.check_lease(id, fact, report);
         if matches!(fact, Fact::Loads { .. } | Fact::IndexLoaded) {
-            self.restarting.retain(|server| *server != id);
+            self.in_planned_restart.retain(|server| *server != id);
         }
         match fact {
             Fact::Loads { ordered: true } => {
                 report.goal_reached(PlannedRestartObserved);
-                if let Some(other) = self.restarting.first() {
+                if let Some(other) = self.in_planned_restart.first() {
                     let sentence = format!(
                         "index server {id} began a planned restart while index server {other} was still restarting"
                     );
                     report.violation(OneRestartAtATime, sentence);
                 }
-                self.restarting.push(id);
+                self.in_planned_restart.push(id);
             }
 
             Fact::InService => self.in_service.push(id),
@@ -62,14 +62,15 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
     }
 
     fn on_crash(&mut self, actor: ActorId) {
-        self.restarting.retain(|server| *server != actor);
+        self.in_planned_restart.retain(|server| *server != actor);
         self.in_service.retain(|serving| *serving != actor);
         self.leases.remove(&actor);
     }
 }
 
 impl Monitor {
-    /// Tracks leases and checks that a storage server serves only under a valid one. A lease runs from when its lookup was sent.
+    /// Updates storage server `id`'s lease from `fact`, and reports a violation if the server served a client after the lease
+    /// expired. A lease starts when the lookup that obtained it was sent.
     fn check_lease(&mut self, id: ActorId, fact: &Fact, report: &mut MonitorReport) {
         let (Some(duration), now) = (self.lease_duration, report.actor_monotonic_time()) else { return };
         let lease = self.leases.entry(id).or_default();

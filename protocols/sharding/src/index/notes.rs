@@ -5,7 +5,8 @@ use super::names::DISPLAY_NAMES;
 use sim::names::DisplayNames;
 use sim::{Parameters, Span};
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that conflicts with another or is overridden by it. Each is one sentence that says what the
+/// run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let Settings { cost, timeout, backoff, .. } = settings;

@@ -12,7 +12,7 @@ use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings,
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// A queued lookup.
+/// A storage server's lookup that an index server has received but not yet answered.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct QueuedLookup {
     requester: ActorId,
@@ -27,9 +27,9 @@ pub struct IndexServer {
     is_index_loaded: bool,
     /// Whether the latest reload was a planned restart, as opposed to crash recovery.
     is_reload_planned: bool,
-    /// The number of the last restart command executed.
+    /// The sequence number of the last restart command that this server executed, or 0 if there was none.
     last_command_number: u64,
-    /// A restart command that is waiting for its fsync.
+    /// The restart command that is waiting to become durable, as (the ID of its fsync, its sequence number).
     pending_restart_sync: Option<(SyncId, u64)>,
     /// The queue of lookups. The first is being processed.
     lookup_queue: VecDeque<QueuedLookup>,
@@ -53,7 +53,7 @@ impl IndexServer {
         self.is_index_loaded
     }
 
-    /// Returns true during a planned restart.
+    /// Whether the server is reloading its index because of a restart command, rather than after a crash.
     pub fn is_in_planned_restart(&self) -> bool {
         !self.is_index_loaded && self.is_reload_planned
     }

@@ -95,8 +95,10 @@ impl Settings {
         self.index_server_ids().any(|index| index == actor)
     }
 
-    /// Returns true if progress can be guaranteed: a lookup fits in its timeout, and even with one server down the index can
-    /// handle three times the normal renewal rate, as well as the rate of retries under backoff.
+    /// Whether the index has enough capacity for the lab to guarantee progress. A lookup must fit in its timeout, and with one
+    /// index server down the rest must be able to handle both three times the normal rate of lease renewals and the rate of
+    /// retries under backoff. With a lookup per request (`on_path`), the lookups of all clients must fit in a client's retry
+    /// timeout instead.
     pub fn can_guarantee_progress(&self) -> bool {
         if self.on_path {
             // Allow for each client's current lookup and one that it has abandoned.
@@ -121,8 +123,9 @@ impl Settings {
         self.latency_max * 2 + index + Span::millis(50)
     }
 
-    /// The time within which a client must get a response after all faults heal. It covers loading the index, draining its queue,
-    /// two lookups per storage server and the client's next request.
+    /// The time within which a client must get a response after all faults heal. It allows for an index server to load the index
+    /// and drain a full queue, for a storage server to back off and time out twice, and for the client to give up on one request
+    /// and send the next.
     pub fn max_recovery_time(&self) -> Span {
         let queue_delay = self.cost * u64::from(self.queue);
         self.load + self.backoff * 2 + queue_delay + self.timeout * 2 + self.give_up + self.think * 2

@@ -23,7 +23,7 @@ const MAX_HELD_REQUESTS: usize = 100;
 /// A client's request that is waiting for a lookup.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct HeldRequest {
-    /// The ID of that lookup.
+    /// The ID of the lookup whose response this request is waiting for.
     lookup_id: u64,
     client: ActorId,
     /// The client's request ID.
@@ -34,7 +34,7 @@ struct HeldRequest {
 pub struct StorageServer {
     /// The lease's expiry on this server's clock, or `None` if it is out of service.
     lease_expires_at: Option<Time>,
-    /// The ID of the latest lookup.
+    /// The ID of the latest lookup that this server sent to the index. IDs count up from 1.
     last_lookup_id: u64,
     /// The ID of the latest lookup that succeeded.
     last_successful_lookup_id: u64,
@@ -68,12 +68,14 @@ impl StorageServer {
         storage
     }
 
-    /// Whether the server considers itself in service, which it does until its expiry timer fires.
+    /// Whether the server considers itself in service. One that holds a lease does so until the lease's expiry timer fires; one
+    /// that does a lookup per request always does.
     pub fn is_in_service(&self) -> bool {
         self.looks_up_per_request || self.lease_expires_at.is_some()
     }
 
-    /// When the lease expires, if it is valid by the clock. The `timer_trusted` pothole relies on the expiry timer alone.
+    /// Returns the lease's expiry time, or `None` if there is no lease or the server's clock shows that it has expired. The
+    /// injected bug `timer_trusted` skips the clock check, so the lease counts as valid until its expiry timer fires.
     fn valid_lease_expiry(&self, context: &Context<'_>) -> Option<Time> {
         let trusts = context.settings().potholes.timer_trusted;
         self.lease_expires_at.filter(|until| trusts || context.monotonic_time() < *until)
@@ -101,7 +103,8 @@ impl StorageServer {
         }
     }
 
-    /// Sends a lookup to a random index server. With the `no_backoff` pothole, a retry goes to all of them.
+    /// Asks a random index server to renew the lease, by sending it a lookup. If the injected bug `no_backoff` is on, a retry
+    /// goes to every index server.
     fn request_lease(&mut self, context: &mut Context<'_>) {
         self.last_lookup_id += 1;
         self.pending_lookup_sent_at = Some(context.monotonic_time());
@@ -141,7 +144,8 @@ impl StorageServer {
         context.set_timer(Timer::RenewLease, pause.max(Span::micros(1)));
     }
 
-    /// Renews the lease if the response belongs to the outstanding lookup, and otherwise discards it.
+    /// Handles index server `from`'s response to lookup `number`: renews the lease if that lookup is still outstanding, and
+    /// otherwise discards the response. A server that does a lookup per request serves the waiting client instead.
     fn on_answer(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
         if self.looks_up_per_request {
             return self.serve_held_request(from, number, context);
@@ -172,7 +176,8 @@ impl StorageServer {
         context.set_timer(Timer::RenewLease, Span(lease.0 / 2) + jitter);
     }
 
-    /// Handles a client's request.
+    /// Serves a client's request if the lease is valid, and otherwise rejects it. A server that does a lookup per request holds
+    /// the request until the index responds instead.
     fn on_get(&mut self, from: ActorId, request_id: u64, context: &mut Context<'_>) {
         if self.looks_up_per_request {
             self.hold_request_and_look_up(from, request_id, context);
@@ -206,7 +211,8 @@ impl StorageServer {
         push_bounded(&mut self.held_requests, held, MAX_HELD_REQUESTS);
     }
 
-    /// Serves the request that was waiting for this lookup. The server cannot tell whether the client is still waiting.
+    /// Serves the client request that was waiting for lookup `lookup_id`, which index server `from` has just answered. The server
+    /// cannot tell whether the client is still waiting.
     fn serve_held_request(&mut self, from: ActorId, lookup_id: u64, context: &mut Context<'_>) {
         let index = self.held_requests.iter().position(|held| held.lookup_id == lookup_id);
         let Some(held) = index.and_then(|index| self.held_requests.remove(index)) else {

@@ -5,7 +5,7 @@ use sim::prelude::drawing::*;
 use sim::timeline_data::TimelineState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
 
-/// How much of the run the chart and the lanes cover.
+/// The length of virtual time that the whiteboard's load chart and outage timeline show, except early in a run.
 const TIMELINE_SPAN: Span = Span::secs(16);
 const HEALTHY_STYLE: ItemStyle = SeriesColour(3);
 const LOAD_SERIES_STYLE: ItemStyle = SeriesColour(0);
@@ -20,7 +20,8 @@ pub(super) fn draw(cluster: &Cluster<'_, MetadataOutageLab>, past: &TraceSoFar<'
     Whiteboard { panels: vec![load, servers_panel(cluster), outages] }
 }
 
-/// Lookups sent and answered in each second, against the capacity of the index servers.
+/// Draws the chart of lookups sent and answered in time per second, against the capacity of the index servers. `violated` is the
+/// ID of the violated guarantee or invariant to highlight, or empty.
 fn load_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, Time), violated: &str) -> Panel {
     let capacity = f64::from(settings.index) / settings.cost.seconds();
     let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
@@ -61,7 +62,7 @@ fn load_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, Tim
     panel
 }
 
-/// The queue of each index server, and how many storage servers can serve clients.
+/// Draws the panel that shows each index server's lookup queue, and how many storage servers can serve clients.
 fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     let settings = cluster.settings;
     let meter = |heading, segments, value: &str| MeterBar {
@@ -107,7 +108,8 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     Panel::new("Servers now", Diagram::Meters(meters)).with_note(dependency, Faint)
 }
 
-/// Restarts of the index servers, the lease of one storage server, and what the clients experience.
+/// Draws the timeline of index server restarts, one storage server's lease and the clients' outcomes during `period`. `violated`
+/// is the ID of the violated guarantee or invariant to highlight, or empty.
 fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time), violated: &str) -> Panel {
     let (focus, loading) = (past.focus_time(), TimelineState::Role(fact::LOADING_ROLE));
     let mut lanes = Swimlanes::new(period);
@@ -148,7 +150,8 @@ fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time
     panel
 }
 
-/// The periods in which a storage server had a lease, by true time rather than by its own clock.
+/// Draws the timeline lane that shows when storage server `id` held a lease. It uses the simulation's true time, not the server's
+/// own clock.
 fn lease_lane(settings: &Settings, past: &TraceSoFar<'_>, id: ActorId, period: (Time, Time)) -> Lane {
     let mut lane = past.lane_with_downtime(&format!("storage server {id}"), id, period);
     let earliest = Time(period.0.0.saturating_sub(settings.lease.0));
@@ -176,7 +179,8 @@ fn lease_lane(settings: &Settings, past: &TraceSoFar<'_>, id: ActorId, period: (
     lane
 }
 
-/// The periods in which client requests mostly succeeded or mostly failed.
+/// Draws the clients' timeline lane, which marks each period as "served" or "failing" by the outcome of most requests.
+/// `is_violation` highlights the failing periods as a violation.
 fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), is_violation: bool) -> Lane {
     let mut lane = Lane::new(DiagramItem::new("clients", Plain));
     let step = Span::millis(500).0;

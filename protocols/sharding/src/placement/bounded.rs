@@ -7,14 +7,15 @@
 
 use super::ring::HashRing;
 
-/// The capacity of each bin: ⌈c · balls / bins⌉, with c given in `load_factor_percent`.
+/// The maximum number of keys ("balls") that one node ("bin") may hold: `load_factor_percent` percent of the average, rounded up.
+/// A factor below 100 is treated as 100.
 pub fn bin_capacity(balls: u32, bins: u32, load_factor_percent: u32) -> u32 {
     let scaled_load = u64::from(balls) * u64::from(load_factor_percent.max(100));
     u32::try_from(scaled_load.div_ceil(100 * u64::from(bins.max(1)))).unwrap_or(u32::MAX)
 }
 
-/// Inserts balls at the given ring positions, in order. Returns each ball's bin and the number of full bins that it skipped. A
-/// ball that fits nowhere is assigned to bin 0.
+/// Assigns keys ("balls") at the given ring positions, in order, each to the first node ("bin") clockwise that holds fewer than
+/// `capacity` keys. Returns (node, number of full virtual nodes skipped) for each key. A key that fits nowhere goes to node 0.
 pub fn assign_balls(ring: &HashRing, positions: &[u64], capacity: u32) -> Vec<(u32, u32)> {
     let bins = ring.virtual_nodes().iter().map(|(_, bin)| *bin + 1).max().unwrap_or(0);
     let mut load = vec![0u32; bins as usize];

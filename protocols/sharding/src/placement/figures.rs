@@ -13,9 +13,10 @@ const SCHEME_NAMES: [&str; 7] = {
     [a.name(), b.name(), c.name(), d.name(), e.name(), f.name(), g.name()]
 };
 const MAGLEV_SLOT_COUNT: u32 = 65_537;
-/// The values of each bin's spare capacity above the average: ε = c − 1.
+/// The x values of the bounded-loads figure: how far a node's capacity exceeds the mean load, as a fraction of that mean (the
+/// paper's ε).
 const SPARE_CAPACITY_FRACTIONS: [f64; 5] = [0.1, 0.25, 0.5, 1.0, 2.0];
-/// The numbers of nodes that fail, out of 1,000.
+/// The x values of the Maglev resilience figure: how many of its 1,000 nodes fail.
 const FAILED_NODE_COUNTS: [u32; 7] = [1, 5, 10, 20, 30, 40, 50];
 
 sim::figures! {

@@ -16,7 +16,7 @@ pub const fn hash_pair(first: u64, second: u64) -> u64 {
 const FNV_OFFSET: u64 = 0xcbf2_9ce4_8422_2325;
 const FNV_PRIME: u64 = 0x0100_0000_01b3;
 
-/// The 64-bit FNV-1a hash (Fowler, Noll and Vo), used for names.
+/// The 64-bit FNV-1a hash of `bytes` (Fowler, Noll and Vo), for turning a string into a numeric key.
 pub fn fnv1a(bytes: &[u8]) -> u64 {
     bytes.iter().fold(FNV_OFFSET, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(FNV_PRIME))
 }

@@ -13,7 +13,7 @@ const UNCLAIMED_SLOT: u32 = u32::MAX;
 pub struct PreferenceList {
     /// The node's most preferred slot.
     pub offset: u64,
-    /// The distance between consecutive preferred slots, from 1 to M − 1.
+    /// The step from one preferred slot to the next, modulo the table size. It is at least 1 and less than the table size.
     pub skip: u64,
 }
 

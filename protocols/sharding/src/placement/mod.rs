@@ -68,7 +68,8 @@ impl PlacementScheme {
 pub struct PlacementTuning {
     /// The number of virtual nodes per node on a ring.
     pub points: u32,
-    /// The maximum load under bounded loads, as a percentage of the average (the paper's c).
+    /// For consistent hashing with bounded loads: the most that one node may hold, as a percentage of the average load. 125 means
+    /// 1.25 times the average.
     pub percent: u32,
     /// The size of Maglev's lookup table. It should be a prime above a hundred times the number of nodes.
     pub slots: u32,

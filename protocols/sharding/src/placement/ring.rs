@@ -6,7 +6,7 @@
 
 use super::hash::{hash_pair, splitmix};
 
-/// A hash ring with 2⁶⁴ positions, stored as a sorted list of the nodes' points.
+/// A consistent-hashing ring with 2⁶⁴ positions, stored as a sorted list of virtual nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HashRing {
     virtual_nodes: Vec<(u64, u32)>,
@@ -22,12 +22,13 @@ impl HashRing {
         Self { virtual_nodes }
     }
 
-    /// The points in ascending order, as (position, node).
+    /// The ring's virtual nodes as (ring position, owning node), sorted by position.
     pub fn virtual_nodes(&self) -> &[(u64, u32)] {
         &self.virtual_nodes
     }
 
-    /// The index in [`HashRing::virtual_nodes`] of the first point clockwise at or after `position`, or `None` if the ring is empty.
+    /// The index in [`HashRing::virtual_nodes`] of the first virtual node clockwise at or after `position`, or `None` if the ring
+    /// is empty.
     pub fn successor_index(&self, position: u64) -> Option<usize> {
         let index = self.virtual_nodes.partition_point(|(point, _)| *point < position);
         (!self.virtual_nodes.is_empty()).then_some(if index == self.virtual_nodes.len() { 0 } else { index })
@@ -38,13 +39,15 @@ impl HashRing {
         self.successor_index(position).map(|index| self.virtual_nodes[index].1)
     }
 
-    /// The owners of all points, once around the ring clockwise from `position`.
+    /// Walks once around the ring, clockwise from `position`, and yields the owner of each virtual node. A node appears once for
+    /// each of its virtual nodes.
     pub fn owners_clockwise_from(&self, position: u64) -> impl Iterator<Item = u32> {
         let from = self.successor_index(position).unwrap_or_default();
         self.virtual_nodes[from..].iter().chain(&self.virtual_nodes[..from]).map(|(_, node)| *node)
     }
 
-    /// The fraction of the ring that each node in `0..nodes` owns, computed from its arcs rather than by sampling.
+    /// The fraction of the ring that each node in `0..node_count` owns, indexed by node. It is computed from the arc lengths
+    /// rather than by sampling.
     pub fn ownership_fractions(&self, node_count: u32) -> Vec<f64> {
         let mut shares = vec![0.0; node_count as usize];
         let mut before = self.virtual_nodes.last().map_or(0, |(position, _)| *position);

@@ -17,7 +17,8 @@ pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 /// The maximum length of a value, in bytes.
 const MAX_VALUE_BYTES: usize = 200;
 
-/// A client operation and an optional target server. Without a target, the shard map decides.
+/// A read or write that a client performs, with an optional server to send it to. Without one, the client picks the key's owner
+/// from its cached shard map.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClientRequest {
     pub ask: KeyOperation,
@@ -36,7 +37,7 @@ pub struct ClientState {
 }
 
 impl ClientState {
-    /// Starts with the initial shard map.
+    /// Creates a client's state, with the run's initial shard map in its cache.
     pub fn new(settings: &Settings) -> Self {
         let (value_generator, has_sent_request, got_wrong_server_response) = Default::default();
         let cached_shard_map = settings.initial_map().into();

@@ -17,14 +17,14 @@ pub enum ShardStatus {
 /// One server's copy of a shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StoredShard {
-    /// The first position in the shard.
+    /// The inclusive start of the shard's range of key-space positions. A position is a key with range placement, and otherwise a
+    /// hash bucket.
     pub low_position: u16,
-    /// The position after the shard's last one.
+    /// The exclusive end of the shard's range of key-space positions.
     pub high_position: u16,
     /// The epoch of the shard's last change that this server knows of.
     pub epoch: u64,
     pub status: ShardStatus,
-    /// Values by key.
     pub values_by_key: SortedMap<u16, Arc<str>>,
     /// The request ID of each client's last write to this shard, for deduplicating retries.
     pub last_request_by_client: SortedMap<ActorId, u64>,
@@ -57,11 +57,12 @@ pub enum DiskRecord {
     SetShardMap(Arc<ShardMap>),
     /// Installs a received shard with all its data.
     InstallShard { shard: ShardId, contents: Arc<StoredShard> },
-    /// Starts handing off a shard, which will have `epoch` at its new owner.
+    /// Stops serving a shard and starts handing it off to `new_owner`, where it will have `new_epoch`.
     BeginHandoff { shard: ShardId, new_owner: ActorId, new_epoch: u64 },
     /// Deletes a shard that now has another owner, leaving a tombstone.
     DeleteShard { shard: ShardId, epoch: u64 },
-    /// Splits a shard so that `upper_shard` starts at key `split_position`, and gives both halves `epoch`. Only range placement splits shards.
+    /// Splits a shard so that `upper_shard` starts at key `split_position`, and moves both halves to `new_epoch`. Only range
+    /// placement splits shards.
     SplitShard { shard: ShardId, split_position: u16, upper_shard: ShardId, new_epoch: u64 },
     /// Writes a value, and records the client's request ID.
     Put { shard: ShardId, key: u16, value: Arc<str>, client: ActorId, request_id: u64 },

@@ -24,7 +24,8 @@ pub(super) const fn server_role(epoch: u64) -> Role {
     Role { rank: RoleCategory::Follower, label: "server", version: epoch }
 }
 
-/// Describes the moves that a membership change causes. `needless` of them do not involve the server that joined or left.
+/// Describes how many shards will move because a server joins (`is_join`) or leaves. `needless` is how many of the `moves` are
+/// between two other servers.
 fn describe_shard_moves(moves: u64, needless: u64, is_join: bool) -> String {
     let shards = pluralize(moves, "shard");
     match (moves, needless) {
@@ -46,7 +47,7 @@ fn describe_served_request(me: ActorId, client: ActorId, text: &str, is_retry: b
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
-    /// The metadata service adopted the map for this epoch, which may not be durable yet.
+    /// The metadata service adopted the shard map for `epoch`, which has `shards` shards and may not be durable yet.
     #[says("metadata service {me} adopts a map of {} for epoch {epoch}", pluralize(*shards, "shard"))]
     #[role(metadata_service_role(*epoch))]
     #[minor]
@@ -67,8 +68,8 @@ pub enum Fact {
     #[says("metadata service {me} records that server {to} owns shard {shard} as of epoch {epoch}")]
     #[matters]
     Moved { shard: NamedShard, to: ActorId, epoch: u64 },
-    /// A range receives `share` percent of all requests, which exceeds the threshold. `room` is false if the map already has the
-    /// maximum number of shards.
+    /// The metadata service found that `shard` receives `share` percent of all requests, which exceeds the threshold for a split.
+    /// `room` is false if it cannot be split because the map already has the maximum number of shards.
     #[says("metadata service {me} detects that shard {shard} is hot, with {share} % of all requests")]
     #[values(shard, share)]
     #[matters]
@@ -84,7 +85,8 @@ pub enum Fact {
     )]
     #[matters]
     Split { lower: NamedShard, upper: NamedShard, to: ActorId },
-    /// A server started. `epoch` is the highest among its shards, and `handing` is true if it recovered an unfinished handoff.
+    /// A server started and is serving `shards` shards, whose highest epoch is `epoch`. `handing` is true if it recovered an
+    /// unfinished handoff from its disk.
     #[says(
         "server {me} starts with {shard_count}{and_unfinished_handoff}",
         shard_count = pluralize(*shards, "shard"),
@@ -106,7 +108,8 @@ pub enum Fact {
     #[says("server {me} splits a shard into {lower} and {upper}")]
     #[matters]
     Cut { lower: NamedShard, upper: NamedShard },
-    /// A server received a late or duplicate shard transfer.
+    /// A server received a late or duplicate transfer of `shard` for `epoch`. `mine` is the epoch that it already has for that
+    /// shard, which is at least as high.
     #[says(
         "server {me} receives a redundant handoff of shard {shard} for epoch {epoch} when it already \
          has epoch {mine}"
@@ -117,12 +120,12 @@ pub enum Fact {
     #[says("{}", describe_served_request(me, *client, text, *again))]
     #[values(client, text)]
     Serving { client: ActorId, text: Arc<str>, position: u16, again: bool },
-    /// A server rejected a request because it does not serve the shard in the epoch `asked`. `mine` is its own epoch for the
-    /// shard, or 0 if it has never held it.
+    /// A server rejected a client's request, labelled `text`, because it does not serve the shard in the requested epoch,
+    /// `asked`. `mine` is the server's own epoch for the shard, or 0 if it has never held it.
     #[says("server {me} rejects the request “{}” from client {client} because {}", expand_request_label(text), describe_wrong_server(*asked, *mine))]
     #[matters]
     NotHere { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
-    /// A server's request rate in its last reporting interval.
+    /// A server's load changed: `rate` is the requests per second that it received in its last load reporting interval.
     #[says("server {me} receives {} per second", pluralize(*rate, "request"))]
     Load { rate: u64 },
     #[says("client {me} sends the request “{}” to server {node}", expand_request_label(text))]
@@ -163,7 +166,8 @@ pub(super) fn describe_wrong_server(requested: u64, own: u64) -> String {
     }
 }
 
-/// Spells out the hashed text of a request, in which a write has no verb: `get k1`, `put k1=tea`.
+/// Adds the missing verb to the label of a write, for display: `k1=tea` becomes `put k1=tea`, and `get k1` is unchanged. The
+/// stored label stays without the verb because it is part of the trace hash.
 fn expand_request_label(text: &str) -> String {
     if text.contains('=') { format!("put {text}") } else { text.to_owned() }
 }

@@ -41,7 +41,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
-/// The metadata service and the servers, including the spare ones.
+/// Declares which nodes the app shows as the metadata service and which as servers. The servers include the spares.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     Roster::default()
         .with_kind("metadata service", ActorIcon::Index, &[Settings::METADATA_SERVICE])

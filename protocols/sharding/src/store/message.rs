@@ -76,7 +76,8 @@ impl ShardCommand {
 
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
-    /// A client's request, with the shard and epoch that its cached map gives for the key.
+    /// A client asks a server to perform the operation `ask`. `number` is the request ID; `shard` and `epoch` come from the
+    /// client's cached shard map.
     #[says("{ask}")]
     #[detail("{ask} (shard {shard}, epoch {epoch})")]
     #[asks]
@@ -108,7 +109,8 @@ pub enum Message {
     #[says("ack for shard {shard}")]
     #[detail("confirms the move or split of shard {shard} in epoch {epoch}")]
     Done { shard: ShardId, epoch: u64 },
-    /// A server's load report to the metadata service: the requests per position in its last interval.
+    /// A server's load report to the metadata service: (key-space position, request count) pairs for the reporting interval that
+    /// just ended.
     #[says("load report")]
     #[detail("{} in the last load window", pluralize(counts.iter().map(|(_, count)| u64::from(*count)).sum(), "request"))]
     #[bytes(60 + 6 * counts.len() as u32)]

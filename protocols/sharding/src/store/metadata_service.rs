@@ -16,7 +16,8 @@ use super::{Context, DiskRecord, DurableShards, Event, Fact, Message, Settings, 
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The minimum number of requests in an interval that is needed to detect a hot range.
+/// The minimum total number of requests in a load reporting interval. With fewer, the sample is too small and no shard is treated
+/// as hot.
 const MIN_REQUESTS_FOR_HOT_RANGE: u32 = 12;
 
 /// The metadata service's state.
@@ -25,11 +26,12 @@ pub struct MetadataService {
     /// The current shard map, which may not be durable yet.
     shard_map: Arc<ShardMap>,
     unsynced_writes: UnsyncedWrites,
-    /// Each server's latest report of requests per position.
+    /// Each server's latest load report, as (key-space position, request count) pairs. Cleared when the reports are summed at the
+    /// end of each reporting interval.
     load_reports: SortedMap<ActorId, Arc<[(u16, u32)]>>,
-    /// The number of requests for each position in the last reporting interval.
+    /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
     load_by_position: SortedMap<u16, u32>,
-    /// The number of requests for each server in the last reporting interval.
+    /// The number of requests that each server received in the last load reporting interval.
     request_count_by_server: SortedMap<ActorId, u32>,
 }
 
@@ -50,7 +52,7 @@ impl MetadataService {
         &self.shard_map
     }
 
-    /// The number of requests for each position in the last interval.
+    /// The number of requests for each key-space position in the last load reporting interval, summed over all servers.
     pub fn load_by_position(&self) -> &SortedMap<u16, u32> {
         &self.load_by_position
     }
@@ -234,17 +236,17 @@ impl MetadataService {
         }
     }
 
-    /// The number of requests for a shard in the last interval.
+    /// The number of requests for `shard` in the last load reporting interval.
     pub fn shard_load(&self, shard: &Shard) -> u32 {
         self.range_load(shard.low, shard.high)
     }
 
-    /// The number of requests for the positions `low..high` in the last interval.
+    /// The number of requests for the key-space positions `low..high` in the last load reporting interval.
     fn range_load(&self, low: u16, high: u16) -> u32 {
         self.load_by_position.range(low..high).map(|(_, count)| count).sum()
     }
 
-    /// Splits the hottest range with more than one key, if its share of the load exceeds the threshold.
+    /// Splits the busiest shard among those with more than one key, if its share of all requests exceeds the `hot` setting.
     fn split_hottest_range(&mut self, context: &mut Context<'_>) {
         let total: u32 = self.load_by_position.values().sum();
         if total < MIN_REQUESTS_FOR_HOT_RANGE {
@@ -269,7 +271,7 @@ impl MetadataService {
         self.try_begin_split(hottest.id, split_position, context);
     }
 
-    /// The split position that minimises the load of the hotter half.
+    /// The key at which to split `shard` so that its load is divided as evenly as possible. The upper half starts at that key.
     fn best_split_point(&self, shard: &Shard) -> u16 {
         let all = self.shard_load(shard);
         let loads =
@@ -298,8 +300,8 @@ impl MetadataService {
         }
     }
 
-    /// The least loaded server, not counting the load of the half being split off. A tie goes to the server with fewer shards,
-    /// and then to the current owner.
+    /// Picks the server that gets the upper half when `shard` is split at `split_position`: the one with the fewest requests, not
+    /// counting the requests for that half. A tie goes to the server with fewer shards, and then to the current owner.
     fn least_loaded_server(&self, map: &ShardMap, shard: &Shard, split_position: u16) -> ActorId {
         let upper = self.range_load(split_position, shard.high);
         let load = |node: ActorId| {

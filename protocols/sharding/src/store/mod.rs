@@ -75,7 +75,8 @@ pub enum Timer {
     /// The metadata service resends unconfirmed commands and starts planned moves.
     #[named("drive")]
     AdvanceReconfigurations,
-    /// A load reporting interval ends.
+    /// A load reporting interval ends: a server sends its request counts, and the metadata service sums the counts and looks for
+    /// a hot shard.
     #[named("window")]
     LoadWindowEnd,
     #[named("think")]

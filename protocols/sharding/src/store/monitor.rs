@@ -11,34 +11,34 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// The half-open position ranges that a server owns.
+/// The key-space positions that a server owns, as (inclusive start, exclusive end) ranges.
 type OwnedRanges = SmallVec<[(u16, u16); 8]>;
 
-/// A range that has stayed hot.
+/// A shard that has received too large a share of the requests in consecutive reporting intervals, and so should be split.
 #[derive(Clone, Copy, Debug)]
 struct HotRange {
     shard: ShardId,
     epoch: u64,
     hot_since: Time,
-    /// When it was last reported as hot.
+    /// When the metadata service last reported this shard as hot.
     last_reported_at: Time,
 }
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     owned_ranges_by_server: Arc<SortedMap<ActorId, OwnedRanges>>,
-    /// Each shard's planned owner in the latest shard map.
+    /// The server that each shard should end up on according to the latest shard map, once all planned moves are done.
     planned_owners: Arc<SortedMap<ShardId, ActorId>>,
-    /// The number of positions in the key space.
+    /// The number of positions in the key space: keys with range placement, and otherwise hash buckets.
     key_position_count: u16,
-    /// Whether a position is a key rather than a hash bucket.
+    /// Whether shards are ranges of keys. If so, a key-space position is the key itself; otherwise it is the key's hash bucket.
     is_range_partitioned: bool,
     /// Whether the placement scheme guarantees that a join moves shards only to the new server.
     expects_minimal_join: bool,
     /// Whether the placement scheme guarantees that a leave moves only the departing server's shards.
     expects_minimal_leave: bool,
-    /// If splits are guaranteed: the time limit for splitting a hot range, and the longest gap between two reports that still
-    /// counts as staying hot.
+    /// The limits for checking that hot shards get split, or `None` if the settings do not guarantee that. The first is how long
+    /// a shard may stay hot. The second is the longest gap between two reports of it being hot that still counts as continuous.
     hot_range_time_limits: Option<(Span, Span)>,
     hot_range: Option<HotRange>,
     cluster_health: ClusterHealth,
@@ -112,7 +112,7 @@ fn planned_owners(map: &ShardMap) -> SortedMap<ShardId, ActorId> {
 }
 
 impl Monitor {
-    /// Names a position in the key space: "key k3", "shard s3".
+    /// Names a key-space position for a violation message: "key k3" with range placement, and "shard s3" with hash placement.
     fn describe_position(&self, position: u16) -> String {
         if self.is_range_partitioned { format!("key k{position}") } else { format!("shard s{position}") }
     }
@@ -190,13 +190,15 @@ impl Monitor {
         }
     }
 
-    /// Counts the shards whose planned owner has changed and for which `matches(old, new)` is true.
+    /// Counts the shards whose planned owner in `map` differs from the one that the monitor last recorded, and for which
+    /// `matches(old_owner, new_owner)` is true.
     fn count_planned_moves(&self, map: &ShardMap, matches: impl Fn(ActorId, ActorId) -> bool) -> usize {
         let owners = map.shards.iter().filter_map(|it| Some((*self.planned_owners.get(&it.id)?, it.wanted)));
         owners.filter(|(old, new)| old != new && matches(*old, *new)).count()
     }
 
-    /// Records that a range was hot at the end of an interval, and reports a violation if it has stayed hot for too long.
+    /// Records that shard `hot`, at `epoch`, received `share` percent of all requests in the interval that ended at `at`. Reports
+    /// a violation if it has stayed hot for too long without being split.
     fn on_hot_range(
         &mut self,
         at: Time,

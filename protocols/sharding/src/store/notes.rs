@@ -4,7 +4,8 @@ use super::Settings;
 use crate::placement::PlacementScheme;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that conflicts with another or is overridden by it. Each is one sentence that says what the
+/// run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
     let Settings { potholes, shards, keys, bound, points, .. } = settings;

@@ -25,7 +25,8 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
     violations
 }
 
-/// Finds the positions below `position_count` that are not in exactly one shard.
+/// Returns a violation and its description for each key-space position in `0..position_count` that is not in exactly one shard of
+/// `map`.
 fn find_coverage_errors(map: &ShardMap, position_count: u16) -> impl Iterator<Item = (Invariant, String)> {
     (0..position_count).filter_map(|position| {
         let shards = map.shards.iter().filter(|shard| shard.contains_key_position(position)).count();

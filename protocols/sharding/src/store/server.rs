@@ -19,18 +19,18 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Server {
-    /// The stored state, including writes that are not durable yet.
+    /// The server's shards as they will be on disk once all pending writes are durable.
     working_state: DurableShards,
     unsynced_writes: UnsyncedWrites,
-    /// The requests per position in the current reporting interval.
+    /// The number of requests received for each key-space position so far in the current load reporting interval.
     load_by_position: SortedMap<u16, u32>,
-    /// The requests per second in the last interval.
+    /// The request rate in the last completed load reporting interval.
     requests_per_second: u64,
 }
 
 impl Server {
-    /// Recovers from the disk. An initially assigned shard that the disk does not mention is created empty, because any change to
-    /// it would have left a record.
+    /// Starts the server from its durable state. If the initial shard map assigns it a shard that is not on its disk, it creates
+    /// that shard empty. This is safe because any earlier write or handoff would have left a record of the shard.
     pub fn start(durable: &DurableShards, context: &mut Context<'_>) -> Self {
         let mut server = Self { working_state: durable.clone(), ..Self::default() };
         let me = context.me();
@@ -47,7 +47,7 @@ impl Server {
         server
     }
 
-    /// The stored state, including writes that are not durable yet.
+    /// The server's shards as they will be on disk once all pending writes are durable.
     pub fn working_state(&self) -> &DurableShards {
         &self.working_state
     }
@@ -73,9 +73,9 @@ impl Server {
                 self.hand_off(shard, epoch, new_owner, context);
             }
             Message::Order { shard, epoch, order: ShardCommand::Split { split_position, upper_shard } } => {
-                self.split(shard, epoch, split_position, upper_shard, context);
+                self.split_shard(shard, epoch, split_position, upper_shard, context);
             }
-            Message::Install { shard, held } => self.install(from, shard, held, context),
+            Message::Install { shard, held } => self.install_shard(from, shard, held, context),
             Message::Map(map) => self.on_shard_map(&map, context),
             _ => {}
         }
@@ -106,8 +106,9 @@ impl Server {
         NamedShard { id: shard, range: range.unwrap_or_default() }
     }
 
-    /// Tells the metadata service that a move or split is complete, once that is durable.
-    fn confirm(&self, shard: ShardId, epoch: u64, context: &mut Context<'_>) {
+    /// Tells the metadata service that the move or split of `shard` in `epoch` is complete. The message is sent once this
+    /// server's pending writes are durable.
+    fn send_confirmation(&self, shard: ShardId, epoch: u64, context: &mut Context<'_>) {
         let done = Message::Done { shard, epoch };
         self.unsynced_writes.send_after_sync(Settings::METADATA_SERVICE, done, context);
     }
@@ -157,7 +158,8 @@ impl Server {
 
     // --- handoffs and splits ---
 
-    /// Carries out a handoff command, or repeats its transfer.
+    /// Stops serving `shard` and sends it to `new_owner`, as the metadata service commanded. A repeated command sends the shard
+    /// again, and a stale one is ignored.
     fn hand_off(&mut self, shard: ShardId, new_epoch: u64, new_owner: ActorId, context: &mut Context<'_>) {
         let Some(stored) = self.working_state.stored_shard(shard) else {
             return context.rule("handoff", || {
@@ -193,8 +195,9 @@ impl Server {
         context.send_when_synced(pending_sync, new_owner, Message::Install { shard, held: copy.into() });
     }
 
-    /// Takes over a shard that its old owner sent, unless the transfer is late.
-    fn install(
+    /// Stores and starts serving a shard sent by its old owner, `from`, and confirms this to the metadata service. The transfer
+    /// is discarded if this server already has the shard at the same or a later epoch.
+    fn install_shard(
         &mut self,
         from: ActorId,
         shard: ShardId,
@@ -219,11 +222,12 @@ impl Server {
                 context.rule("install", || format!("starts serving shard {shard} from {from}, because epoch {epoch} is newer than any that it has seen for that shard"));
             }
         }
-        self.confirm(shard, epoch, context);
+        self.send_confirmation(shard, epoch, context);
     }
 
-    /// Carries out a command to split a shard at `key`, or confirms it again.
-    fn split(&mut self, shard: ShardId, epoch: u64, key: u16, upper: ShardId, context: &mut Context<'_>) {
+    /// Splits `shard` so that the new shard `upper` starts at `key`, and confirms this to the metadata service. A repeated
+    /// command is only confirmed again, and a stale one is ignored.
+    fn split_shard(&mut self, shard: ShardId, epoch: u64, key: u16, upper: ShardId, context: &mut Context<'_>) {
         let stored = self.working_state.stored_shard(shard);
         let Some(stored) = stored.filter(|stored| stored.status == ShardStatus::Serving) else {
             return context.rule("split", || {
@@ -243,7 +247,7 @@ impl Server {
             context.report_fact(Fact::Cut { lower, upper });
             context.rule("split", || format!("splits shard {shard} at key k{key} in epoch {epoch}"));
         }
-        self.confirm(shard, epoch, context);
+        self.send_confirmation(shard, epoch, context);
     }
 
     /// Deletes the local copies of shards that the map assigns to other servers.
