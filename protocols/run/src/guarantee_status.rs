@@ -29,14 +29,14 @@ pub struct GuaranteeStatus {
 /// Whether a guarantee is offered in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GuaranteeOfferStatus {
-    /// It is offered under these settings, and all faults so far are within the fault model.
+    /// The guarantee is offered under the run's settings, and all faults so far are within the fault model.
     Offered,
-    /// The settings do not offer it. Holds the reason, such as `Not guaranteed with w=1.`
+    /// The run's settings do not offer the guarantee. Holds the reason, such as `Not guaranteed with w=1.`
     No(String),
     /// A fault outside the fault model occurred. Holds the reason, such as `Outside the fault model: n1's disk is
     /// wiped.`
     Outside(String),
-    /// It applies only after all faults have healed, and a fault is still active.
+    /// The guarantee applies only after all faults have healed, and a fault is still active.
     OfferedAfterHealing,
 }
 
@@ -66,14 +66,14 @@ impl GuaranteeStatus {
         !matches!(self.promised, GuaranteeOfferStatus::No(_) | GuaranteeOfferStatus::OfferedAfterHealing)
     }
 
-    /// Whether the guarantee is violated and the violation [counts](Self::counts).
+    /// Whether the guarantee is violated and the violation counts as a failure (see [`Self::can_fail_run`]).
     pub fn is_violated(&self) -> bool {
         self.holds == Some(false) && self.can_fail_run()
     }
 }
 
-/// Returns the status, after the first `event_count` events, of every guarantee that the lab claims under any settings.
-/// Those claimed under the run's settings come first.
+/// Returns the status, after the first `event_count` events, of every guarantee that the lab claims under any settings. Those
+/// claimed under the run's settings come first. Liveness is judged as of the time of `shown`.
 pub(crate) fn guarantee_statuses(
     run: &Run,
     trace: &Trace,
@@ -153,8 +153,9 @@ pub(crate) fn guarantee_statuses(
     terms.iter().map(status).collect()
 }
 
-/// Returns the time and event of the named guarantee's or invariant's violation within the first `event_count` events.
-/// Lessons call this after every event, so it computes nothing else.
+/// Returns the time and event at which the guarantee or invariant `name` was violated, if that happened within the first
+/// `event_count` events. Liveness is judged as of the time of `shown`. This is cheaper than [`guarantee_statuses`], because
+/// lessons call it after every event.
 pub(crate) fn violation_time_and_event(
     run: &Run,
     trace: &Trace,
@@ -198,7 +199,8 @@ pub fn is_violation_a_failure(run: &Run, trace: &Trace, invariant: &str, event: 
     terms.iter().all(|term| term.claimed_by_lab.guarantee != invariant || term.not_offered_reason.is_none())
 }
 
-/// Returns whether a guarantee implemented as one of the lab's invariants holds, and its violation if not.
+/// Returns whether the lab's invariant `name` holds over the first `event_count` events, and its first violation if not. Both are
+/// `None` if the lab has no such invariant.
 fn invariant_holds_and_violation(
     run: &Run,
     trace: &Trace,
@@ -229,7 +231,8 @@ fn first_invariant_violation<'a>(
     trace.violations.iter().find(|violation| violation.invariant == index && violation.event < event_count)
 }
 
-/// Returns whether a guarantee checked from the history holds, and its violation if not.
+/// Returns whether the clients' history satisfies `guarantee` after the first `event_count` events (`None` if undecided), and the
+/// violation if it does not.
 fn history_verdict_and_violation(
     guarantee: Guarantee,
     checker: &LiveChecker,

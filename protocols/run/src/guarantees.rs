@@ -6,7 +6,7 @@ use sim::kit::capitalized;
 use sim::lab::Lab;
 use sim::names::NameKind;
 
-/// The display text for one guarantee or coverage goal.
+/// The display text for a guarantee, or for a coverage goal (a situation that some run should reach).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct GuaranteeDescription {
@@ -18,7 +18,8 @@ pub struct GuaranteeDescription {
     pub violation_name: Cow<'static, str>,
 }
 
-/// The longest clause of a monitor's sentence that a headline quotes, in characters.
+/// The maximum length, in characters, of a headline taken from the start of a violation's description. If the text before the
+/// colon is longer, the violation's generic name is used instead.
 const MAX_HEADLINE_CHARS: usize = 44;
 
 /// Returns the display text for a lab's guarantee or coverage goal. The lab's own entry takes precedence over the
@@ -50,8 +51,8 @@ pub fn describe_standard_guarantee(id: &str) -> GuaranteeDescription {
     }
 }
 
-/// A few words on what went wrong, given the sentence that describes the violation: "Stale read", "Offset 16 was never
-/// processed".
+/// Returns a short headline for a violation of the guarantee `id`, such as "Stale read" or "Offset 16 was never processed".
+/// `sentence` is the violation's full description, whose opening clause serves as the headline for some guarantees.
 pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
     let quotes =
         lab.names().get(NameKind::Guarantee, id).is_some_and(|name| name.derives_headline_from_sentence());
@@ -61,7 +62,7 @@ pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
     }
 }
 
-/// ID, title, violation and definition.
+/// The display text of each standard guarantee, as `(ID, title, violation name, definition)`.
 #[rustfmt::skip]
 const STANDARD_GUARANTEE_DESCRIPTIONS: &[(&str, &str, &str, &str)] = &[
     ("linearizable", "Linearizability", "Not linearizable",

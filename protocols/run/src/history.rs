@@ -55,9 +55,9 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
     trace.story.operations.get(usize::try_from(id.0).ok()?)
 }
 
-/// The number of history steps within the first `events` events.
-pub(crate) fn history_step_count_before_event(trace: &Trace, events: EventId) -> usize {
-    trace.history.partition_point(|(event, _)| *event < events)
+/// The number of operation invocations and completions that occur within the first `event_count` events.
+pub(crate) fn history_step_count_before_event(trace: &Trace, event_count: EventId) -> usize {
+    trace.history.partition_point(|(event, _)| *event < event_count)
 }
 
 /// Feeds the history step at index `step_index` to the checkers, using that index as its position.
@@ -152,7 +152,8 @@ fn pairs_to_map(value: &check::Value) -> check::Value {
     }))
 }
 
-/// The arguments of a Kafka request in the form that the checker reads: a poll is `{offsets {log offset}}`.
+/// Converts the arguments of a Kafka request to the form that the checker reads. For example, a poll's become the map `{offsets
+/// {log offset}}`.
 fn to_kafka_checker_input(function: &str, input: check::Values) -> check::Values {
     let argument = match (function, &input[..]) {
         ("poll", [_, offsets]) => check::Value::map([("offsets".into(), pairs_to_map(offsets))]),
@@ -162,7 +163,8 @@ fn to_kafka_checker_input(function: &str, input: check::Values) -> check::Values
     std::iter::once(argument).collect()
 }
 
-/// Restores the map in a poll's result: `[["poll" {log [[offset message]]}]]`.
+/// Converts the key-value pairs in the result of a Kafka poll back into a map, giving the form that the checker reads: `[["poll"
+/// {log [[offset message]]}]]`.
 fn restore_poll_result_maps(result: &check::Value) -> check::Value {
     let check::Value::List(steps) = result else { return result.clone() };
     let restore = |step: &check::Value| match step {
@@ -179,7 +181,7 @@ fn restore_poll_result_maps(result: &check::Value) -> check::Value {
 struct ProcessIdAllocator {
     /// The open operation of each busy process.
     open_operation_by_process: SortedMap<u64, OperationId>,
-    /// The extra processes created for each client.
+    /// The additional process IDs allocated to each client because its operations overlapped.
     extra_process_ids_by_client: SortedMap<ActorId, Vec<u64>>,
     next_process_id: u64,
 }
@@ -221,8 +223,8 @@ impl ProcessIdAllocator {
     }
 }
 
-/// Returns the history as JSON Lines in the format of [`mod@check::write`]: one line per invocation or completion, with
-/// Jepsen's event types (`record_invocation`, `ok`, `fail`, `info`).
+/// Returns the history as JSON Lines in the format of [`mod@check::write`]: one line per invocation or completion, with Jepsen's
+/// event types (`invoke`, `ok`, `fail`, `info`).
 ///
 /// # Errors
 /// As for [`export_history`].

@@ -17,8 +17,8 @@ pub struct IneffectiveCommand {
     pub why: String,
 }
 
-/// Returns the user's commands that had no effect up to `now`. If the run has `has_run_ended`, this includes those scheduled after
-/// its end.
+/// Returns the user's commands that had no effect up to `now`. If `has_run_ended` is true, this includes the commands scheduled
+/// after `now`, which will never execute.
 pub(crate) fn ineffective_commands(
     run: &Run,
     trace: &Trace,
@@ -51,8 +51,8 @@ pub(crate) fn ineffective_commands(
     found_nothing.chain(declined).chain(too_late).collect()
 }
 
-/// A lab answers a command that it cannot carry out with the fact `declined`. A running node does so at once, so only the next
-/// few facts are searched.
+/// Returns the reason that the lab gave for declining the command executed at event `command`, if it did so by `now`. The reason
+/// comes from a `declined` fact. A running node reports that at once, so only the next few facts are searched.
 fn command_rejection_reason(trace: &Trace, command: EventId, now: Time) -> Option<String> {
     const MAX_FACTS_SEARCHED_FOR_REJECTION: usize = 32;
     let first = trace.facts.first_index_at_or_after(command);

@@ -23,18 +23,18 @@ pub enum DecodeLinkError {
     /// The URL has no fragment, or the fragment is empty.
     #[error("this link contains no run, because the part after the # is missing. Copy the whole address")]
     Empty,
-    /// The format character is unknown.
+    /// The link's first character, which identifies its encoding, is not one that this version knows.
     #[error(
         "this link uses an unknown format (it starts with “{0}”). A newer version of Potholes may be able to open it"
     )]
     Version(char),
-    /// The body is not valid base64url.
+    /// The text after the link's format character is not valid base64url.
     #[error("this link is damaged: it is truncated or contains invalid characters. Copy the whole address")]
     InvalidBase64,
-    /// The body cannot be decompressed.
+    /// The link's compressed content cannot be decompressed.
     #[error("this link is damaged and cannot be decompressed. Copy the whole address")]
     DecompressionFailed,
-    /// The body is not valid UTF-8.
+    /// The decoded content of the link is not valid UTF-8.
     #[error("this link is damaged and does not contain valid text. Copy the whole address")]
     InvalidUtf8,
     /// The link or its decompressed text exceeds the size limit.
@@ -46,7 +46,8 @@ pub enum DecodeLinkError {
 }
 
 impl Run {
-    /// The link to this run at a moment, without `#`.
+    /// Encodes this run as a URL fragment, without the `#`. The link opens at the moment `shown`. `digest`, if given, is the
+    /// short digest of the trace at that moment.
     pub fn to_link(&self, shown: RunPosition, digest: Option<u64>) -> String {
         let text = self.to_text(Some(shown), digest);
         let packed = miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9);

@@ -4,11 +4,12 @@ use super::origin::ExplorationBranchPoint;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
-/// The number of feature counters, which are indexed by hash. A collision only makes a feature look more common than it is.
+/// The size of the hash table that counts how many runs have reached each state feature. A collision only makes a feature look
+/// more common than it is.
 const FEATURE_COUNTER_SLOTS: usize = 1 << 18;
-/// The maximum number of states in the corpus. Each may hold a keyframe.
+/// The maximum number of states in the corpus. It bounds memory use, because each may hold a snapshot of the simulation.
 const MAX_CORPUS_ENTRIES: usize = 512;
-/// A feature is rare until more than this many runs have reached it.
+/// A state feature counts as rare while at most this many runs have reached it.
 const MAX_RUNS_FOR_RARE_FEATURE: u32 = 6;
 /// The number of random entries that are compared when choosing the state to continue from.
 const SELECTION_TOURNAMENT_SIZE: u64 = 32;
@@ -30,15 +31,16 @@ pub(super) struct NovelStateMoment {
 
 struct CorpusEntry {
     exploration_start_point: Arc<ExplorationBranchPoint>,
-    /// The policy of the adversary that led here.
+    /// The seed that determined the fault policy of the adversary that reached this state.
     adversary_policy_seed: u64,
-    /// The features that were the rarest when the state was reached.
+    /// The hashes of the state's rarest features, ranked by how many runs had reached them when the entry was added.
     rare_feature_hashes: Vec<u32>,
     /// How many runs have continued from here.
     use_count: u32,
 }
 
-/// States worth continuing from, and how often each feature has been seen.
+/// The states from earlier runs that are worth exploring further, as in a coverage-guided fuzzer, and a count of the runs that
+/// have reached each state feature.
 pub(super) struct ExplorationCorpus {
     feature_counters: Vec<RunsReachingFeature>,
     run_count: u32,
@@ -54,7 +56,8 @@ impl ExplorationCorpus {
         }
     }
 
-    /// How promising a state is: high if it has many features that few runs have reached, and few runs have continued from it.
+    /// Scores how promising an entry is to continue from. The score is high if the entry has many features that few runs have
+    /// reached, and if few runs have continued from it.
     fn rarity_score(&self, entry: &CorpusEntry) -> u64 {
         let rarity = |feature: &u32| {
             (1 << 24)
@@ -69,12 +72,13 @@ impl ExplorationCorpus {
             / (entry.rare_feature_hashes.len() as u64).isqrt().max(1)
     }
 
-    /// Counts the features that one run reached, and keeps its rare states. `origin_at` describes a moment of that run.
+    /// Counts the state features that one run reached, and adds its states with rare features to the corpus. `branch_point_at`
+    /// builds the branch point for a given moment of that run.
     pub fn record_features_and_rare_states(
         &mut self,
         visits: Vec<NovelStateMoment>,
         adversary_policy_seed: u64,
-        origin_at: impl Fn(sim::RunPosition) -> Arc<ExplorationBranchPoint>,
+        branch_point_at: impl Fn(sim::RunPosition) -> Arc<ExplorationBranchPoint>,
     ) {
         self.run_count += 1;
         for NovelStateMoment { run_position, mut novelty_feature_hashes } in visits {
@@ -92,7 +96,7 @@ impl ExplorationCorpus {
                 novelty_feature_hashes.truncate(MAX_RARE_FEATURES_PER_STATE);
                 novelty_feature_hashes.shrink_to_fit();
                 self.entries.push(CorpusEntry {
-                    exploration_start_point: origin_at(run_position),
+                    exploration_start_point: branch_point_at(run_position),
                     adversary_policy_seed,
                     rare_feature_hashes: novelty_feature_hashes,
                     use_count: 0,
@@ -107,7 +111,8 @@ impl ExplorationCorpus {
         }
     }
 
-    /// Picks a promising state to continue from, and returns it with the policy that led there.
+    /// Picks a promising state to continue from. Returns its branch point and the policy seed of the adversary that reached it,
+    /// or `None` if the corpus is empty.
     pub fn choose_start_point_and_policy(
         &mut self,
         draw: &mut KeyedRng,

@@ -17,21 +17,21 @@ use sim::ordered::SortedMap;
 /// How far a search has got.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchProgress {
-    /// It is trying runs.
+    /// The search is still trying runs, and has not started shrinking.
     Hunting {
-        /// The runs that have been tried.
+        /// The number of runs tried so far.
         attempts: u64,
-        /// The events in those runs.
+        /// The total number of events simulated in the runs tried so far.
         events: u64,
-        /// The runs that violated the guarantee.
+        /// The number of runs so far that violated the search's goal.
         found: usize,
     },
-    /// It has found a failure and is shrinking it.
+    /// The search has found a failure and is shrinking it.
     Shrinking {
-        /// The size of the failure that is being shrunk now.
+        /// The command and attempt counts of the failure that is currently being shrunk.
         now: ShrinkStats,
     },
-    /// It has finished shrinking.
+    /// The search has found a failure and finished shrinking it.
     Done,
 }
 
@@ -41,28 +41,34 @@ pub struct FailureSearch {
     planner: SearchJobPlanner,
     /// The number of the next job to hand out.
     next_job_number: u64,
-    /// Results are recorded in order. Those below this number have been, and later ones wait in `out_of_order_results`.
+    /// The number of jobs whose results have been recorded. Results are recorded in job order, so one that arrives early waits in
+    /// `out_of_order_results`.
     recorded_job_count: u64,
     out_of_order_results: SortedMap<u64, SearchJobResult>,
     simulated_event_count: u64,
     failures: Vec<ViolatingRun>,
-    /// The first failure, which is the answer until a shrunken one replaces it.
+    /// The first failure found, which [`FailureSearch::smallest_failure`] returns until a shrunk one is available.
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
-    /// After the first failure, the search stops at this many runs or events, whichever comes first.
+    /// The `(runs, events)` totals at which the search stops trying runs and starts shrinking, whichever is reached first. `None`
+    /// until the first failure is found.
     run_event_caps_after_failure: Option<(u64, u64)>,
-    /// Set for the built-in labs. Their [candidates](CandidateRunGenerator::candidate_run) shrink best, because they use every class of fault.
+    /// Whether to favour failures of [generated runs](CandidateRunGenerator::candidate_run), which shrink best because those runs
+    /// use every class of fault. True unless the lab's nodes run a program.
     prefers_generated_runs: bool,
-    /// The failures that remain to be shrunk, last first.
+    /// The failures that remain to be shrunk, as a stack: the last one is shrunk next.
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
-    /// Failures that were shrunk with their own seed only, and how many have been tried with other seeds.
+    /// The shrinkers that have finished with their run's original seed. Those with the smallest runs go on to try other seeds.
     shrinkers_using_original_seed: Vec<Shrinker>,
+    /// How many times a finished shrinker has been picked to continue with other seeds.
     reseeded_shrinker_count: usize,
-    /// The events that shrinking has simulated, and the number after which it takes up no further failure.
+    /// The total number of events that all shrinkers have simulated.
     events_simulated_while_shrinking: u64,
+    /// Once shrinking has simulated more than this many events, no further shrinker starts.
     shrink_event_budget: u64,
     smallest_failure: Option<(Run, FoundViolation, ShrinkStats)>,
-    /// The requested values of the settings that were replaced by quicker ones.
+    /// The ID and original value of each parameter that was overridden to speed up the search. They are restored in the reported
+    /// failure.
     original_setting_values: Vec<(&'static str, String)>,
     /// The job that [`FailureSearch::advance_and_check_done`] is doing.
     current_job: Option<SearchJob>,
@@ -76,21 +82,25 @@ struct ViolatingRun {
     is_generated_run: bool,
 }
 
-/// How many failures are shrunk: those with the fewest commands, and then the earliest of the rest.
+/// How many failures are shrunk, as `[smallest, earliest]`: first those with the fewest commands, and then those of the rest
+/// whose violation comes earliest.
 const SMALLEST_AND_EARLIEST_SHRINK_QUOTAS: [usize; 2] = [4, 2];
-/// How many of those are then tried with other seeds.
+/// How many of the smallest shrunk failures are shrunk further by trying other seeds.
 const MAX_FAILURES_TO_RESEED: usize = 2;
-/// The event budget for shrinking a built-in protocol's failures.
+/// The total number of events that shrinking may simulate before the search stops starting new shrinkers. It is scaled down for
+/// labs that run programs, which are slower to simulate.
 const SHRINK_EVENT_BUDGET: u64 = 3_000_000;
 /// An event of a learner's program takes about this many times as long to simulate as one of a built-in protocol.
 const USER_PROGRAM_EVENT_COST_RATIO: u64 = 15;
-/// The same factor for an external program, whose every event is a step of a real process.
+/// An event of an external program takes about this many times as long to simulate as one of a built-in protocol, because each is
+/// a step of a real process.
 const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
-/// After a failure in run `n`, the search continues to run `2 n` plus this at most.
+/// If the first failure is found in run `n`, the search tries at most `2 * n + EXTRA_RUNS_AFTER_FAILURE` runs in total before it
+/// starts shrinking.
 const EXTRA_RUNS_AFTER_FAILURE: u64 = 40;
 
 impl FailureSearch {
-    /// A search among runs like `base` that has not yet begun.
+    /// Creates a search for a variation of `base` that violates `goal`. Nothing is simulated yet.
     pub fn new(base: &Run, goal: SearchGoal) -> Self {
         let (quick, original_setting_values) = with_fastest_settings(base);
         let candidate_generator = CandidateRunGenerator::new(&quick, goal);
@@ -125,7 +135,7 @@ impl FailureSearch {
         }
     }
 
-    /// The search's independent candidates, for use with [`FailureSearch::claim_attempt_number`].
+    /// Returns the generator that executes the runs whose numbers come from [`FailureSearch::claim_attempt_number`].
     pub fn candidate_generator(&self) -> &CandidateRunGenerator {
         &self.candidate_generator
     }
@@ -139,8 +149,8 @@ impl FailureSearch {
         Some(job)
     }
 
-    /// The number of the next [`CandidateRunGenerator::run_candidate`] to make, or `None` if the search wants no more. Such attempts do not learn from
-    /// each other, so prefer [`FailureSearch::next_job`].
+    /// Reserves the next number to pass to [`CandidateRunGenerator::run_candidate`], or returns `None` if the search needs no
+    /// more runs. Prefer [`FailureSearch::next_job`], whose jobs build on the results of earlier ones.
     pub fn claim_attempt_number(&mut self) -> Option<u64> {
         let number = self.needs_more_jobs().then_some(self.next_job_number)?;
         self.planner.take_job_discarding_earlier(number);
@@ -156,7 +166,8 @@ impl FailureSearch {
                 .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
     }
 
-    /// The recorded runs that count towards `run_event_caps_after_failure`.
+    /// The number of finished runs that count towards the run limit in `run_event_caps_after_failure`: only the generated runs if
+    /// `prefers_generated_runs` is set, and otherwise all of them.
     fn runs_toward_post_failure_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
     }
@@ -205,7 +216,8 @@ impl FailureSearch {
         }
     }
 
-    /// Stops trying new runs and starts to shrink the failures found so far. Returns whether there are any.
+    /// Stops trying new runs and starts to shrink the failures found so far. Returns false, and leaves the search running, if
+    /// there are none.
     pub fn stop_searching_and_start_shrinking(&mut self) -> bool {
         if !self.is_shrinking() && !self.failures.is_empty() {
             self.start_shrinking();
@@ -312,22 +324,26 @@ impl FailureSearch {
         }
     }
 
-    /// The runs that have been tried, and the events that they simulated.
+    /// Returns the number of runs tried so far, and the total number of events simulated in them.
     pub fn run_and_event_counts(&self) -> (u64, u64) {
         (self.recorded_job_count, self.simulated_event_count)
     }
 
-    /// How many of the runs tried were [candidates](CandidateRunGenerator::candidate_run). These are the runs that grading repeats.
+    /// How many of the runs tried came from [`CandidateRunGenerator::candidate_run`]. These are the runs that are repeated when a
+    /// challenge is graded.
     pub fn generated_run_count(&self) -> u64 {
         self.planner.generated_run_count()
     }
 
-    /// How many of the base run's single faults have been tried. `None` unless that run is short.
+    /// Returns how many of the faults that could be injected into the base run have been tried, one per run. `None` until those
+    /// faults have been listed, which happens only if the base run passes and has at most
+    /// [`MAX_EVENTS_IN_SHORT_RUN`](super::MAX_EVENTS_IN_SHORT_RUN) events.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
         self.planner.single_fault_coverage()
     }
 
-    /// The smallest failure so far, its violation and its size. There is one from the moment that any run fails.
+    /// Returns the smallest failing run so far, with its violation and shrinking statistics. Returns `None` only if no run has
+    /// failed yet.
     pub fn smallest_failure(&self) -> Option<(Run, FoundViolation, ShrinkStats)> {
         // A failure that has just begun shrinking may look smaller than it is, because its random faults are not commands yet.
         let now = self
@@ -354,7 +370,8 @@ fn shrunk_failure(shrink: &Shrinker) -> (Run, FoundViolation, ShrinkStats) {
     (shrink.smallest_run().clone(), shrink.violation().clone(), shrink.stats())
 }
 
-/// The run with its lab's quickest settings, and the values that those replaced.
+/// Applies the lab's settings that speed up simulation without changing its course. Returns the new run, and the ID and original
+/// value of each parameter that was overridden.
 fn with_fastest_settings(run: &Run) -> (Run, Vec<(&'static str, String)>) {
     let (mut quick, mut requested) = (run.clone(), Vec::new());
     for assignment in run.lab().quick() {

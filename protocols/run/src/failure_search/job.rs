@@ -14,10 +14,12 @@ use sim::random::KeyedRng;
 use sim::time::{RunPosition, Span, Time};
 use std::sync::Arc;
 
-/// An adversary stops after this many events, or when the run has this many commands.
+/// The maximum number of events for which an adversary injects faults, counted from the branch point.
 const MAX_EVENTS_PER_ADVERSARY_RUN: u64 = 50_000;
+/// An adversary stops injecting faults once the run has more than this many commands.
 const MAX_EXPLORATION_COMMANDS: usize = 400;
-/// The cluster's state is sampled this often, and after every trigger that is not routine.
+/// The virtual time between samples of the cluster's state during an exploration. A sample is also taken whenever a node does
+/// something that it has not done recently.
 const STATE_SAMPLE_INTERVAL: Span = Span::millis(200);
 
 /// The run that a search job is to execute, according to its strategy.
@@ -28,7 +30,8 @@ pub(super) enum RunToExecute {
     Exploration(AdversaryRunPlan),
 }
 
-/// A run that continues from an origin under an adversary, and then recovers.
+/// The plan for an exploration: a run that continues from a branch point while an adversary injects faults, after which all
+/// faults are healed.
 pub(super) struct AdversaryRunPlan {
     pub start_point: Arc<ExplorationBranchPoint>,
     pub adversary_policy_seed: u64,
@@ -39,7 +42,7 @@ pub(super) struct AdversaryRunPlan {
     pub workload_duration_after_heal: Span,
 }
 
-/// An [`Exploration`] in progress.
+/// The state of an exploration while its adversary is injecting faults.
 struct ActiveExploration {
     execution: RunExecution,
     trigger_watcher: TriggerWatcher,
@@ -52,7 +55,7 @@ struct ActiveExploration {
 
 enum SearchJobPhase {
     NotStarted,
-    /// Replaying to the origin.
+    /// Replaying an earlier run up to the branch point at which this job starts.
     ReplayingToStartPoint(RunExecution),
     Exploring(Box<ActiveExploration>),
     /// Running to the end with no further commands, while checking the goal.
@@ -62,12 +65,14 @@ enum SearchJobPhase {
     Done,
 }
 
-/// A run that [`FailureSearch::next_job`](super::FailureSearch::next_job) has asked for.
+/// One run of a failure search, which can be executed on any thread. [`FailureSearch::next_job`](super::FailureSearch::next_job)
+/// hands these out.
 pub struct SearchJob {
     goal: SearchGoal,
     plan: RunToExecute,
     phase: SearchJobPhase,
-    /// The number of events that were replayed to reach the origin. They are not charged to this job.
+    /// The number of events before the branch point, which the job inherits from an earlier run. They are left out of the job's
+    /// event count.
     events_replayed_to_start_point: u64,
     result: SearchJobResult,
 }
@@ -77,7 +82,7 @@ pub struct SearchJobResult {
     pub(super) attempt_result: SearchAttemptResult,
     /// The states that the job visited, if it was an exploration.
     pub(super) exploration_record: Option<StatesVisitedByExploration>,
-    /// The single faults of the base run. Only job 0 lists them.
+    /// The faults to inject into the base run, one per later job. Empty except for job 0, which executes the base run.
     pub(super) base_run_single_faults: Vec<SingleFaultCandidate>,
 }
 

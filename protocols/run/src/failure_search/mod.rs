@@ -94,7 +94,7 @@ impl SearchGoal {
         Err(UnknownGoalError { lab: lab.about().id, name, known: known.join(", ") })
     }
 
-    /// The guarantee's standard name.
+    /// Returns the goal's display name, such as "Linearizability", or "any guarantee" for [`SearchGoal::AnyViolation`].
     pub fn title(self, lab: &'static dyn Lab) -> std::borrow::Cow<'static, str> {
         match self {
             SearchGoal::AnyViolation => self.guarantee_id(lab).into(),
@@ -102,7 +102,7 @@ impl SearchGoal {
         }
     }
 
-    /// The guarantee's ID.
+    /// Returns the guarantee's ID or the invariant's name. For [`SearchGoal::AnyViolation`], returns "any guarantee".
     pub fn guarantee_id(self, lab: &'static dyn Lab) -> &'static str {
         match self {
             SearchGoal::AnyViolation => "any guarantee",
@@ -119,7 +119,7 @@ pub struct FoundViolation {
     pub goal: SearchGoal,
     /// The time of the violation.
     pub at: Time,
-    /// The event at which it happened.
+    /// The event at which the violation occurred.
     pub event: EventId,
     /// A description of the violation.
     pub sentence: String,
@@ -130,7 +130,7 @@ pub struct FoundViolation {
 /// The result of one attempt in a search.
 #[derive(Clone, Debug)]
 pub struct SearchAttemptResult {
-    /// The attempt's number.
+    /// The attempt's position in its search, from 0.
     pub number: u64,
     /// The number of events simulated.
     pub events: u64,
@@ -145,15 +145,17 @@ pub struct CandidateRunGenerator {
     goal: SearchGoal,
 }
 
-/// The number of events between checks of the invariants, which let a failing run stop early.
+/// The number of events between checks of the invariants. Checking during the run lets a failing run stop early.
 const EVENTS_PER_INVARIANT_CHECK: u64 = 4_000;
-/// The event limit per candidate. A run that floods itself with events is abandoned.
+/// The maximum number of events in one run of a search. A run that exceeds it, such as one caught in a message storm, is
+/// abandoned.
 const MAX_EVENTS_PER_CANDIDATE: u64 = 2_000_000;
 /// The minimum number of events between checks of the guarantees, because each check reads the whole history.
 const MIN_EVENTS_BETWEEN_GUARANTEE_CHECKS: u64 = 20_000;
 
 impl CandidateRunGenerator {
-    /// Creates a search over runs with the lab, parameters and commands of `base_run`, and at most its length.
+    /// Creates a generator of runs that have the lab, parameters and commands of `base_run`, last no longer than it, and are
+    /// checked against `goal`.
     pub fn new(base_run: &Run, goal: SearchGoal) -> Self {
         let mut base_run = base_run.clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
@@ -273,12 +275,13 @@ impl ExecutionUntilViolation {
             && !promises.iter().filter(|promise| promise.can_fail_run()).any(left_open)
     }
 
-    /// The violation found so far, without detailed evidence.
+    /// The violation found so far, if any. Its description may lack details that [`Self::into_run_and_violation`] adds.
     pub fn violation(&self) -> Option<&FoundViolation> {
         self.violation.as_ref()
     }
 
-    /// Returns the run and its violation, after completing the evidence.
+    /// Returns the run and its violation, if any. For a violated guarantee, the checkers first run to completion, so that the
+    /// violation has its full description.
     pub fn into_run_and_violation(mut self) -> (Run, Option<FoundViolation>) {
         if let Some(FoundViolation { goal: goal @ SearchGoal::Guarantee(_), .. }) = self.violation {
             run_checkers_to_completion(&mut self.execution, DEFAULT_CHECKER_STEP_BUDGET);

@@ -11,11 +11,13 @@ use sim::ordered::SortedSet;
 use sim::random::mix_word;
 use sim::view::ActorView;
 
-/// Only this many nodes are compared, and only this many fields of each.
+/// The maximum number of nodes whose states are compared pairwise to extract features.
 const MAX_COMPARED_NODES: u16 = 5;
+/// The maximum number of fields compared between two nodes.
 const MAX_COMPARED_FIELDS: usize = 16;
 
-/// Extracts abstract features from the cluster states of one run, skipping those that the run has already shown.
+/// Summarises the cluster states of one run as features: hashes of how two nodes compare, such as "higher term but shorter log".
+/// It skips comparisons already seen in the run.
 #[derive(Default)]
 pub(super) struct NewStateFeatureExtractor {
     /// A hash of each combination of field relations between two nodes that has occurred in this run.
@@ -23,7 +25,8 @@ pub(super) struct NewStateFeatureExtractor {
 }
 
 impl NewStateFeatureExtractor {
-    /// Returns the features of each pair of nodes whose fields compare in a way that is new to this run.
+    /// Compares the current state of each pair of nodes field by field. Returns the feature hashes (combinations of field
+    /// comparisons, such as "higher term but shorter log") of the pairs whose result is new to this run.
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {
         let (run, world) = (execution.run(), execution.world());
         let nodes = run.lab().population(&run.parameters).nodes.min(MAX_COMPARED_NODES);
@@ -48,7 +51,8 @@ impl NewStateFeatureExtractor {
     }
 }
 
-/// Compares the fields that the inspector shows, for labs that have no comparison of their own.
+/// Compares two nodes by the fields that the inspector shows, for labs that have no comparison of their own. Returns a hash of
+/// each shared field's ID, with how its two values compare.
 fn compare_views(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldComparison)> {
     let compare = |field: &sim::view::InspectorField| {
         let other = &second.fields.iter().find(|other| other.id == field.id)?.value;
@@ -62,7 +66,8 @@ fn compare_views(first: &ActorView, second: &ActorView) -> Vec<(u64, FieldCompar
     first.fields.iter().filter_map(compare).collect()
 }
 
-/// Adds a feature for each pair and triple of relations. Swapping the two nodes gives the same features.
+/// Appends to `features` a hash of each pair and triple of `relations`, which say how each field (identified by a hash) compares
+/// between two nodes. Swapping the two nodes gives the same hashes.
 fn add_relation_combination_features(relations: &[(u64, FieldComparison)], features: &mut Vec<u32>) {
     let hashed = |(field, relation): &(u64, FieldComparison)| {
         [*relation, relation.reverse()]

@@ -5,18 +5,19 @@ use crate::run::Run;
 use sim::time::RunPosition;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// A run and a moment in it. The state at that moment is computed on first use and then kept as a keyframe.
+/// A moment in a run from which new runs can branch off. The simulation state at that moment is computed on first use and then
+/// cached.
 pub(super) struct ExplorationBranchPoint {
     pub run: Run,
     pub at: RunPosition,
     state_source: Mutex<StartPointStateSource>,
 }
 
-/// Where an origin's state comes from.
+/// How to obtain the simulation state at a branch point: by replaying, or from a cached snapshot.
 enum StartPointStateSource {
     /// A replay from the start of the run.
     ReplayFromStart,
-    /// A replay from an earlier origin, up to which the two runs are the same.
+    /// Replay from this earlier branch point. Its run is identical to ours up to that point.
     ReplayFromEarlierStartPoint(Arc<ExplorationBranchPoint>),
     Keyframe(Box<ExecutionSnapshot>),
 }
@@ -50,7 +51,8 @@ impl ExplorationBranchPoint {
         execution
     }
 
-    /// Replays about `max_events` more events of an execution that [`ExplorationBranchPoint::resume_from_nearest_keyframe`] returned. Returns whether it has arrived.
+    /// Replays `execution`, which must come from [`ExplorationBranchPoint::resume_from_nearest_keyframe`], for about `max_events`
+    /// more events. Returns true once it has reached this branch point, whose state is then cached.
     pub fn replay_towards_start_point(&self, execution: &mut RunExecution, max_events: u64) -> bool {
         if !execution.advance_to(self.at, max_events) {
             return false;

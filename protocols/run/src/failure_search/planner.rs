@@ -16,19 +16,21 @@ use std::collections::VecDeque;
 
 /// How many jobs are planned ahead, and so how many can run at once.
 const JOBS_PLANNED_AHEAD: u64 = 48;
-/// How often an exploration continues from a state in the corpus instead of a new seed, in basis points.
+/// The probability, in basis points, that an exploration continues from a state in the corpus instead of starting afresh with a
+/// new seed.
 const CORPUS_FORK_CHANCE_BASIS_POINTS: u32 = 6_000;
-/// The longest time for which the adversary is active in those two cases, in milliseconds.
+/// The longest time for which the adversary injects faults in a run that continues from a state in the corpus, in milliseconds.
 const MAX_FORKED_RUN_ADVERSARY_MS: u64 = 3_000;
+/// The longest time for which the adversary injects faults in a run that starts afresh with a new seed, in milliseconds.
 const FRESH_RUN_MAX_ATTACK_MS: u64 = 8_000;
 
-/// How many of the single faults of a short run have been tried.
+/// The progress of injecting every possible fault into a run, one fault at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SingleFaultCoverage {
-    /// The faults that have been tried.
+    /// The number of faults tried so far, each in a run of its own.
     pub tried_fault_count: u64,
-    /// The faults that the run has.
+    /// The number of faults that can be injected into the run, whether tried yet or not.
     pub total_fault_count: u64,
 }
 
@@ -59,7 +61,7 @@ enum SearchStrategy {
 pub(super) struct SearchJobPlanner {
     candidate_generator: CandidateRunGenerator,
     corpus: ExplorationCorpus,
-    /// The single faults that have not been planned yet.
+    /// The faults that remain to be injected into the base run, each in a job of its own.
     untried_single_faults: Vec<SingleFaultCandidate>,
     single_fault_coverage: SingleFaultCoverage,
     /// Jobs that have been planned but not handed out.
@@ -67,11 +69,11 @@ pub(super) struct SearchJobPlanner {
     /// The strategy of each job whose result has not been recorded, oldest first.
     strategies_of_pending_jobs: VecDeque<SearchStrategy>,
     planned_job_count: u64,
-    /// For each strategy, the jobs recorded and their events.
+    /// The number of finished jobs and the total events that they simulated, indexed by [`SearchStrategy`].
     jobs_and_events_by_strategy: [(u64, u64); 3],
     next_candidate_number: u64,
-    /// Until this many candidates have run, they get most of the events. Only they cover every class of fault, and a challenge
-    /// waits for a number of them.
+    /// Generated runs get the largest share of the simulated events until this many have finished. They are favoured because only
+    /// they cover every class of fault, and because a challenge requires a number of them to pass.
     min_candidates_before_deprioritising: u64,
 }
 
@@ -102,23 +104,25 @@ impl SearchJobPlanner {
         self.planned_jobs.pop_front()
     }
 
-    /// Frees the keyframes, once no more jobs are needed.
+    /// Drops the corpus and all planned work, to free their simulation snapshots. Call this once no more jobs are needed.
     pub fn free_keyframes(&mut self) {
         (self.corpus, self.untried_single_faults, self.planned_jobs) =
             (ExplorationCorpus::new(), Vec::new(), VecDeque::new());
     }
 
-    /// `None` unless the base run is short.
+    /// Returns how many of the faults that could be injected into the base run have been tried, one per run. `None` if no such
+    /// faults have been listed, for example because the run is too long.
     pub fn single_fault_coverage(&self) -> Option<SingleFaultCoverage> {
         Some(self.single_fault_coverage).filter(|faults| faults.total_fault_count > 0)
     }
 
-    /// How many candidates have been tried.
+    /// The number of finished jobs that executed a run from the [`CandidateRunGenerator`].
     pub fn generated_run_count(&self) -> u64 {
         self.jobs_and_events_by_strategy[SearchStrategy::GeneratedRun as usize].0
     }
 
-    /// Learns from the result of the oldest pending job, and plans another.
+    /// Updates the statistics, the corpus and the list of faults to try with `result`, which must belong to the oldest pending
+    /// job. Then plans one more job, and returns the outcome of the finished one.
     pub fn record_result(&mut self, result: SearchJobResult) -> SearchAttemptResult {
         let SearchJobResult { attempt_result, exploration_record, base_run_single_faults } = result;
         let strategy = self.strategies_of_pending_jobs.pop_front().unwrap_or(SearchStrategy::GeneratedRun);
@@ -151,7 +155,8 @@ impl SearchJobPlanner {
         attempt_result
     }
 
-    /// The strategy that is furthest below its share of the events, counting pending jobs at their average cost.
+    /// Chooses the strategy for the next job: the one that is furthest below its target share of the simulated events. Unfinished
+    /// jobs count at their strategy's average cost.
     fn next_strategy(&self) -> SearchStrategy {
         let load = |strategy: SearchStrategy, share: u64| {
             let (jobs, events) = self.jobs_and_events_by_strategy[strategy as usize];
@@ -234,7 +239,8 @@ impl SearchJobPlanner {
     }
 }
 
-/// Whether a run that branches off at `at` keeps this command. `crashed_nodes` tracks the nodes that have crashed by then.
+/// Whether a run that branches off at `at` keeps this command: it keeps those up to `at`, and the later restarts of nodes that
+/// are down at `at`. Call this on the commands in order, with the same `crashed_nodes`, which tracks the nodes that are down.
 fn is_command_kept_when_branching(
     timed: &TimedCommand,
     at: RunPosition,

@@ -23,8 +23,9 @@ pub fn potholes_able_to_violate(
     applicable.into_iter().filter(breaks)
 }
 
-/// In a lab that runs programs, a pothole edits one built-in program. It has no effect on a user's program, or on a workload
-/// that does not claim the guarantees that it violates.
+/// Whether a pothole (a planted bug) can affect this run. That is always so unless the lab's nodes run a program. There, a
+/// pothole edits one built-in program, so it has no effect on a user's program, or on a workload that claims none of the
+/// guarantees that it violates.
 fn is_pothole_applicable(run: &Run, pothole: &Pothole) -> bool {
     let (lab, parameters) = (run.lab(), &run.parameters);
     let is_claimed = || lab.claims(parameters).iter().any(|claim| pothole.breaks.contains(&claim.guarantee));

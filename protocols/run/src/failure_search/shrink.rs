@@ -27,7 +27,7 @@ use sim::trace::TraceRecorder;
 use std::cmp::Ordering;
 use std::ops::Range;
 
-/// The progress of shrinking.
+/// How far a failing run has been shrunk: its number of commands before and after, and the attempts made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShrinkStats {
     /// The initial number of commands, including those made from chaos faults, lost messages and client requests.
@@ -46,21 +46,21 @@ pub struct Shrinker {
     attempt_count: u64,
     /// The total number of events simulated in all attempts.
     simulated_event_count: u64,
-    /// The number of events in the last attempt that was adopted.
+    /// The number of events simulated for `smallest_run`, or `u64::MAX` until an attempt has replaced the initial run.
     smallest_run_event_count: u64,
     stage: ShrinkStage,
     /// Whether to try other seeds too, which takes many runs.
     tries_other_seeds: bool,
-    /// Whether the current round has shrunk anything.
+    /// Whether the current pass through the shrink stages has made the run smaller, in which case another pass follows.
     has_shrunk_this_round: bool,
     round_count: u32,
     current_attempt: Option<ExecutionUntilViolation>,
 }
 
-/// The next transformation to try.
+/// The transformation that the shrinker will try next on the smallest failing run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ShrinkStage {
-    /// Replace chaos with explicit commands.
+    /// Replace the random faults that the run's chaos level generates with explicit commands.
     ExpandChaosToCommands,
     /// Truncate the run after the violation.
     TruncateAfterViolation,
@@ -68,21 +68,21 @@ enum ShrinkStage {
     ReplaceLossyLinkWithDrops(usize),
     /// Replace the background load with explicit requests.
     MakeBackgroundRequestsExplicit,
-    /// Replace roles with actor IDs.
+    /// Replace roles in the commands, such as `@leader`, with actor IDs.
     ResolveRoleSelectors,
     /// Shift all commands so that the first is at the time with this index in [`FIRST_COMMAND_TIMES_TO_TRY`].
     ShiftCommandsEarlier(usize),
-    /// Remove `chunk_size` commands starting at index `from`.
+    /// Remove `chunk_size` commands starting at `start_index`.
     RemoveCommandChunk { chunk_size: usize, start_index: usize },
     /// Remove the commands at these two indices.
     RemoveCommandPair { first_index: usize, second_index: usize },
-    /// Apply simplification number `simplification_index` to the command at index `at`.
+    /// Apply simplification number `simplification_index` (see [`simplify_command`]) to the command at `command_index`.
     SimplifyCommand { command_index: usize, simplification_index: u8 },
-    /// Reset the parameter at index `at` to its default, or decrement it.
+    /// Reset the parameter at `parameter_index` to its default if `simplification_index` is 0, or decrement it if that is 1.
     SimplifyParameter { parameter_index: usize, simplification_index: u8 },
-    /// Remove this node and its commands, and offset the seed.
+    /// Remove this node and the commands that name it, and add `seed_offset` to the run's seed.
     RemoveNode { node: u32, seed_offset: u64 },
-    /// Remove `chunk_size` commands starting at index `from`, and offset the seed.
+    /// Remove `chunk_size` commands starting at `start_index`, and add `seed_offset` to the run's seed.
     ReseedAndRemoveChunk { chunk_size: usize, start_index: usize, seed_offset: u64 },
     /// Nothing is left to try.
     Done,
@@ -92,13 +92,16 @@ enum ShrinkStage {
 const RUN_TIME_KEPT_AFTER_VIOLATION: Span = Span::millis(100);
 /// The maximum number of times that the stages are repeated.
 const MAX_SHRINK_ROUNDS: u32 = 12;
-/// The times to try for the first command. A cluster needs some time to start up.
+/// The times to which the shrinker tries to move a run's first command, earliest first. None is zero, because a cluster needs
+/// time to start up.
 const FIRST_COMMAND_TIMES_TO_TRY: [Time; 3] = [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
-/// The number of other seeds to try per removed chunk: normally, and for a short run with few commands.
+/// How many other seeds to try after removing a chunk of commands. The second, larger number applies to runs within both
+/// [`MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING`] and [`MAX_SHORT_RUN_EVENTS`].
 const SEEDS_TRIED_PER_REMOVED_CHUNK: [u64; 2] = [16, 64];
-/// Removing pairs, and trying the larger number of seeds, require at most this many commands.
+/// The maximum number of commands in a run for the shrinker to try its costliest steps: removing every pair of commands, and the
+/// larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
 const MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING: usize = 16;
-/// A run with at most this many events counts as short.
+/// The maximum number of events in a run for the shrinker to try the larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
 const MAX_SHORT_RUN_EVENTS: u64 = 5_000;
 /// The number of other seeds to try per removed node.
 const SEEDS_TRIED_PER_REMOVED_NODE: u64 = 8;
@@ -133,7 +136,8 @@ impl Shrinker {
         Self { tries_other_seeds: false, ..Self::new(run, violation) }
     }
 
-    /// Makes a shallow shrinker continue with other seeds.
+    /// Makes a shrinker created by [`Shrinker::without_reseeding`] go on to try other seeds. Does nothing if it already tries
+    /// them.
     pub fn continue_with_other_seeds(&mut self) {
         if !self.tries_other_seeds {
             self.tries_other_seeds = true;
@@ -147,7 +151,7 @@ impl Shrinker {
         self.tries_other_seeds
     }
 
-    /// The first stage that tries other seeds.
+    /// Returns the stage at which shrinking with other seeds begins: removing the highest-numbered node.
     fn first_stage_trying_other_seeds(&self) -> ShrinkStage {
         ShrinkStage::RemoveNode { node: node_count(&self.smallest_run).unwrap_or(0), seed_offset: 0 }
     }
@@ -231,7 +235,8 @@ impl Shrinker {
         *run != self.smallest_run && run.commands.len() <= MAX_COMMANDS
     }
 
-    /// Adopts a candidate if it has the same violation, and returns whether it did.
+    /// Makes `run` the smallest failing run if `found`, its violation, has the same guarantee and cause as the current one.
+    /// Returns whether it did.
     fn adopt_if_same_violation(&mut self, run: Run, found: Option<FoundViolation>) -> bool {
         let Some(violation) = found.filter(|violation| self.is_same_violation(violation)) else {
             return false;
@@ -242,8 +247,8 @@ impl Shrinker {
         true
     }
 
-    /// Whether a violation has the same guarantee and cause. A pothole's failure must not shrink into one that no protocol
-    /// could avoid.
+    /// Whether `violation` has the same guarantee and cause as the one being shrunk. Comparing causes keeps a failure due to a
+    /// pothole (a planted bug) from shrinking into one that no protocol could avoid.
     fn is_same_violation(&self, violation: &FoundViolation) -> bool {
         let blame = match (&violation.blame, &self.violation.blame) {
             (ViolationCause::Pothole { id, .. }, ViolationCause::Pothole { id: before, .. }) => id == before,
@@ -252,7 +257,8 @@ impl Shrinker {
         blame && violation.goal == self.violation.goal
     }
 
-    /// Returns the current stage's candidate run, if the stage applies.
+    /// Applies the current stage's transformation to the smallest failing run, and returns the run to try next. Returns `None` if
+    /// the transformation does not apply.
     fn candidate_run(&self) -> Option<Run> {
         match self.stage {
             ShrinkStage::ExpandChaosToCommands => chaos_to_commands(&self.smallest_run),
@@ -450,7 +456,8 @@ impl Shrinker {
     }
 }
 
-/// Replaces a run's chaos with the equivalent explicit commands.
+/// Replaces the random faults that the run's chaos level generates with the equivalent explicit commands. Returns `None` if chaos
+/// is off.
 fn chaos_to_commands(run: &Run) -> Option<Run> {
     if run.chaos == ChaosLevel::None {
         return None;
@@ -473,7 +480,8 @@ fn truncate_after_violation(run: &Run, violation: &FoundViolation) -> Run {
     short
 }
 
-/// Shifts all commands earlier by the same amount, keeping their order.
+/// Shifts all commands and the end of the run earlier, so that the first command is at
+/// `FIRST_COMMAND_TIMES_TO_TRY[start_time_index]`. Returns `None` if there is no command or the first is already that early.
 fn shift_commands_earlier(run: &Run, start_time_index: usize) -> Option<Run> {
     let (first, wanted) = (run.commands.first()?.at.at, *FIRST_COMMAND_TIMES_TO_TRY.get(start_time_index)?);
     if first <= wanted {
@@ -567,7 +575,8 @@ fn convert_workload_to_commands(run: &Run) -> Option<Run> {
     Some(explicit)
 }
 
-/// Replaces each role in the commands with the actor that had it at the time.
+/// Replaces each role in the commands, such as `@leader`, with the ID of the actor that had the role at the time. Returns `None`
+/// if no command names a role.
 fn resolve_role_selectors(run: &Run) -> Option<Run> {
     let named = |timed: &TimedCommand| timed.command.to_string().contains('@');
     if !run.commands.iter().any(named) {

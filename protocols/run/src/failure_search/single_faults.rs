@@ -12,21 +12,22 @@ use sim::timeline_data::MessageArrow;
 use sim::trace::{EventKind, Trace};
 use std::sync::Arc;
 
-/// A run is short if it has at most this many events.
+/// The maximum number of events in a base run for the search to try every possible fault on it, one at a time.
 pub const MAX_EVENTS_IN_SHORT_RUN: u64 = 1_000;
-/// Events between two keyframes of the run.
+/// The number of events between the snapshots of the base run from which single-fault runs resume.
 const EVENTS_PER_KEYFRAME: u64 = 64;
-/// How long a fault lasts, unless that is more than half of the remaining run.
+/// How long an injected crash, partition or delay lasts. It is capped at half of the time that remains in the run.
 const DEFAULT_FAULT_DURATION: Span = Span::millis(1_000);
 
-/// One fault, and a state before it to continue from.
+/// One fault to inject into the base run: its commands, and an earlier point of the run to resume from.
 pub(super) struct SingleFaultCandidate {
     pub start_point: Arc<ExplorationBranchPoint>,
     pub commands: Vec<TimedCommand>,
 }
 
-/// The single faults of a finished run that the lab's fault model allows, or none if the run is not short. The list is shuffled,
-/// so that any part of it covers the whole run.
+/// Lists each fault that the lab's fault model allows to be injected into a finished run: a message lost or delayed, or a node
+/// crashed or isolated after an event. The list is shuffled, so that any part of it samples the whole run. It is empty if the run
+/// has more than [`MAX_EVENTS_IN_SHORT_RUN`] events.
 pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCandidate> {
     let (run, trace) = (execution.run(), execution.trace());
     let (mut faults, classes) = (Vec::new(), run.lab().faults(&run.parameters));

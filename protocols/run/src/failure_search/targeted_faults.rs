@@ -15,18 +15,18 @@ use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::Trace;
 
-/// The number of events at the start of a run whose facts are considered.
+/// How many events at the start of a run are scanned for facts to inject a fault after.
 const MAX_EVENTS_SCANNED_FOR_FACTS: u64 = 30_000;
-/// The maximum number of faults per candidate.
+/// The maximum number of targeted faults added to one generated run.
 const MAX_TARGETED_FAULTS: u64 = 3;
 /// The maximum time between consecutive faults.
 const MAX_TIME_BETWEEN_FAULTS: Span = Span::millis(3_000);
-/// With a probability of one in this number, the target fact is chosen uniformly. Otherwise its kind is chosen first, so that
-/// rare kinds are as likely
-/// as common ones.
+/// One time in this many, the fact to inject a fault after is chosen uniformly from all eligible facts. Otherwise a kind of fact
+/// is chosen first, so that rare kinds are as likely as common ones.
 const INVERSE_UNIFORM_CHOICE_PROBABILITY: u64 = 3;
 
-/// Returns `run` with targeted faults added. The result depends only on `run` and `candidate_number`.
+/// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added, each just after the protocol reports a fact such as a vote. The
+/// result depends only on `run` and `candidate_number`.
 pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
     let mut draw = KeyedRng::new(
         run.seed,
@@ -95,7 +95,8 @@ fn moment_after_fact(trace: &Trace, fact_index: usize) -> Option<(RunPosition, A
     Some((RunPosition { after: before.after.saturating_add(1), ..before }, fact.actor))
 }
 
-/// Picks a fault that the lab tolerates, and returns the commands that start and end it.
+/// Picks a random fault from the classes in `faults`, and returns the commands that inflict it on `target` at `at` for
+/// `duration`. Partitions may also involve `other`. Returns no commands if none of the classes is suitable.
 fn random_fault_commands(
     faults: &[FaultClass],
     target: ActorId,

@@ -10,10 +10,11 @@ use sim::timeline_data::TimelineState;
 /// An activity that repeats sooner than this, such as a heartbeat, is routine.
 const ROUTINE_ACTIVITY_MAX_INTERVAL: Span = Span::millis(250);
 
-/// Something that a node or client has just done.
+/// Something that a node or client has just done, such as becoming leader, to which the adversary may react with a fault.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FaultTrigger {
-    /// Identifies the activity, such as "becomes a leader" or "sends a vote", independently of who does it.
+    /// A hash of the activity, such as "becomes a leader" or "sends a vote", and of whether it was recently repeated. It does not
+    /// depend on the actor.
     pub activity_hash: u64,
     pub actor: ActorId,
     /// Whether the actor performed the same activity within [`ROUTINE_ACTIVITY_MAX_INTERVAL`], as it does with heartbeats.
@@ -30,7 +31,8 @@ pub(super) struct SentMessage {
     pub kind: &'static str,
 }
 
-/// The classes of activity. A trigger's kind combines one of these with a role, a message type or the name of a fact.
+/// A category of node or client activity that can trigger a fault. It is hashed together with a role, message type or fact name
+/// to identify an activity such as "becomes a leader".
 #[derive(Clone, Copy)]
 enum TriggeringActivityKind {
     ChangesRole,
@@ -47,14 +49,15 @@ pub(super) struct TriggerWatcher {
     processed_message_count: usize,
     /// The number of the trace's facts that have been examined.
     processed_fact_count: usize,
-    /// When each actor last caused each kind of trigger.
+    /// When each actor last performed each activity, keyed by the actor and a hash of the activity.
     last_trigger_times: SortedMap<(ActorId, u64), Time>,
     /// The writes that each node had not yet synced after its previous event.
     unsynced_write_counts: SortedMap<ActorId, u32>,
 }
 
 impl TriggerWatcher {
-    /// Starts at the run's current state, knowing what was routine just before it.
+    /// Creates a watcher for an execution in progress. It scans the last [`ROUTINE_ACTIVITY_MAX_INTERVAL`] of the trace, so that
+    /// repeated activities such as heartbeats are recognised from the start.
     pub fn new(execution: &RunExecution) -> Self {
         let trace = execution.trace();
         let recent = |at: Time| at + ROUTINE_ACTIVITY_MAX_INTERVAL < execution.now();

@@ -2,7 +2,8 @@
 
 use sim::figure::Statistic;
 
-/// An empirical distribution with one sample per run. A run without a value ranks above all values.
+/// The empirical distribution of a metric, with one sample per run. For quantiles, a run that produced no value counts as larger
+/// than every sample.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EmpiricalDistribution {
     values: Vec<f64>,
@@ -12,9 +13,9 @@ pub struct EmpiricalDistribution {
 /// A histogram bin that covers `from..to`. The last bin also includes its upper bound.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct HistogramBin {
-    /// The lower bound.
+    /// The bin's inclusive lower bound.
     pub from: f64,
-    /// The upper bound.
+    /// The bin's upper bound, which is exclusive except in the last bin.
     pub to: f64,
     /// The number of samples in the bin.
     pub count: u64,
@@ -39,7 +40,7 @@ impl EmpiricalDistribution {
         self.values.len() as u64 + self.missing_value_count
     }
 
-    /// The number of runs without a value.
+    /// The number of runs that produced no finite value for the metric.
     pub fn runs_without_value_count(&self) -> u64 {
         self.missing_value_count
     }

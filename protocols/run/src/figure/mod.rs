@@ -1,12 +1,12 @@
 //! Computes curves from many runs: reproductions of a lab's published figures, and ad hoc distributions.
 //!
-//! A [`FigurePlan`] divides the work into independent *pieces*. Each piece is one run with one seed, or one part of a
-//! computation, and is a pure function of its number. A [`FigureComputation`] collects the results. The curves are identical
-//! whether one thread computes the pieces incrementally ([`FigureComputation::advance_and_check_done`], as a web page must) or many threads
-//! compute them in any order ([`FigurePlan::start_task`], [`FigureComputation::claim_next_task`], [`FigureComputation::record_task_result`]), because results are stored and
-//! summed in piece order.
+//! A [`FigurePlan`] divides the work into independent *tasks*. Each task is one run with one seed, or one part of a
+//! computation, and is a pure function of its index. A [`FigureComputation`] collects the results. The curves are identical
+//! whether one thread runs the tasks incrementally ([`FigureComputation::advance_and_check_done`], as a web page must) or many threads
+//! run them in any order ([`FigurePlan::start_task`], [`FigureComputation::claim_next_task`], [`FigureComputation::record_task_result`]), because results are stored and
+//! summed in task order.
 //!
-//! [`spread`] has the statistics of distributions, [`compare`] pairs our results with the reference values, and
+//! [`distribution`] has the statistics of distributions, [`compare`] pairs our results with the reference values, and
 //! [`provenance`] says where those come from.
 
 pub mod compare;
@@ -29,7 +29,7 @@ use std::sync::Arc;
 pub const MAX_RUNS_PER_FIGURE: u64 = 100_000;
 /// The maximum number of values in a parameter sweep.
 pub const MAX_SWEPT_VALUES: usize = 64;
-/// The cost charged to an event budget for one part of a computation, which takes a few milliseconds.
+/// How many simulated events a task that needs no simulation is charged as. Such a task takes a few milliseconds.
 const COMPUTATION_COST_IN_EVENTS: u64 = 4_000;
 
 /// The reason why a plan is invalid.
@@ -41,15 +41,15 @@ pub enum FigurePlanError {
     /// A parameter assignment or command is invalid.
     #[error("{place}: {cause}")]
     Setting {
-        /// The invalid text.
+        /// The invalid assignment or command, truncated to 60 characters.
         place: String,
-        /// What is wrong with it.
+        /// Why the assignment or command is invalid.
         cause: ParseRunErrorKind,
     },
-    /// Too few or too many runs.
+    /// The number of runs requested, given here, is zero or exceeds [`MAX_RUNS_PER_FIGURE`].
     #[error("the number of runs must be between 1 and {MAX_RUNS_PER_FIGURE}, not {0}")]
     Runs(u64),
-    /// Too few or too many values along the axis.
+    /// The number of values to sweep, given here, is less than 2 or exceeds [`MAX_SWEPT_VALUES`].
     #[error("the number of values must be between 2 and {MAX_SWEPT_VALUES}, not {0}")]
     Values(usize),
 }
@@ -57,7 +57,7 @@ pub enum FigurePlanError {
 /// A swept parameter value: its position on the x axis and its text.
 pub type SweptAxisValueAndLabel = (f64, String);
 
-/// A run that lacks only its seed and the command times chosen from that seed.
+/// A template for runs that differ only in their seed and in the command times drawn from that seed.
 #[derive(Clone)]
 struct UnseededRun {
     run: Run,
@@ -67,11 +67,11 @@ struct UnseededRun {
 
 #[derive(Clone)]
 enum FigurePlanKind {
-    /// One template per curve.
+    /// The distribution of a metric over many seeds, with one run template per curve.
     Distribution {
         run_templates: Vec<UnseededRun>,
     },
-    /// A parameter sweep: one template per setting and value, and one curve per setting and summary statistic.
+    /// A parameter sweep. Each scenario has one run template per swept value, and yields one curve per statistic.
     ParameterSweep {
         run_templates: Vec<Vec<UnseededRun>>,
         swept_values: Vec<SweptAxisValueAndLabel>,
@@ -84,7 +84,8 @@ enum FigurePlanKind {
 }
 
 impl FigurePlanKind {
-    /// The number of settings that are simulated.
+    /// The number of scenarios (sets of parameters and commands) that the plan simulates. It is 1 for a figure that needs no
+    /// simulation.
     fn run_template_count(&self) -> u64 {
         match self {
             FigurePlanKind::Distribution { run_templates } => run_templates.len() as u64,
@@ -93,7 +94,7 @@ impl FigurePlanKind {
         }
     }
 
-    /// The number of points per setting.
+    /// The number of x values at which each scenario is simulated: one per swept value in a parameter sweep, and otherwise 1.
     fn points_per_curve_setup(&self) -> u64 {
         if let FigurePlanKind::ParameterSweep { swept_values, .. } = self {
             swept_values.len() as u64
@@ -103,7 +104,7 @@ impl FigurePlanKind {
     }
 }
 
-/// A set of curves to compute, divided into independent pieces. See the module documentation.
+/// A set of curves to compute, divided into independent tasks that can run in any order and on any thread.
 #[derive(Clone)]
 pub struct FigurePlan {
     curve_names: Vec<String>,
@@ -251,7 +252,7 @@ impl FigurePlan {
         &self.curve_names
     }
 
-    /// The number of pieces. The pieces for one seed are consecutive, so that all curves fill in together.
+    /// The number of tasks in the plan. The tasks for one seed are numbered consecutively, so that all curves fill in together.
     pub fn task_count(&self) -> u64 {
         self.task_count
     }
@@ -266,28 +267,28 @@ impl FigurePlan {
         if let FigurePlanKind::ParameterSweep { x_unit, .. } = self.kind { x_unit } else { "" }
     }
 
-    /// The number of runs per curve or point. Zero for a computed figure.
+    /// The number of seeds simulated for each distribution, or for each point of a sweep. Zero if the figure needs no simulation.
     pub fn runs_per_point(&self) -> u64 {
         self.seed_count
     }
 
-    /// Maps a piece number to its setting index, point index and seed.
-    fn decode_task_index(&self, piece: u64) -> (usize, usize, u64) {
+    /// Returns the `(scenario index, swept value index, seed)` that the task at `task_index` simulates.
+    fn decode_task_index(&self, task_index: u64) -> (usize, usize, u64) {
         let (settings, points) =
             (self.kind.run_template_count().max(1), self.kind.points_per_curve_setup().max(1));
-        let (seed, rest) = (piece / (settings * points), piece % (settings * points));
+        let (seed, rest) = (task_index / (settings * points), task_index % (settings * points));
         ((rest / points) as usize, (rest % points) as usize, seed)
     }
 
-    /// Starts the piece with this number.
-    pub fn start_task(&self, piece: u64) -> FigureTask {
-        let (setting, point, seed) = self.decode_task_index(piece);
+    /// Creates the task at `task_index`, ready to run. The index must be less than [`FigurePlan::task_count`].
+    pub fn start_task(&self, task_index: u64) -> FigureTask {
+        let (setting, point, seed) = self.decode_task_index(task_index);
         let template = match &self.kind {
             FigurePlanKind::ComputedWithoutSimulation { compute_points } => {
                 return FigureTask {
                     kind: FigureTaskKind::DirectComputation(
                         *compute_points,
-                        u32::try_from(piece).unwrap_or(u32::MAX),
+                        u32::try_from(task_index).unwrap_or(u32::MAX),
                     ),
                 };
             }
@@ -307,20 +308,21 @@ fn invalid_setting_error(input: &str, cause: ParseRunErrorKind) -> FigurePlanErr
     FigurePlanError::Setting { place: input.chars().take(60).collect(), cause }
 }
 
-/// Builds the run template for one setting of a figure, with the optional extra assignment `extra_assignment`.
+/// Builds the run template for one scenario of a figure, with runs that last for `length`. `extra_assignment`, such as `nodes=5`,
+/// is applied after the scenario's own parameter assignments.
 fn build_run_template(
     lab: &'static dyn Lab,
-    figure_setting: &CurveScenario,
+    scenario: &CurveScenario,
     length: Span,
     extra_assignment: Option<&str>,
 ) -> Result<UnseededRun, FigurePlanError> {
     let mut run = Run::new(lab);
     run.end = Time(length.0).min(MAX_RUN_LENGTH);
-    for set in figure_setting.set.iter().copied().chain(extra_assignment) {
+    for set in scenario.set.iter().copied().chain(extra_assignment) {
         run.parameters.assign(set).map_err(|wrong| invalid_setting_error(set, wrong.into()))?;
     }
     let mut randomly_timed_commands = Vec::new();
-    for at in figure_setting.at {
+    for at in scenario.at {
         let (from, to, text) = parse_time_range(at)?;
         let timed =
             text_format::parse_timed_command(&text).map_err(|wrong| invalid_setting_error(at, wrong))?;
@@ -335,8 +337,8 @@ fn build_run_template(
     Ok(UnseededRun { run, randomly_timed_commands })
 }
 
-/// Parses a command with an optional time range, such as `2s..2.075s crash n1`. Returns the range and the command
-/// scheduled at its start.
+/// Splits the optional time range off a command such as `2s..2.075s crash n1`. Returns the range's start, its end, and the
+/// command's text with only the start time (`2s crash n1`). Without a range, returns zero, `None` and the unchanged text.
 fn parse_time_range(at: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
     let (moment, rest) = at.split_once(' ').unwrap_or((at, ""));
     let Some((from, to)) = moment.split_once("..") else { return Ok((Time::ZERO, None, at.to_owned())) };
@@ -427,7 +429,7 @@ pub fn suggested_sweep_values(run: &Run, parameter: &str) -> Vec<String> {
     }
 }
 
-/// A simulation that only computes one metric, without checkers or keyframes.
+/// A simulation that only measures one metric. It runs no consistency checkers and takes no snapshots.
 struct SingleMetricSimulation {
     world: Box<dyn Running>,
     trace: Trace,
@@ -461,12 +463,12 @@ enum FigureTaskKind {
     DirectComputation(fn(u32) -> Vec<(usize, f64, f64)>, u32),
 }
 
-/// One piece of a plan, being computed.
+/// One independent unit of a [`FigurePlan`]'s work: a run with one seed, or one part of a direct computation.
 pub struct FigureTask {
     kind: FigureTaskKind,
 }
 
-/// The result of one piece.
+/// The result of one [`FigureTask`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum FigureTaskResult {
     /// The run's metric, or NaN if it has no value.
@@ -476,7 +478,8 @@ pub enum FigureTaskResult {
 }
 
 impl FigureTask {
-    /// Works for at most `max_events` events. Returns the result if the piece has finished, and the number of events used.
+    /// Runs the task for at most `max_events` simulated events. Returns its result, if it has finished, and the number of events
+    /// used. A task that needs no simulation finishes at once and reports a fixed cost.
     pub fn advance(&mut self, max_events: u64) -> (Option<FigureTaskResult>, u64) {
         match &mut self.kind {
             FigureTaskKind::DirectComputation(part, number) => {
@@ -491,7 +494,7 @@ impl FigureTask {
         }
     }
 
-    /// Computes the piece to completion.
+    /// Runs the task to completion and returns its result.
     pub fn run_to_completion(mut self) -> FigureTaskResult {
         loop {
             if let (Some(made), _) = self.advance(u64::MAX) {
@@ -512,10 +515,10 @@ pub struct SimulatedCurve {
     pub spread: Option<EmpiricalDistribution>,
 }
 
-/// A plan in progress and its results so far. See the module documentation.
+/// The execution of a [`FigurePlan`]: hands out its tasks, collects their results and builds the curves.
 pub struct FigureComputation {
     plan: Arc<FigurePlan>,
-    /// The result of each piece, or `None` if it has not finished.
+    /// The result of each task, by task index, or `None` if the task has not finished.
     task_results: Vec<Option<FigureTaskResult>>,
     finished_task_count: u64,
     next_task_index: u64,
@@ -523,7 +526,7 @@ pub struct FigureComputation {
 }
 
 impl FigureComputation {
-    /// Starts on `plan` with no results.
+    /// Creates a computation of `plan` in which no task has started.
     pub fn new(plan: FigurePlan) -> Self {
         let task_results = vec![None; usize::try_from(plan.task_count).unwrap_or(0)];
         Self {
@@ -540,7 +543,7 @@ impl FigureComputation {
         &self.plan
     }
 
-    /// Computes pieces on this thread for about `max_events` events. Returns true when the plan is complete.
+    /// Runs the plan's tasks on this thread for about `max_events` simulated events. Returns true once every task has finished.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         let mut left = max_events;
         while left > 0 {
@@ -548,9 +551,9 @@ impl FigureComputation {
                 let Some(next) = self.claim_next_task() else { break };
                 self.current_task_index_and_task = Some((next, self.plan.start_task(next)));
             }
-            let Some((number, piece)) = &mut self.current_task_index_and_task else { break };
+            let Some((number, task)) = &mut self.current_task_index_and_task else { break };
             let number = *number;
-            let (made, took) = piece.advance(left);
+            let (made, took) = task.advance(left);
             left = left.saturating_sub(took);
             if let Some(made) = made {
                 self.current_task_index_and_task = None;
@@ -560,7 +563,7 @@ impl FigureComputation {
         self.is_done()
     }
 
-    /// Reserves the next unclaimed piece and returns its number.
+    /// Reserves the next task and returns its index, or `None` if all tasks have been claimed.
     pub fn claim_next_task(&mut self) -> Option<u64> {
         (self.next_task_index < self.plan.task_count).then(|| {
             self.next_task_index += 1;
@@ -568,26 +571,26 @@ impl FigureComputation {
         })
     }
 
-    /// Stores the result of a piece. A duplicate result is ignored.
-    pub fn record_task_result(&mut self, piece: u64, result: FigureTaskResult) {
-        let place = usize::try_from(piece).ok().and_then(|at| self.task_results.get_mut(at));
+    /// Stores the result of the task at `task_index`. A duplicate result is ignored.
+    pub fn record_task_result(&mut self, task_index: u64, result: FigureTaskResult) {
+        let place = usize::try_from(task_index).ok().and_then(|at| self.task_results.get_mut(at));
         if let Some(place) = place.filter(|place| place.is_none()) {
             *place = Some(result);
             self.finished_task_count += 1;
         }
     }
 
-    /// Whether every piece has finished.
+    /// Whether every task in the plan has finished.
     pub fn is_done(&self) -> bool {
         self.finished_task_count == self.plan.task_count
     }
 
-    /// The number of finished pieces.
+    /// The number of tasks that have finished.
     pub fn finished_task_count(&self) -> u64 {
         self.finished_task_count
     }
 
-    /// The fraction of pieces finished, from 0 to 1.
+    /// The fraction of the plan's tasks that have finished, from 0 to 1.
     pub fn fraction_done(&self) -> f32 {
         if self.plan.task_count == 0 {
             1.0
@@ -631,8 +634,9 @@ impl FigureComputation {
         }
     }
 
-    /// The results so far for one setting and point, in seed order.
-    fn measurements_for_setup_and_point(&self, setting: usize, point: usize) -> Vec<f64> {
+    /// Returns the metric values measured so far, in seed order, for one scenario at one swept value. For a distribution,
+    /// `point_index` is 0.
+    fn measurements_for_setup_and_point(&self, scenario_index: usize, point_index: usize) -> Vec<f64> {
         let (settings, points) =
             (self.plan.kind.run_template_count() as usize, self.plan.kind.points_per_curve_setup() as usize);
         let value = |made: &Option<FigureTaskResult>| match made {
@@ -640,7 +644,7 @@ impl FigureComputation {
             _ => None,
         };
         let stride = (settings * points).max(1);
-        self.task_results.iter().skip(setting * points + point).step_by(stride).filter_map(value).collect()
+        self.task_results.iter().skip(scenario_index * points + point_index).step_by(stride).filter_map(value).collect()
     }
 
     fn directly_computed_curves(&self) -> Vec<SimulatedCurve> {
@@ -673,7 +677,7 @@ mod tests {
         run
     }
 
-    /// Computes the whole plan with the pieces in reverse order.
+    /// Computes the whole plan with the tasks in reverse order.
     fn backwards(plan: &FigurePlan) -> FigureComputation {
         let mut making = FigureComputation::new(plan.clone());
         for piece in (0..plan.task_count()).rev() {

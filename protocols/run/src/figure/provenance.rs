@@ -3,8 +3,8 @@
 use sim::figure::{CurveDataSource, Figure};
 use sim::lab::Lab;
 
-/// Returns the provenance of a curve. A curve without reference values is entirely ours. Returns `None` for a reference
-/// curve whose lab declares no provenance.
+/// Returns where the named curve's data comes from. A curve without reference values counts as our own measurement. Returns
+/// `None` for a reference curve whose lab declares no source.
 pub fn curve_provenance(lab: &dyn Lab, figure: &Figure, curve: &str) -> Option<CurveDataSource> {
     if figure.published.iter().any(|reference| reference.name == curve) {
         lab.provenance(figure.id, curve)
@@ -50,8 +50,8 @@ pub fn group_by_provenance<'a>(
     groups
 }
 
-/// Returns one sentence for each provenance among a figure's reference curves. The sentences name the curves if there is
-/// more than one provenance.
+/// Returns sentences that tell the reader where a figure's reference values come from, one per kind of source. They name the
+/// curves if there is more than one kind.
 pub fn provenance_notes(lab: &dyn Lab, figure: &Figure) -> Vec<String> {
     let groups = group_by_provenance(
         figure.published.iter().map(|curve| (curve.name, lab.provenance(figure.id, curve.name))),
