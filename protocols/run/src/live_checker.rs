@@ -101,7 +101,8 @@ pub struct Counterexample {
     pub proof: Vec<CounterexampleOperation>,
     /// The IDs of the operations in `proof`.
     pub operations: Vec<OperationId>,
-    /// The real-time constraint that links all the operations, if there is a single one.
+    /// A caption that says that the operations ran one after another. It is `None` if they overlap, if there are fewer than two,
+    /// or if the guarantee is not linearizability.
     pub between: Option<String>,
     /// The argument for why no valid order exists, line by line.
     pub lines: Vec<String>,
@@ -112,7 +113,7 @@ pub struct Counterexample {
 /// A search in progress for the counterexample to a violated guarantee.
 struct CounterexampleSearch {
     guarantee: Guarantee,
-    /// The history index of the violation.
+    /// The index in [`Trace::history`] of the step at which the guarantee was first violated.
     violation_history_index: u64,
     live_search: LiveCounterexampleSearch,
 }
@@ -129,7 +130,7 @@ pub struct LiveChecker {
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
     fed_history_step_count: usize,
-    /// The cumulative number of responses after each history step.
+    /// The running total of operations that have got a response. Entry `i` is the total after step `i` of [`Trace::history`].
     response_count_after_each_step: Vec<u32>,
     /// The error if the model rejected an operation. No verdict is possible after that.
     model_error: Option<String>,
@@ -150,7 +151,7 @@ fn checked_guarantees(lab: &dyn Lab, parameters: &Parameters) -> (Vec<Guarantee>
     let Ok(model) = lab.model(parameters).parse::<DataModelName>() else { return nothing() };
     let is_known = |guarantee: &Guarantee| {
         let own = lab.invariants().iter().any(|invariant| invariant.name == guarantee.name());
-        // Detecting lost writes requires knowing which node responded, so it is done separately. See `promises`.
+        // Detecting lost writes requires knowing which node responded, so it is done separately. See `lost_writes`.
         !own && *guarantee != Guarantee::NoLostWrite
             && check::live::can_check_incrementally(model, *guarantee)
     };
@@ -226,7 +227,7 @@ impl LiveChecker {
         self.is_main_guarantee_claimed
     }
 
-    /// The guarantees that are checked from the history.
+    /// The guarantees that this checker decides from the history of client operations alone. The first is the main guarantee.
     pub(crate) fn checked_guarantees(&self) -> &[Guarantee] {
         &self.checked_guarantees
     }
@@ -265,7 +266,8 @@ impl LiveChecker {
         self.feed_new_history_steps(trace);
     }
 
-    /// Runs the checkers for at most `max_steps` steps. Returns the unused steps and whether any verdict changed.
+    /// Runs the checkers for at most `max_steps` search steps. Returns the number of steps left over and whether any verdict
+    /// changed.
     pub fn run_checkers_within_budget(&mut self, max_steps: u64) -> (u64, bool) {
         let Some(judges) =
             self.checkers.as_mut().filter(|_| self.model_error.is_none() && self.has_pending_work)
@@ -281,7 +283,8 @@ impl LiveChecker {
         (left, before != verdicts(judges))
     }
 
-    /// Spends `max_steps` steps on the checkers and then on finding counterexamples. Returns true if there is a new result.
+    /// Runs the checkers for at most `max_steps` search steps, and spends any that are left on finding a counterexample. Returns
+    /// true if a verdict changed or a counterexample search finished.
     pub fn advance_and_check_new_result(&mut self, max_steps: u64) -> bool {
         let (left, found) = self.run_checkers_within_budget(max_steps);
         let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) else {
@@ -346,8 +349,8 @@ impl LiveChecker {
             && self.checked_guarantees.iter().all(is_settled)
     }
 
-    /// Whether the verdict on the history is the lab's headline result. If no checker supports the model, or the model
-    /// is transactional, the headline is all the guarantees together.
+    /// Whether the UI should present the verdict on the main guarantee as the lab's overall result. It is false if no checker
+    /// supports the lab's data model or the model is transactional, in which case all the guarantees together make up the result.
     pub fn is_history_verdict_the_headline(&self) -> bool {
         let model = self.model_name.parse::<DataModelName>();
         let of_transactions =
@@ -457,8 +460,8 @@ impl LiveChecker {
     }
 }
 
-/// The value that stands for a deletion, if a lab has recorded this delete as a write of a unique value. Proofs call such a
-/// write a delete.
+/// If `operation` is a delete that the lab recorded as a write of a unique value (a tombstone), returns that value.
+/// Counterexamples use it to display the write as a delete.
 fn tombstone_value(operation: &sim::timeline_data::OperationRecord) -> Option<String> {
     let is_delete = operation.function == "write" && operation.label.starts_with("delete ");
     operation.input.first().filter(|_| is_delete).map(ToString::to_string)

@@ -44,7 +44,8 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
 }
 
-/// Returns the periods up to `now` in which the cluster is healthy enough for the claim to apply.
+/// Returns the `(start, end)` times of each period up to `now` in which the cluster is healthy enough for the liveness guarantee
+/// `claim` to apply.
 fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Time, Time)> {
     let mut stretches: Vec<(Time, Time)> = Vec::new();
     let mut since = Some(Time::ZERO);
@@ -113,8 +114,8 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
     stretches
 }
 
-/// Returns the end time of a lab-specific fault that `heal` does not end. Its duration is the last argument, as in `surge c1
-/// 16x 2s`.
+/// If `mark` is a lab-specific fault that `claim` tolerates, returns the time at which it ends by itself, since `heal` does not
+/// end it. The duration is the command's last argument, such as `2s` in `surge c1 16x 2s`.
 fn lab_specific_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
     let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&mark.text) else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
@@ -126,11 +127,12 @@ fn lab_specific_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -
 }
 
 enum CommandEffectOnClusterHealth {
-    /// Heals these nodes, or all if the list is empty.
+    /// The command ends the faults on these nodes, or on all nodes if the list is empty.
     HealsNodes(Vec<ActorSelector>),
     MakesByzantine(ActorSelector),
     InjectsFault,
-    /// Not a fault, but it may start work that takes as long as recovery does.
+    /// The command is not a fault, but it may start work, such as an upgrade, that takes as long as recovering from one. The
+    /// bound on waiting time therefore starts again.
     MayStartRecoveryLengthWork,
     NeitherHarmsNorHeals,
 }
@@ -226,9 +228,9 @@ fn first_stalled_operation(
     None
 }
 
-/// Returns when the client of the operation at this index has waited for the claim's bound, or `None` if it stops sending
-/// requests first. For a client that is never idle, that is `due`. The bound allows for normal think time, but not for a user
-/// who pauses for most of it, so such pauses are excluded.
+/// Returns the time by which the client of the operation at `operation_index` must have had a response: `due`, extended by any
+/// pauses between manually issued requests that exceed half of `max_wait`. The bound allows for normal think time but not for
+/// such pauses. Returns `None` if the client stops sending requests before the deadline.
 fn deadline_excluding_pauses(
     trace: &Trace,
     operation_index: usize,

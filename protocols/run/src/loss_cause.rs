@@ -29,7 +29,8 @@ impl<'a> MessageLossCauseFinder<'a> {
         }
     }
 
-    /// Returns the command that caused the loss, or `None` if there is none, as on a link that is lossy by default.
+    /// Returns the command that caused the message `arrow` to be lost, or `None` if no command did, as on a link that is lossy by
+    /// default.
     pub fn cause_of_loss(&self, arrow: &MessageArrow) -> Option<&'a ExecutedCommand> {
         let before = &self.fault_commands
             [..self.fault_commands.partition_point(|(_, mark)| mark.event < arrow.end_event)];
@@ -56,7 +57,7 @@ impl<'a> MessageLossCauseFinder<'a> {
 const MESSAGE_LOSS_COMMAND_KEYWORDS: [&str; 10] =
     ["cut", "mend", "heal", "crash", "disk", "pause", "slow", "link", "drop", "site"];
 
-/// Whether `command` ends every earlier fault that could have caused this loss.
+/// Whether `command`, such as `heal`, ends every earlier fault that could have caused the message `arrow` to be lost.
 fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> bool {
     match command {
         Command::Heal(these) => {
@@ -72,8 +73,8 @@ fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> b
     }
 }
 
-/// Whether a `mend` that names `other` ends this partition, that is, whether the two are equal apart from their
-/// duration.
+/// Whether two `cut` commands describe the same network partition, ignoring their durations. If so, a `mend` command that names
+/// `other` ends `cut`.
 fn is_same_partition(cut: &Command, other: &Command) -> bool {
     match (cut, other) {
         (Command::Cut { groups, .. }, Command::Cut { groups: named, .. }) => groups == named,
@@ -84,7 +85,7 @@ fn is_same_partition(cut: &Command, other: &Command) -> bool {
     }
 }
 
-/// Whether `command`, issued at `issued_at`, could have caused this loss.
+/// Whether `command`, issued at `issued_at`, could have caused the message `arrow` to be lost.
 fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) -> bool {
     let (from, to) = (arrow.from, arrow.to);
     let in_effect = |span: Option<Span>| span.is_none_or(|span| issued_at + span >= arrow.ended);

@@ -26,9 +26,9 @@ pub struct LostWriteDetector {
 struct LostWrite {
     write: OperationId,
     exposing_read: OperationId,
-    /// The history index at which the write went missing.
+    /// The index in [`Trace::history`] of the response that first showed the write to be missing.
     missing_since_history_index: usize,
-    /// The history index at which the write was observed again, if it was.
+    /// The index in [`Trace::history`] of the response that showed the written value again, if there was one.
     reappeared_at_history_index: Option<usize>,
 }
 
@@ -36,7 +36,8 @@ struct LostWrite {
 struct KeyWriteHistory {
     /// The acknowledged writes, in order of acknowledgement.
     acknowledged_writes: Vec<AcknowledgedWrite>,
-    /// For each value, the number of writes of it and the history index of the latest acknowledgement.
+    /// For each value written to the key, how many writes of that value were invoked, and the index in [`Trace::history`] of the
+    /// latest acknowledgement, if any.
     write_count_and_ack_by_value: BTreeMap<Value, (u32, Option<usize>)>,
     /// Whether the key has operations, such as deletes or appends, that can legitimately remove a value.
     has_deletes_or_other_updates: bool,
@@ -47,12 +48,13 @@ struct AcknowledgedWrite {
     response_index: usize,
     invocation_index: usize,
     write: OperationId,
-    /// The list index of the write invoked last among this one and its predecessors.
+    /// The index in `acknowledged_writes` of the most recently invoked write, out of this write and those acknowledged before it.
     latest_invoked_index_so_far: usize,
 }
 
 impl LostWriteDetector {
-    /// Processes the history step at index `history_index`.
+    /// Updates the detector with the invocation or completion at `history_index` in `trace.history`. It records writes, and
+    /// checks each value that is read against the writes acknowledged earlier.
     pub fn process_history_step(&mut self, trace: &Trace, history_index: usize) {
         let Some((_, step)) = trace.history.get(history_index) else { return };
         let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = *step;
@@ -98,7 +100,8 @@ impl LostWriteDetector {
         }
     }
 
-    /// Handles operation `reader` observing the value `observed_value` at history index `history_index`.
+    /// Records that the operation `reader`, which completed at `history_index`, saw `observed_value`. This may reveal that an
+    /// acknowledged write was lost, or that a lost write has reappeared.
     fn record_observation(
         &mut self,
         trace: &Trace,
@@ -149,7 +152,8 @@ impl LostWriteDetector {
         }
     }
 
-    /// Returns the first write that is missing after the first `event_count` events, as a violation.
+    /// Returns a violation for the earliest acknowledged write that is lost, and has not reappeared, after the first
+    /// `event_count` events. Returns `None` if there is no such write.
     pub fn first_violation(&self, trace: &Trace, event_count: EventId) -> Option<GuaranteeViolation> {
         let steps = crate::history::history_step_count_before_event(trace, event_count);
         let lost = self.lost_writes.iter().find(|l| {
@@ -202,15 +206,16 @@ fn observed_value(operation: &OperationRecord) -> Option<&Value> {
     }
 }
 
-/// The history index at which an operation was invoked.
+/// Returns the index in [`Trace::history`] of the invocation of `operation`.
 fn history_index_of_invocation(trace: &Trace, operation: &OperationRecord) -> usize {
     let from = trace.history.partition_point(|(event, _)| *event < operation.invoked_by);
     let same = |(_, step): &(EventId, HistoryStep)| *step == HistoryStep::Invoked(operation.id);
     trace.history[from..].iter().position(same).map_or(from, |history_index| from + history_index)
 }
 
-/// Whether the response to `read` is evidence about `write`. It is if it comes from the same node in the same role
-/// version or from a node with a later role version, or if roles are unknown.
+/// Whether `read` can show that `write` was lost, rather than being a stale read from an old leader. It can if the same node
+/// answered both in the same term (role version), if the read was answered in a later term, or if a term or answering node is
+/// unknown.
 fn is_read_evidence_about_write(trace: &Trace, write: &OperationRecord, read: &OperationRecord) -> bool {
     let (Some(first), Some(second)) = (write.answered_by, read.answered_by) else { return true };
     let version = |actor: ActorId, history_index: Option<Time>| {

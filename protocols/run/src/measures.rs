@@ -6,14 +6,15 @@ use sim::time::Time;
 use sim::timeline_data::OperationOutcome;
 use sim::trace::Trace;
 
-/// The IDs of measures for which lower is worse in any lab. A lab marks others with [`Name::higher_is_better`].
+/// The IDs of the measures for which higher values are better in every lab. A lab marks its own such measures with
+/// [`Name::higher_is_better`].
 const LOWER_IS_WORSE_MEASURES: &[&str] = &["answered", "availability", "committed", "goodput", "snapshots"];
 
 /// The minimum number of responses needed to report each percentile. With fewer, the percentile would just be the
 /// maximum.
 const MIN_RESPONSES_PER_PERCENTILE: [(&str, usize); 2] = [("latency_p999", 200), ("latency_p99", 20)];
 
-/// Whether lower values of this metric are worse.
+/// Whether higher values are better for the lab's measure with this ID, as they are for availability but not for latency.
 pub fn is_higher_measure_better(lab: &dyn Lab, id: &str) -> bool {
     LOWER_IS_WORSE_MEASURES.contains(&id)
         || lab.names().get(NameKind::Measure, id).is_some_and(Name::is_higher_value_better)

@@ -6,17 +6,19 @@ use sim::lab::{FaultClass, GuaranteeClaim, Lab};
 use sim::parameter::Parameters;
 use sim::trace::Trace;
 
-/// A guarantee that is checked, whether or not the settings offer it.
+/// A guarantee to check in a run, with the lab's claim for it. It is checked even if the lab does not offer it under the run's
+/// settings.
 #[derive(Clone, Debug)]
 pub(crate) struct CheckedGuarantee {
-    /// The lab's claim. If the settings changed during the run, this is the weakest combination of the claims.
+    /// The lab's claim for this guarantee, which lists the faults that it tolerates. If the settings changed during the run, it
+    /// keeps only the faults tolerated under all of them, and the longest time bound.
     pub claimed_by_lab: GuaranteeClaim,
     /// The reason why the settings do not offer the guarantee, such as `Not guaranteed with w=1.` `None` if they do.
     pub not_offered_reason: Option<String>,
 }
 
-/// Returns the guarantees offered under these parameters, followed by those that the lab offers only with the defaults
-/// or other settings.
+/// Returns the guarantees to check at the start of a run: first those that the lab offers under `parameters`, then those that it
+/// offers only under other settings.
 pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<CheckedGuarantee> {
     let promised = |claimed_by_lab| CheckedGuarantee { claimed_by_lab, not_offered_reason: None };
     let mut terms: Vec<CheckedGuarantee> = lab.claims(parameters).into_iter().map(promised).collect();
@@ -38,8 +40,8 @@ pub(crate) fn initial_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<
     terms
 }
 
-/// Like [`initial_guarantees`], after the first `event_count` events. A guarantee withdrawn by a `set` command stays withdrawn,
-/// because the effects of that setting persist.
+/// Returns the guarantees to check, each marked as offered or not, given the `set` commands in the first `event_count` events. A
+/// guarantee that a `set` command withdraws stays withdrawn even if the setting is changed back, because its effects persist.
 pub(crate) fn offered_guarantees_after_events(
     lab: &dyn Lab,
     parameters: &Parameters,
@@ -68,7 +70,7 @@ pub(crate) fn offered_guarantees_after_events(
     terms
 }
 
-/// Returns an empty claim for a guarantee that the lab does not offer.
+/// Returns a placeholder claim, with no tolerated faults and no time bound, for a guarantee that the lab does not offer.
 pub(crate) fn claim_for_unoffered_guarantee(guarantee: &'static str) -> GuaranteeClaim {
     GuaranteeClaim { guarantee, stands: Vec::new(), within: None, partial_heal: false }
 }
@@ -90,7 +92,8 @@ fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim
     claim.partial_heal &= other.partial_heal;
 }
 
-/// Explains why a guarantee is not offered, by naming a minimal set of settings whose defaults would restore it.
+/// Returns a sentence that says why the lab does not offer `guarantee` under `parameters`, such as `Not guaranteed with w=1.` It
+/// names a minimal set of settings that would have to be reset to their defaults.
 fn explain_not_offered(lab: &dyn Lab, parameters: &Parameters, guarantee: &str) -> String {
     let specs = parameters.specs();
     let changed = |index: &usize| parameters.value_at(*index) != Some(specs[*index].default);

@@ -18,14 +18,15 @@ pub struct Outage {
     pub only_writes: bool,
 }
 
-/// The number of recent operations examined, limited so that the check fits in one frame.
+/// The maximum number of recent operations examined to detect an outage. It keeps the check fast enough to run in one UI frame.
 const MAX_RECENT_OPERATIONS_EXAMINED: usize = 1_000;
-/// An outage is reported after this multiple of the median latency.
+/// How long clients must wait before an outage is reported, as a multiple of the median latency of recent operations.
 const OUTAGE_MEDIAN_LATENCY_MULTIPLE: u64 = 8;
-/// The lower and upper bounds of that threshold.
+/// The shortest wait that is ever reported as an outage, however low the median latency is.
 const MIN_WAIT_COUNTED_AS_OUTAGE: Span = Span::millis(500);
+/// The wait after which an outage of all clients is reported, however high the median latency is.
 const MAX_WAIT_BEFORE_REPORTING_OUTAGE: Span = Span::secs(5);
-/// The minimum threshold if only some clients are waiting.
+/// The shortest wait that is reported as an outage when some clients are waiting but others are not.
 const MIN_WAIT_FOR_PARTIAL_OUTAGE: Span = Span::secs(2);
 
 /// Returns the outage at time `now`, if there is one.
@@ -46,8 +47,8 @@ fn is_read(operation: &OperationRecord) -> bool {
     matches!(operation.function, "read" | "get")
 }
 
-/// Whether the client got a definite response. A failure counts if it gives a reason, or if it rejects a compare-and-set,
-/// whose response need not say which value the server found.
+/// Whether the client got a definite response to `operation`. A failed operation counts only if the response gives a reason or
+/// rejects a compare-and-set, since such a rejection need not say which value the server found.
 pub(crate) fn is_answered(operation: &OperationRecord) -> bool {
     match operation.outcome {
         OperationOutcome::Ok => true,

@@ -14,24 +14,28 @@ use sim::random::{KeyedRng, RandomPurpose};
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::TraceRecorder;
 
-/// The random stream ID that keeps these choices independent of those made by chaos.
+/// The ID of the random stream used to randomise a run's settings and faults. It keeps those choices independent of the ones made
+/// by random fault injection (chaos).
 const SETTINGS_RANDOM_STREAM_ID: u64 = 0x76_6172_7900;
-/// The percentage of runs that are extended to an hour.
+/// The percentage of randomised runs that are extended to an hour of virtual time.
 const LONG_RUN_PERCENT: u64 = 1;
-/// The length of an extended run.
+/// The virtual duration (one hour) to which a small share of randomised runs is extended.
 const LONG_RUN_LENGTH: Time = Time(3_600_000_000_000);
 /// Runs that would take many more events than this are shortened, because some settings cause millions of events per
 /// second.
 const MAX_EVENTS_PER_RUN: u64 = 400_000;
-/// The event limit for extended runs.
+/// The approximate maximum number of events in a randomised run that was extended to an hour. A run that would take more is
+/// shortened.
 const MAX_EVENTS_PER_LONG_RUN: u64 = 3_000_000;
-/// The minimum random value for an interval that is zero (disabled) by default.
+/// The smallest value to choose at random for a duration setting whose default is zero (disabled). Without this floor, such a
+/// setting would often come out at about a microsecond.
 const MIN_RANDOMIZED_INTERVAL_SETTING: Span = Span::millis(10);
-/// The minimum length that a run is shortened to.
+/// The shortest virtual duration to which a randomised run is cut when it would exceed its event limit.
 const MIN_RUN_LENGTH: Time = Time(5_000_000_000);
 /// The length of the trial simulation used to estimate a run's event count.
 const TRIAL_DURATION_FOR_EVENT_ESTIMATE: Time = Time(2_000_000_000);
-/// Added faults start within this percentage of the run. Chaos heals everything at 80 %.
+/// The latest point at which an added random fault may start, as a percentage of the run's length. It comes before 80 %, when
+/// random fault injection (chaos) heals all faults.
 const LATEST_FAULT_START_PERCENT: u64 = 70;
 
 /// Returns `run` with this seed and with settings and faults chosen at random from it. Settings that `run` has changed

@@ -22,7 +22,8 @@ use std::borrow::Cow;
 pub const JSON_SCHEMA_VERSION: u32 = 1;
 /// The default budget of checker steps at the end of a run.
 pub const DEFAULT_CHECKER_STEP_BUDGET: u64 = 20_000_000;
-/// The checkers are fed after this many events, while the new records are still in the CPU cache.
+/// The maximum number of events simulated before the new history is passed to the checkers. It is small enough that the new
+/// records are still in the CPU cache.
 const EVENTS_BETWEEN_CHECKER_UPDATES: u64 = 50_000;
 
 /// A run that is being executed to its end, with a full trace and incremental checking.
@@ -38,7 +39,7 @@ pub struct RunExecution {
     is_done: bool,
 }
 
-/// A saved state of an [`RunExecution`], from which any number of runs can continue.
+/// A saved state of a [`RunExecution`]. It can be resumed any number of times, each time as an independent execution.
 pub(crate) struct ExecutionSnapshot {
     run: Run,
     world: Box<dyn Running>,
@@ -133,7 +134,8 @@ impl RunExecution {
         self.set_commands(commands);
     }
 
-    /// The moment at which to schedule a command now: the roundest time before the next event.
+    /// Returns the position at which to schedule a new command so that it runs before the next event. Its time is as round a
+    /// number as possible.
     pub(crate) fn position_for_new_command(&mut self) -> RunPosition {
         self.world.hand_moment()
     }
@@ -166,7 +168,8 @@ impl RunExecution {
         self.checker.is_finished()
     }
 
-    /// Like [`RunExecution::advance_checkers_and_check_done`], but computes only the verdicts and skips the slower search for evidence.
+    /// Runs the checkers for at most `max_steps` search steps, but skips the slower search for counterexamples. Returns true once
+    /// the checkers have no work left.
     pub(crate) fn advance_verdicts_and_check_done(&mut self, max_steps: u64) -> bool {
         self.checker.run_checkers_within_budget(max_steps);
         !self.checker.has_pending_work()
@@ -228,7 +231,8 @@ impl RunExecution {
         guarantee_status::attribute_violation(&self.run, &self.trace, guarantee, event)
     }
 
-    /// Whether an invariant's violation at `event` counts. It does not if the settings do not claim that guarantee.
+    /// Whether a violation of `invariant` at `event` counts as a failure. It does not if the invariant is a guarantee that the
+    /// lab does not offer under the run's settings.
     pub fn is_violation_a_failure(&self, invariant: &str, event: EventId) -> bool {
         guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
@@ -298,7 +302,7 @@ impl RunExecution {
         FinalClusterState { leaders, told: told.collect() }
     }
 
-    /// The last moment that the run reached.
+    /// The moment at which the run finished: its scheduled end or, if it was stopped early, the time at which it stopped.
     fn final_moment(&self) -> RunPosition {
         let end = if self.stop_reason.is_some() { self.world.moment().at } else { self.run.end };
         RunPosition::end_of(end)
@@ -409,9 +413,9 @@ pub struct JsonReportDocument {
     /// The results of the run.
     #[serde(flatten)]
     pub report: RunReport,
-    /// The titles of the IDs in the results.
+    /// The display titles for the IDs of the lab, guarantees, invariants and measures in `report`.
     pub titles: ReportTitlesById,
-    /// Warnings about contradictory settings and commands; see [`crate::notes`].
+    /// Warnings about contradictory settings and commands; see [`crate::warnings`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
 }
@@ -431,7 +435,7 @@ pub struct ReportTitlesById {
 }
 
 impl ReportTitlesById {
-    /// The titles of these claims, and of the lab's invariants and measures.
+    /// Collects the display titles of the lab, its invariants, its measures and the guarantees whose IDs are in `claims`.
     pub(crate) fn for_lab(lab: &dyn sim::Lab, claims: impl Iterator<Item = &'static str>) -> Self {
         let guarantees = claims.chain(lab.invariants().iter().map(|invariant| invariant.name));
         let measures = lab.measures().iter().map(|measure| measure.id);
@@ -448,27 +452,27 @@ impl ReportTitlesById {
 /// The results of a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct RunReport {
-    /// The schema version.
+    /// The version of the report's JSON format, [`JSON_SCHEMA_VERSION`].
     pub schema: u32,
     /// The lab's ID.
     pub lab: &'static str,
-    /// The seed.
+    /// The random seed of the run.
     pub seed: u64,
     /// How many events happened.
     pub events: u64,
-    /// Virtual time, in nanoseconds.
+    /// The virtual time that the simulation reached, in nanoseconds.
     pub virtual_ns: u64,
     /// The trace hash, in hexadecimal.
     pub trace_hash: String,
     /// The outcomes of the client operations.
     pub operations: OperationCounts,
-    /// The final state.
+    /// The cluster's leaders and each client's last response at the end of the run.
     pub at_end: FinalClusterState,
     /// The values of the lab's measures.
     pub measures: MeasureValues,
-    /// The lab's claims.
+    /// The verdict on each of the lab's guarantees.
     pub claims: Vec<GuaranteeVerdictReport>,
-    /// The lab's invariants.
+    /// The result for each of the lab's invariants.
     pub invariants: Vec<InvariantReport>,
     /// The commands that had no effect, with the reasons.
     pub nothing_to_do: Vec<IneffectiveCommand>,
@@ -515,7 +519,7 @@ pub struct FinalClusterState {
 pub struct SelfDeclaredLeader {
     /// The node's ID, such as `n3`.
     pub node: String,
-    /// The lab's name for the role: `leader`, `coordinator`.
+    /// The lab's name for the leader role, such as `leader` or `coordinator`.
     pub role: &'static str,
     /// Whether it is a stale leader that has been replaced.
     pub replaced: bool,
@@ -526,7 +530,7 @@ pub struct SelfDeclaredLeader {
 pub struct LastClientResponse {
     /// The client's ID, such as `c1`.
     pub client: String,
-    /// The request and its result: `get list: tea`.
+    /// The request and its result, such as `get list: tea`.
     pub answer: String,
     /// When the response arrived, in nanoseconds of virtual time.
     pub at_ns: u64,
@@ -575,8 +579,8 @@ impl OperationCounts {
         self.unanswered += unanswered;
     }
 
-    /// The caveat for a latency measure: `40 of 400 requests got no response`. There is none if every request got a response,
-    /// or for any other measure.
+    /// Returns a warning to show next to a latency measure, such as `40 of 400 requests got no response`. Returns `None` if every
+    /// request got a response or `measure` is not the ID of a latency measure.
     pub fn unanswered_requests_caveat(&self, measure: &str) -> Option<String> {
         let ended = self.ok + self.failed + self.unknown;
         let told = || format!("{} of {ended} requests got no response", self.unanswered);
@@ -598,24 +602,26 @@ impl Serialize for MeasureValues {
 /// The verdict on one claimed guarantee.
 #[derive(Clone, Debug, Serialize)]
 pub struct GuaranteeVerdictReport {
-    /// The guarantee's ID, as listed in `COMMANDS`.
+    /// The guarantee's ID, such as `linearizable`.
     pub guarantee: &'static str,
-    /// Whether it held, or null if that is undecided.
+    /// Whether the guarantee held, or `None` (null in JSON) if the checker reached no verdict.
     pub holds: Option<bool>,
-    /// Whether it is guaranteed under these settings and the faults that occurred. `holds` is reported either way.
+    /// Whether the lab offers this guarantee under the run's settings and the faults that occurred. `holds` is reported either
+    /// way.
     pub promised: bool,
-    /// Why it is not guaranteed, if it is not.
+    /// The reason why the lab does not offer the guarantee in this run, or `None` if it does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_not: Option<String>,
-    /// Why it is undecided, if it is.
+    /// The reason why the checker reached no verdict on the guarantee, if it gave one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub undecided: Option<String>,
-    /// The evidence, if it was violated.
+    /// The evidence of the violation, or `None` if the guarantee was not violated.
     pub evidence: Option<ViolationEvidenceReport>,
-    /// The cause, if it was violated.
+    /// A description of what caused the violation, or `None` if the guarantee was not violated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub blame: Option<String>,
-    /// Whether the settings claim it. If not, a violation does not fail the run.
+    /// Whether a violation of this guarantee fails the run. It is false if the lab does not offer the guarantee under the run's
+    /// settings, or if the guarantee does not apply yet.
     #[serde(skip)]
     pub counts: bool,
 }
@@ -629,27 +635,30 @@ pub struct ViolationEvidenceReport {
     pub at_ns: u64,
     /// The event that caused the violation.
     pub event: u64,
-    /// The steps of the argument that this violates the guarantee.
+    /// The explanation of why the operations violate the guarantee, one step per entry. It is empty if no checker produced a
+    /// counterexample.
     pub because: Vec<String>,
     /// The operations involved.
     pub operations: Vec<CounterexampleOperation>,
 }
 
-/// An invariant in a report.
+/// The result of checking one invariant over a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct InvariantReport {
     /// The invariant's ID.
     pub name: &'static str,
-    /// `always` must hold at every event, `sometimes` must be reached by some run of a sweep.
+    /// The kind of invariant: `always` if it must hold after every event, or `sometimes` if at least one run of a sweep must
+    /// reach it.
     pub mode: &'static str,
     /// Whether it held or was reached. Null for a `sometimes` invariant that was not reached, because another run may reach
     /// it.
     pub holds: Option<bool>,
-    /// False if the settings do not claim it, or if a fault outside the lab's fault model violated it.
+    /// Whether the lab guarantees this invariant in this run. It is false if the lab does not claim it under the run's settings,
+    /// or if a fault outside the lab's fault model caused the violation.
     pub promised: bool,
-    /// The event at which it was first violated or reached.
+    /// The ID of the event at which an `always` invariant was first violated or a `sometimes` invariant was first reached.
     pub event: Option<u64>,
-    /// A description of the violation.
+    /// A description of the violation, or `None` if the invariant was not violated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sentence: Option<String>,
     /// Whether the lab claims this property under the run's settings.

@@ -8,7 +8,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 /// How many redirects may be nested in each other.
 const MAX_NESTED_REDIRECTS: usize = 3;
 
-/// Markup that stands for something else in an address, and what it stands for.
+/// The `(markup, replacement)` pairs that undo HTML, JSON and Markdown escaping in a pasted link, and remove invisible
+/// characters. They are applied in order.
 const MARKUP_REPLACEMENTS: &[(&str, &str)] = &[
     ("\\u0026", "&"),
     ("\\u003d", "="),
@@ -52,7 +53,8 @@ const MARKUP_REPLACEMENTS: &[(&str, &str)] = &[
     ("\u{2011}", "-"),
 ];
 
-/// Every plausible reading of `text`, the most likely first. A text does not say how it was encoded, so the caller tries all.
+/// Returns the ways in which `text` can be decoded (quoted-printable, HTML, redirect URLs), the most likely first. A text does
+/// not say how it was encoded, so the caller tries them all.
 pub(super) fn candidate_decodings(text: &str) -> Vec<String> {
     let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
     let may_be_quoted_printable = text.contains("=3D") || text.contains("=\n");
@@ -76,7 +78,7 @@ fn without_markup(text: String) -> String {
         .fold(text, |text, (from, to)| if text.contains(from) { text.replace(from, to) } else { text })
 }
 
-/// Removes the indentation, the quote marks and the trailing spaces of each line.
+/// Removes the leading whitespace, the `>` quote markers and the trailing whitespace from each line of `text`.
 fn strip_email_quoting(text: &str) -> String {
     let lines = text.lines().map(|line| line.trim_start_matches(|c: char| c.is_whitespace() || c == '>'));
     lines.map(str::trim_end).collect::<Vec<_>>().join("\n")
@@ -123,7 +125,8 @@ fn decode_redirect_parameters(text: &str) -> Option<String> {
     (decoded != text).then_some(decoded)
 }
 
-/// The addresses inside version 3 of Proofpoint's URL Defense, a line each: `…/v3/__ADDRESS__;REPLACED!!…`.
+/// Extracts the original URLs from links rewritten by version 3 of Proofpoint's URL Defense, which have the form
+/// `…/v3/__ADDRESS__;REPLACED!!…`. Returns them separated by blank lines, or `None` if there are none.
 fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
     let joined = without_whitespace(text);
     let addresses = joined.split("/v3/__").skip(1).filter_map(|wrapped| {
@@ -135,7 +138,8 @@ fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
     (!addresses.is_empty()).then(|| addresses.join("\n\n"))
 }
 
-/// Puts Proofpoint's replaced characters back: `*` stands for one, `**A` for two, `**B` for three, and so on.
+/// Restores the characters that Proofpoint's URL Defense replaced with asterisks in `address`, taking them in order from
+/// `replaced`. `*` stands for one character, `**A` for two, `**B` for three, and so on.
 fn restore_proofpoint_chars(address: &str, replaced: &str) -> String {
     const PROOFPOINT_RUN_LENGTH_ALPHABET: &str =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

@@ -4,7 +4,7 @@
 //! lines, encoded as quoted-printable or HTML, or hidden in a redirect (see the `encodings` module). An encoded run is
 //! self-delimiting, so nothing about the run is guessed: it either decodes completely or is reported as damaged.
 //!
-//! Both the command line and the UI read pasted links through [`link`].
+//! Both the command line and the UI read pasted links through [`extract_link`].
 
 mod encodings;
 
@@ -18,7 +18,7 @@ use crate::text_format::MAX_TEXT_BYTES;
 
 /// The link options that take no value, such as `&embed`.
 const VALUELESS_LINK_OPTIONS: &[&str] = &["embed", "present", "play"];
-/// The link options that take a value, each with its `=`.
+/// The names of the link options that take a value, including the trailing `=`, as in `lesson=`.
 const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "assignment=",
     "beside=",
@@ -38,13 +38,14 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
     "panel=",
     "range=",
 ];
-/// Options whose value is a sentence, so that its final punctuation may belong to it.
+/// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
+/// surrounding text.
 const LINK_PARAMS_WITH_SENTENCE_VALUES: &[&str] = &["say=", "stop=", "task="];
-/// Options whose value may contain spaces in a hand-written link.
+/// The link options whose value may contain unescaped spaces, as it can in a hand-written link.
 const LINK_PARAMS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
 /// The minimum length of an encoded run, in characters.
 const MIN_ENCODED_RUN_CHARS: usize = 12;
-/// How many characters one search may examine, so that its time is bounded for any text.
+/// The maximum number of characters that one call to [`extract_link`] may parse. It bounds the running time for any input.
 const MAX_CHARS_SCANNED_FOR_LINKS: usize = 16 * MAX_LINK_CHARS;
 
 /// Why a text does not yield exactly one link.
@@ -57,7 +58,7 @@ pub enum ExtractLinkError {
     /// The text holds this many different links.
     #[error("the text contains {0} different links. Keep only one of them")]
     MultipleLinks(usize),
-    /// The only link in the text does not unpack.
+    /// The text contains a link to a run that cannot be decoded, for example because it was cut short.
     #[error(transparent)]
     Damaged(DecodeLinkError),
 }
@@ -115,7 +116,8 @@ enum PastedLinkKind {
     DamagedHomeworkAssignment,
     #[default]
     HomeworkAssignmentOrLesson,
-    /// An uncompressed run that lacks its final `shown` line, and so may be truncated.
+    /// A link to a run whose text is uncompressed and lacks the `shown` line that normally ends it, so it may have been cut
+    /// short.
     TruncatedRun,
     Run,
 }
@@ -123,11 +125,13 @@ enum PastedLinkKind {
 #[derive(Default)]
 struct FoundLink {
     kind: PastedLinkKind,
-    /// The run or, without one, the assignment or lesson. Links with the same subject are copies of each other.
+    /// The part of the link that identifies it: the encoded run or, if there is none, the `assignment=` or `lesson=` option. Two
+    /// links that agree on it count as copies of one link.
     subject_for_deduplication: Option<String>,
-    /// The run and the options, in their order.
+    /// The link's `&`-separated parts in their original order: the encoded run and options such as `view=…`.
     run_and_options: Vec<String>,
-    /// How many parts were read without damage. Of several copies, the one with the most is kept.
+    /// How many entries of `run_and_options` were parsed intact. If the text has several copies of a link, the one with the
+    /// highest count is kept.
     undamaged_part_count: usize,
 }
 
@@ -138,7 +142,8 @@ struct LinkScanner {
 }
 
 impl LinkScanner {
-    /// Collects the links in one reading of the text. `is_original_text` says that this reading is the text itself.
+    /// Adds the links in `text`, which is one candidate decoding of the pasted input, to `found_links`. `is_original_text` is
+    /// true if decoding left the input unchanged.
     fn collect_links(&mut self, text: &str, is_original_text: bool) {
         // A link that starts before any space or bracket is all there is on the line.
         let surrounds = |c: char| c.is_whitespace() || "<([{\"'`*“‘«".contains(c);
@@ -188,7 +193,8 @@ impl LinkScanner {
         }
     }
 
-    /// Reads the link that starts `text`, and returns it with its length in bytes. `is_whole_input` says that the link is all there is.
+    /// Parses the link at the start of `text`. Returns the link and the number of bytes consumed, or `None` if no link starts
+    /// there. `is_whole_input` is true if the user pasted only the link, with no prose around it.
     fn parse_link(&mut self, text: &str, is_whole_input: bool) -> Option<(FoundLink, usize)> {
         let mut link = FoundLink::default();
         let mut rest = self.consume_run_or_option(text, is_whole_input, &mut link)?;
@@ -210,7 +216,8 @@ impl LinkScanner {
         link.subject_for_deduplication.is_some().then_some((link, text.len() - rest.len()))
     }
 
-    /// Adds the run or option that starts `text` to the link, and returns the text after it.
+    /// Parses the encoded run or the option at the start of `text` and adds it to `link`. Returns the remaining text, or `None`
+    /// if `text` starts with neither.
     fn consume_run_or_option<'t>(
         &mut self,
         text: &'t str,
@@ -256,7 +263,8 @@ impl LinkScanner {
         Some(rest)
     }
 
-    /// Reads the packed word that starts `text`, across line breaks. Returns the word, what it unpacks to, and the rest.
+    /// Parses the base64-encoded run or text at the start of `text`, even if it is wrapped over several lines. Returns the
+    /// encoded form without line breaks, the decoded text and the rest of `text`.
     fn parse_run_across_line_breaks<'t>(&mut self, text: &'t str) -> Option<(String, String, &'t str)> {
         if !text.starts_with(['1', '2']) {
             return None;
@@ -283,7 +291,8 @@ impl LinkScanner {
     }
 }
 
-/// The length in characters of the packed word that starts `base64_text`, which may go on with unrelated text.
+/// Returns how many characters at the start of `base64_text` make up one encoded run, since unrelated text may follow it. Returns
+/// `None` if the end of the run cannot be found.
 fn leading_packed_run_char_count(base64_text: &str) -> Option<usize> {
     let (version, body) = base64_text.split_at(1);
     let padding = "A".repeat(body.len().next_multiple_of(4) - body.len());
@@ -304,7 +313,8 @@ fn leading_packed_run_char_count(base64_text: &str) -> Option<usize> {
     Some(1 + (used * 4).div_ceil(3))
 }
 
-/// The name of the option that starts `text`, with its `=`, and the text after it.
+/// Parses the name of a known link option at the start of `text`. Returns the name, including the `=` if the option takes a
+/// value, and the remaining text.
 fn parse_option_name(text: &str) -> Option<(&'static str, &str)> {
     let key = LINK_OPTIONS_TAKING_VALUES
         .iter()
@@ -317,8 +327,9 @@ fn parse_option_name(text: &str) -> Option<(&'static str, &str)> {
     })
 }
 
-/// Parses the value of the option `name` and returns it with the remaining text. Unlike an encoded run, a value is not
-/// self-delimiting.
+/// Parses the value of the link option `name` from the start of `text`, and returns it with the remaining text. A value has no
+/// end marker, so its end may have to be guessed. `is_whole_input` is true if the user pasted only the link, with no prose around
+/// it.
 fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (String, &'t str) {
     let (stretch, next) = text.split_at(text.find('&').unwrap_or(text.len()));
     let leaves_link = stretch.contains(['#', '"']) || stretch.contains("://") || stretch.contains("\n\n");
@@ -337,7 +348,8 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
     (trim_trailing_punctuation(&value).to_owned(), rest)
 }
 
-/// Reads a link's last value. It continues on the next line only if that line looks like part of an address.
+/// Parses the value of a link's last option, which no `&` terminates, and returns it with the remaining text. The value continues
+/// across a line break only if the next line looks like part of a URL.
 fn parse_last_link_param_value(text: &str) -> (String, &str) {
     let piece_length = |text: &str| {
         text.find(|c: char| c.is_whitespace() || "&#<>\"[]{}|`“”«»".contains(c)).unwrap_or(text.len())
@@ -379,7 +391,8 @@ fn leading_base64_chars(text: &str) -> &str {
     &text[..text.find(|c| !is_base64(c)).unwrap_or(text.len())]
 }
 
-/// Skips a line break with its quote marks. A one-line text field turns the break into a space.
+/// Skips any leading whitespace in `text`, with the `>` quote markers that follow it. Spaces count as line breaks, because a
+/// single-line text field turns a pasted line break into a space.
 fn skip_line_break(text: &str) -> &str {
     if text.starts_with(char::is_whitespace) {
         text.trim_start_matches(|c: char| c.is_whitespace() || c == '>')
@@ -388,7 +401,8 @@ fn skip_line_break(text: &str) -> &str {
     }
 }
 
-/// Like `strip_prefix`, for a prefix that may be wrapped anywhere.
+/// Returns the rest of `text` after `prefix`, or `None` if it does not start with `prefix`. Whitespace and email quote markers
+/// are skipped, so a line break may fall anywhere in the prefix.
 fn strip_prefix_across_line_breaks<'t>(text: &'t str, prefix: &str) -> Option<&'t str> {
     prefix.chars().try_fold(text, |rest, c| skip_line_break(rest).strip_prefix(c))
 }

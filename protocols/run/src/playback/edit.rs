@@ -56,9 +56,9 @@ pub struct TimelineBranch {
     pub run: Run,
     /// The moment shown when the user left the branch.
     pub shown: RunPosition,
-    /// The latest moment that had been computed.
+    /// How far the branch had been simulated when the user left it.
     pub reached: RunPosition,
-    /// The moment at which it forked from its parent branch. `None` for the first branch.
+    /// The moment at which this branch forked from its parent. `None` for the first branch.
     pub left: Option<RunPosition>,
     /// Whether the user chose the name.
     pub named: bool,
@@ -96,8 +96,9 @@ impl Playback {
         self.lab().check_in(command, self.parameters(), &self.run.commands)
     }
 
-    /// Issues a command at the moment shown, at the roundest time before the next event. In the past, this creates a
-    /// branch with the earlier commands and this one. Afterwards, playback shows the moment just after the command ran.
+    /// Schedules `command` at the moment shown and then shows the moment just after it ran. Its time is the roundest one before
+    /// the next event. If the run already continues past the moment shown, a new branch is created with only the earlier commands
+    /// and this one.
     ///
     /// # Errors
     /// Fails if the command is invalid, or if the run has reached its command or size limit.
@@ -139,7 +140,8 @@ impl Playback {
         Ok(IssuedCommand { at, branched, text })
     }
 
-    /// The moment at which to schedule a command issued now. It is never before a command that has already run.
+    /// Returns the position at which to schedule a command that the user issues at the moment shown. It is before the next event,
+    /// but never before a command that has already run.
     fn position_for_new_command(&mut self) -> RunPosition {
         let at = self.shown_world_mut().hand_moment();
         let ran = self
@@ -151,7 +153,8 @@ impl Playback {
         at.max(ran.unwrap_or(RunPosition::START)).min(RunPosition::end_of(self.run.end))
     }
 
-    /// Makes the state shown the new frontier, with the run's current commands, and discards everything after it.
+    /// Rewinds the simulation to the moment shown and gives it the run's current commands. The trace and keyframes after that
+    /// moment are discarded.
     fn truncate_to_shown_moment(&mut self) {
         self.enabled_commands = enabled_commands(&self.run.commands).into();
         if let Some(shown_state) = self.shown_past_simulation.take() {
@@ -166,7 +169,7 @@ impl Playback {
         self.cancel_seek();
     }
 
-    /// Discards the trace records beyond the frontier.
+    /// Discards the trace records that are later than the state of `latest_world`, after that has been rewound.
     fn truncate_trace_to_frontier(&mut self) {
         self.trace_version = self.trace_version.wrapping_add(1);
         let Self { trace, latest_world, .. } = self;
@@ -264,17 +267,17 @@ impl Playback {
         true
     }
 
-    /// Reschedules the command at index `at`. Returns false if the index is out of range.
-    pub fn move_command(&mut self, at: usize, to: RunPosition) -> bool {
+    /// Reschedules the command at `index` to the position `to`. Returns false if the index is out of range.
+    pub fn move_command(&mut self, index: usize, to: RunPosition) -> bool {
         let mut commands = self.run.commands.clone();
-        if at >= commands.len() {
+        if index >= commands.len() {
             return false;
         }
-        let mut timed = commands.remove(at);
+        let mut timed = commands.remove(index);
         timed.at = to.min(RunPosition::end_of(self.run.end));
         let label = format!("move {}", self.lab().names().format_with_aliases(&timed.command));
-        let index = commands.partition_point(|other| other.at <= timed.at);
-        commands.insert(index, timed);
+        let new_index = commands.partition_point(|other| other.at <= timed.at);
+        commands.insert(new_index, timed);
         self.replace_commands_with_undo_label(commands, &label);
         true
     }
@@ -334,7 +337,8 @@ impl Playback {
         self.select_branch_by_id(edit.previous_branch_id_and_run.0);
     }
 
-    /// Switches to `run`, reusing the shared prefix, and starts seeking back to the moment shown.
+    /// Makes `run` the current run and starts seeking to the moment shown, or to the target of a seek in progress. The simulation
+    /// is kept for as long as the old and new runs agree.
     fn switch_to_run(&mut self, run: Run) {
         let target = self.seek_target.unwrap_or(self.shown_moment);
         let same_start = run.parameters == self.run.parameters
@@ -355,7 +359,7 @@ impl Playback {
         self.seek_target = Some(target.min(RunPosition::end_of(self.run.end)));
     }
 
-    /// Restarts the simulation. The old state stays on screen until `work` reaches its target.
+    /// Restarts the simulation from time zero with an empty trace. The old state stays on display until the next seek finishes.
     fn restart(&mut self) {
         self.ensure_shown_world_forked();
         self.shown_state_predates_edit = true;
@@ -374,7 +378,7 @@ impl Playback {
         self.simulate_events_at_time_zero();
     }
 
-    /// Runs whatever is scheduled at the very start, so that the frontier is always the complete state of some moment.
+    /// Runs whatever is scheduled at the very start of the run, so that `latest_world` never holds a partly simulated moment.
     fn simulate_events_at_time_zero(&mut self) {
         let mut budget = u64::MAX;
         self.advance_frontier_towards(RunPosition::START, &mut budget);
@@ -386,7 +390,8 @@ impl Playback {
         }
     }
 
-    /// Rewinds to before the first command that differs and installs the new commands.
+    /// Makes `commands` the enabled commands. If the simulation has already reached the first command that differs from the old
+    /// list, it is rewound to the last keyframe before that command.
     fn rewind_and_install_commands(&mut self, commands: Arc<[TimedCommand]>) {
         let same =
             self.enabled_commands.iter().zip(commands.iter()).take_while(|(old, new)| old == new).count();
@@ -439,7 +444,7 @@ impl Playback {
         }
     }
 
-    /// Clears the undo and redo stacks, so that the edits so far become part of the initial run.
+    /// Clears the undo and redo stacks. The edits made so far stay in the run but can no longer be undone.
     pub fn clear_undo_history(&mut self) {
         self.undo_stack.clear();
         self.redo_stack.clear();
@@ -488,7 +493,7 @@ impl Playback {
         Some(label)
     }
 
-    /// Restores a run from the undo or redo stack and switches to its branch.
+    /// Switches to the branch with the ID `id` and makes `run` its run. The pair comes from an entry on the undo or redo stack.
     fn restore_branch_and_run(&mut self, (id, run): &(u64, Run)) {
         if self.branches[self.current_branch_index].id != *id {
             self.save_branch_position();
@@ -522,8 +527,8 @@ impl Playback {
         branch.reached = self.latest_simulated_moment;
     }
 
-    /// Whether another branch has the same setup and starts with all of this branch's commands. A series of undos
-    /// therefore preserves only the longest version.
+    /// Whether another branch has the same parameters, seed, chaos level and length, and starts with all of the current run's
+    /// commands. If so, an undo need not save the current run as a branch, so a series of undos saves only the longest version.
     fn is_prefix_of_another_branch(&self) -> bool {
         let same = |run: &Run| {
             run.parameters == self.run.parameters
@@ -590,8 +595,8 @@ impl Playback {
         }
     }
 
-    /// Switches to the branch at this index and seeks to where it was left. [`Playback::advance_pending_work`] recomputes it as far as
-    /// it had been computed before.
+    /// Switches to the branch at `branch_index` and starts seeking to the moment that the user last saw there. Later calls to
+    /// [`Playback::advance_pending_work`] simulate the branch again, as far as it had been simulated before.
     pub fn switch_to_branch(&mut self, branch_index: usize) {
         if branch_index >= self.branches.len() || branch_index == self.current_branch_index {
             return;

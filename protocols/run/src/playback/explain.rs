@@ -31,8 +31,9 @@ impl Playback {
         self.shown_moment_cache.whiteboard.get_or_init(draw).as_ref()
     }
 
-    /// The first violation up to the moment shown. A guarantee that the settings do not offer counts too, because the picture
-    /// should show what happened either way.
+    /// Returns the violation that the lab's diagram should show: the earliest up to the moment shown that counts as a failure. If
+    /// there is none, it is the earliest violation of a guarantee that is not offered, because the diagram should show what
+    /// happened either way.
     fn first_violation(&self) -> Option<Violation<'_>> {
         let guarantees = self.guarantee_statuses().iter().filter_map(|promise| {
             let breach = promise.broken.as_ref()?;
@@ -59,8 +60,9 @@ impl Playback {
             .advance_reading_rules(to.min(self.latest_simulated_moment), MAX_EXPLANATION_REPLAY_EVENTS)
     }
 
-    /// For each step of an answer to "why?", the rules that explain it. A step that names several responses, such as the votes
-    /// in an election, gets the rule by which each sender responded. No rule is listed twice.
+    /// Returns one list for each of `steps`, with the protocol rules that fired in that step. For a step that covers several
+    /// responses, such as the votes in an election, the list has the rule by which each sender responded. No firing is listed
+    /// twice.
     pub fn rules_explaining_steps(&self, steps: &[ExplanationStep]) -> Vec<Vec<RuleFiring>> {
         let (mut explained, mut responses) = (Vec::new(), Vec::<MessageArrow>::new());
         let mut explain = |step: &ExplanationStep| {
@@ -82,8 +84,8 @@ impl Playback {
         steps.iter().map(&mut explain).collect()
     }
 
-    /// The events in which a message may have been decided on: the one that sent it and, if it waited for a sync, the one that
-    /// started the sync.
+    /// Returns the events in which the sender may have decided to send `message`: the event that started the disk sync, if the
+    /// message waited for one, and then the event that sent it.
     fn send_and_sync_start_events(&self, message: &MessageArrow) -> Vec<EventId> {
         let sync = self.trace.event(message.sent_by).filter(|record| record.kind == EventKind::DiskSynced);
         sync.map(|record| record.trigger).into_iter().chain([message.sent_by]).collect()

@@ -12,13 +12,15 @@ use sim::time::RunPosition;
 pub const EVENTS_PER_KEYFRAME: u64 = 2_000;
 /// The default memory limit for keyframes, in bytes.
 pub const DEFAULT_MEMORY_BUDGET_BYTES: u64 = 192 << 20;
-/// The number of bytes that can be copied in the time of one event. Used to space large snapshots further apart.
+/// The number of snapshot bytes that take as long to copy as one event takes to simulate. It is used to space large keyframes
+/// further apart.
 const SNAPSHOT_BYTES_COSTING_ONE_EVENT: u64 = 2_048;
 
 /// A snapshot of the simulation.
 struct Keyframe {
-    /// The snapshot includes everything before this moment and nothing after it. Commands added later at exactly this
-    /// moment are missing. `None` for the initial state, in which not even the commands at the very start have run.
+    /// The moment at which the snapshot was taken, or `None` for the initial state, in which not even the commands at time zero
+    /// have run. The snapshot has everything up to this moment, except commands that a later edit scheduled at exactly this
+    /// moment.
     taken_at: Option<RunPosition>,
     event_count: u64,
     size_bytes: u64,
@@ -78,7 +80,8 @@ impl Keyframes {
         &self.frames[self.frames.len() - 1]
     }
 
-    /// The number of events until the next keyframe is due, given the current event count. Always at least 1.
+    /// Returns how many more events may be simulated before the next keyframe is due, when `events` events have been simulated so
+    /// far. The result is at least 1.
     pub fn events_until_next_keyframe(&self, events: u64) -> u64 {
         let distance =
             self.events_per_keyframe.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);

@@ -7,8 +7,8 @@ use sim::ids::EventId;
 use sim::time::{RunPosition, Time};
 
 impl Playback {
-    /// Shows `run` at the moment `shown`, keeping the current run as a branch. If the run is unchanged, only the moment
-    /// changes.
+    /// Switches to `run` on a new branch and jumps to the position `shown`. The old run stays available as a branch. If `run`
+    /// equals the current run, only the position changes.
     pub fn switch_run_keeping_old_branch(&mut self, run: Run, shown: RunPosition) {
         if run != self.run {
             self.replace_run(run, "return to an earlier run", true);

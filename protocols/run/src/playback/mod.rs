@@ -52,34 +52,36 @@ use sim::whiteboard::Whiteboard;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-/// The maximum number of events replayed in one call to collect notes or rule firings.
+/// The maximum number of events that one call replays to collect the nodes' decision notes or the protocol rules that fired.
 const MAX_EXPLANATION_REPLAY_EVENTS: u64 = 100_000;
 
-/// A run, its computed trace and the moment currently shown. See the module documentation.
+/// A player for one run, with seeking, branches and undo. It holds the run, the trace simulated so far and the moment that the
+/// user is looking at (the *moment shown*).
 pub struct Playback {
     run: Run,
-    /// The enabled commands, in the form passed to the kernel.
+    /// The run's commands without the disabled ones, shared with the simulator.
     enabled_commands: Arc<[TimedCommand]>,
-    /// The latest state computed. Its trace is `trace`.
+    /// The simulation at `latest_simulated_moment`, the furthest point computed so far. It records its events in `trace`.
     latest_world: Box<dyn Running>,
-    /// The moment of the frontier: everything at or before it has been simulated.
+    /// How far the simulation has got: everything at or before this moment has been simulated.
     latest_simulated_moment: RunPosition,
     trace: Trace,
     /// Identifies this version of the trace. Starts as a hash of the run and is incremented whenever the trace is
     /// truncated.
     trace_version: u64,
     keyframes: Keyframes,
-    /// The state shown, or `None` if the frontier is shown.
+    /// The simulation state at the moment shown, or `None` if `latest_world` itself is being shown.
     shown_past_simulation: Option<Box<dyn Running>>,
     shown_moment: RunPosition,
-    /// True from an edit until `work` reaches the target in the edited run. Until then, the state shown predates the
-    /// edit.
+    /// Whether the state on display still belongs to the run as it was before an edit. It is true from the edit until the seek in
+    /// the edited run finishes.
     shown_state_predates_edit: bool,
-    /// The moment that `work` is seeking to.
+    /// The moment that [`Playback::advance_pending_work`] is seeking to, or `None` if no seek is in progress.
     seek_target: Option<RunPosition>,
-    /// The state of an unfinished replay towards `seek_target`.
+    /// The simulation that is replaying towards `seek_target`, kept here between calls when the event budget runs out.
     unfinished_seek_world: Option<Box<dyn Running>>,
-    /// The moment that the frontier must reach again after returning to a branch that had been computed further.
+    /// After a switch back to a branch, how far that branch had been simulated before. [`Playback::advance_pending_work`]
+    /// simulates up to this moment again.
     previously_simulated_until: RunPosition,
     /// The reason why the simulation cannot continue, if it has stopped.
     stop_reason: Option<Arc<str>>,
@@ -91,10 +93,12 @@ pub struct Playback {
     current_branch_index: usize,
     undo_stack: Vec<UndoEntry>,
     redo_stack: Vec<UndoEntry>,
-    /// The moment and digest saved in a link. Cleared once the digest has been compared with this replay's.
+    /// For a run opened from a link, the moment saved in the link and the trace digest expected at that moment. Cleared once the
+    /// digest has been compared with this replay's.
     expected_position_and_digest: Option<(RunPosition, u64)>,
     replay_warning: Option<String>,
-    /// The parameters of the last failure search that found no violation, and the number of runs that it tried.
+    /// The result of the last search for a failing run, if it found none: the parameters that it used and the number of runs that
+    /// it tried.
     clean_search_parameters_and_count: Option<(Parameters, u64)>,
 }
 
@@ -111,10 +115,11 @@ struct ShownMomentCache {
     outage: OnceCell<Option<Outage>>,
 }
 
-/// The maximum number of violations per run for which the decisive step is searched.
+/// The maximum number of violations in one run for which alternative runs are simulated to find the cause.
 const MAX_COUNTERFACTUAL_SEARCHES_PER_RUN: usize = 6;
 
-/// The results and current state of the search for the steps that caused violations.
+/// The finished and ongoing searches for the causes of this run's violations. Each search simulates alternative versions of the
+/// run.
 #[derive(Default)]
 struct CounterfactualSearches {
     /// The version of the trace that the results belong to. See [`Playback::trace_version`].
@@ -202,12 +207,12 @@ impl Playback {
         self.run.lab()
     }
 
-    /// The moment shown.
+    /// The position in the run that the user is looking at. It may be earlier than the latest simulated moment.
     pub fn shown_moment(&self) -> RunPosition {
         self.shown_moment
     }
 
-    /// The state shown.
+    /// The state of the simulation at the moment that the user is looking at.
     fn shown_world(&self) -> &dyn Running {
         self.shown_past_simulation.as_deref().unwrap_or(self.latest_world.as_ref())
     }
@@ -274,8 +279,8 @@ impl Playback {
         self.clean_search_parameters_and_count = Some((parameters.clone(), runs));
     }
 
-    /// How many other runs were tried under the parameters in force, program included, without breaking a guarantee. Zero
-    /// while this run itself is broken.
+    /// The number of other runs that were tried with the current parameters and program and violated no guarantee. It is zero if
+    /// this run has a violation at the moment shown.
     pub fn other_runs_without_violation_count(&self) -> u64 {
         let noted = self
             .clean_search_parameters_and_count
@@ -321,7 +326,8 @@ impl Playback {
         self.run.to_link(self.shown_moment, Some(self.trace_digest()))
     }
 
-    /// Returns the lab's metrics and their values up to the frontier.
+    /// Returns each of the lab's measures with its value over everything simulated so far, which may extend past the moment
+    /// shown.
     pub fn measure_values(&self) -> Vec<(&'static MeasureSpec, f64)> {
         let values =
             crate::measures::compute_measures(self.lab(), &self.trace, self.latest_simulated_moment.at);
@@ -355,14 +361,14 @@ impl Playback {
 
     // --- verdicts ---
 
-    /// Returns the guarantee that [`Self::verdict`] reports on, and whether the lab claims it. This is the first of the
-    /// lab's guarantees that can be checked from the history.
+    /// Returns the main guarantee, and whether the lab claims it under the run's settings. The main guarantee is the lab's first
+    /// that can be checked from the history, and the one that [`Self::main_verdict`] reports on.
     pub fn main_guarantee_and_whether_claimed(&self) -> (check::names::Guarantee, bool) {
         (self.checker.main(), self.checker.is_main_guarantee_claimed())
     }
 
-    /// Whether a history checker provides this lab's main verdict. If not, ignore [`Self::verdict`] and use
-    /// [`Self::promises`].
+    /// Whether the verdict of a history checker serves as this lab's overall result. If not, ignore [`Self::main_verdict`] and
+    /// use [`Self::guarantee_statuses`].
     pub fn has_history_verdict(&self) -> bool {
         self.checker.is_history_verdict_the_headline()
     }
@@ -441,7 +447,8 @@ impl Playback {
         crate::guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
 
-    /// Whether an invariant that has not been violated is guaranteed at the moment shown.
+    /// Returns whether the named invariant is guaranteed at the moment shown, guaranteed only once the faults have healed, or not
+    /// guaranteed. Use it for an invariant that has not been violated.
     pub fn invariant_applicability(&self, invariant: &str) -> InvariantApplicability {
         let dues = self.shown_moment_cache.invariant_applicability.get_or_init(|| {
             blame::invariant_applicability_after_events(&self.run, &self.trace, self.shown_event_count())
@@ -450,7 +457,8 @@ impl Playback {
         index.and_then(|index| dues.get(index)).copied().unwrap_or(InvariantApplicability::NotGuaranteed)
     }
 
-    /// The counterexample for the main guarantee, if it is violated at the moment shown and `work` has found one.
+    /// The counterexample to the main guarantee, if that is violated at the moment shown and [`Playback::advance_pending_work`]
+    /// has found one.
     pub fn counterexample(&self) -> Option<&Counterexample> {
         let broken = matches!(self.main_verdict(), LiveVerdict::Broken { .. });
         let evidence = self.shown_moment_cache.counterexample.get_or_init(|| {
@@ -464,8 +472,8 @@ impl Playback {
         evidence.as_ref().filter(|_| broken)
     }
 
-    /// Attributes the violation of the named guarantee or invariant. Returns [`ViolationCause::NoViolation`] if it holds at the moment
-    /// shown.
+    /// Determines what caused the violation of the guarantee or invariant with the ID `guarantee`. Returns
+    /// [`ViolationCause::NoViolation`] if it still holds at the moment shown.
     pub fn attribute_violation(&self, guarantee: &str) -> ViolationCause {
         let broken = self
             .guarantee_statuses()
@@ -484,9 +492,9 @@ impl Playback {
         }
     }
 
-    /// Continues the search for the steps that caused the violations at the moment shown, simulating about `max_events`
-    /// events of alternative runs. Returns false when there is nothing left to search. [`Playback::counterexample`] and
-    /// [`Playback::explain_event`] include each step as soon as it is found.
+    /// Continues to look for the causes of the violations up to the moment shown, by simulating about `max_events` events of
+    /// alternative runs. Returns false when there is nothing left to search. [`Playback::counterexample`] and
+    /// [`Playback::explain_event`] include each cause as soon as it is found.
     pub fn advance_counterfactual_searches(&mut self, max_events: u64) -> bool {
         if self.counterfactual_searches.trace_version != self.trace_version {
             self.counterfactual_searches = CounterfactualSearches {
@@ -519,7 +527,8 @@ impl Playback {
         true
     }
 
-    /// The number of violations whose search has finished. Causal explanations may gain detail whenever it increases.
+    /// The number of violations for which the counterfactual search for a cause has finished. Explanations may gain detail
+    /// whenever it increases.
     pub fn finished_counterfactual_search_count(&self) -> usize {
         if self.counterfactual_searches.trace_version == self.trace_version {
             self.counterfactual_searches.finished_searches.len()
@@ -528,7 +537,8 @@ impl Playback {
         }
     }
 
-    /// Returns the first finished search for a decisive step that matches the predicate.
+    /// Returns the first result of a finished counterfactual search for which `matches` returns true. Results for an older
+    /// version of the trace are ignored.
     pub fn find_counterfactual_causes(
         &self,
         matches: impl Fn(&CounterfactualCauses) -> bool,
@@ -561,7 +571,8 @@ impl Playback {
         self.attach_decision_notes(steps)
     }
 
-    /// Explains how these operations came to have their results, as steps in chronological order.
+    /// Explains how `operations` came to have their results, as steps in chronological order. If `decisive` holds the result of a
+    /// counterfactual search, the explanation also uses the step and the commands that it found to cause the violation.
     pub fn explain_operations(
         &self,
         operations: &[OperationId],
@@ -572,8 +583,8 @@ impl Playback {
         self.trace_explainer().explain_violation(operations, decisive_step, needed_commands)
     }
 
-    /// Explains why an actor has the role that it took at event `since`. If another actor has since replaced it,
-    /// explains why it has not learned of that. If it has had the role since it started, says so.
+    /// Explains why `actor` has the role, such as leader, that it took at event `since`. For a leader that has been replaced, the
+    /// steps explain why it has not found out yet.
     pub fn explain_role(&self, actor: ActorId, since: EventId) -> Vec<ExplanationStep> {
         let last = self.shown_event_count().0.checked_sub(1).map(EventId);
         let still =
@@ -626,7 +637,7 @@ impl Playback {
         Some((RunPosition { at: at.at, after: at.after.saturating_sub(1) }, at))
     }
 
-    /// A copy of the cluster as it was at an earlier moment.
+    /// Returns a new copy of the simulation at `moment`, replayed from the nearest earlier keyframe.
     fn replay_to(&self, moment: RunPosition) -> Box<dyn Running> {
         let (_, frame) = self.keyframes.latest_at_or_before(moment);
         let mut world = frame.fork();
@@ -650,7 +661,8 @@ impl Playback {
         self.shown_world().preview(command)
     }
 
-    /// Sets a warning if the saved moment has been reached and its digest differs from the one in the link.
+    /// When playback reaches the moment saved in the link that it was opened from, compares the trace digest with the link's and
+    /// sets `replay_warning` if they differ.
     fn warn_on_digest_mismatch(&mut self) {
         if let Some((at, digest)) =
             self.expected_position_and_digest.take_if(|(at, _)| *at == self.shown_moment)

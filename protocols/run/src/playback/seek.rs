@@ -11,7 +11,7 @@ use sim::trace::{EventKind, HistoryStep, TraceRecorder};
 pub enum PlaybackProgress {
     /// All requested work has finished.
     Done,
-    /// More calls are needed.
+    /// Seeking or checking is unfinished, so [`Playback::advance_pending_work`] must be called again.
     Working {
         /// The fraction completed, from 0 to 1.
         share: f32,
@@ -33,7 +33,7 @@ pub enum SignificantEventReached {
 
 /// The maximum number of events simulated in one search for the next significant event.
 const MAX_EVENTS_PER_SIGNIFICANT_SEEK: u64 = 1_000_000;
-/// The checkers' step budget after each event in [`Playback::run_until`].
+/// The budget of search steps that [`Playback::run_until`] gives the consistency checkers after each simulated event.
 const CHECKER_STEPS_PER_EVENT: u64 = 100_000;
 
 impl Playback {
@@ -50,8 +50,8 @@ impl Playback {
         self.seek_target
     }
 
-    /// Continues any pending seek for at most about `max_events` events. The remaining budget goes to checking the history
-    /// and finding a counterexample.
+    /// Continues the seek in progress, if any, for about `max_events` events at most. Whatever is left of that budget goes to
+    /// checking the history and finding a counterexample. Call it until it returns [`PlaybackProgress::Done`].
     pub fn advance_pending_work(&mut self, max_events: u64) -> PlaybackProgress {
         let mut budget = max_events;
         if self.latest_simulated_moment < self.previously_simulated_until && self.stop_reason.is_none() {
@@ -115,15 +115,16 @@ impl Playback {
         self.jump_to(RunPosition::end_of(time));
     }
 
-    /// If an edit has made the state shown stale, completes the pending seek immediately.
+    /// If the state on display belongs to the run as it was before an edit, finishes the pending seek now, so that the state
+    /// belongs to the edited run.
     pub(super) fn finish_seek_if_view_stale(&mut self) {
         if self.shown_state_predates_edit {
             self.jump_to(self.seek_target.unwrap_or(self.shown_moment));
         }
     }
 
-    /// Simulates towards `to` within `budget` events and returns true on arrival. Pass `keep_shown_state` if the state shown must
-    /// remain valid when the budget runs out first.
+    /// Moves towards `to`, simulating at most `budget` events and subtracting those used. Returns true if the seek finished. Set
+    /// `keep_shown_state` if the state on display must stay valid when the budget runs out first.
     fn seek_within_budget(&mut self, to: RunPosition, budget: &mut u64, keep_shown_state: bool) -> bool {
         self.seek_target = Some(to);
         if to >= self.latest_simulated_moment && self.unfinished_seek_world.is_none() {
@@ -154,7 +155,9 @@ impl Playback {
         true
     }
 
-    /// Returns the latest state from which a replay can reach `to`: either the state shown or a keyframe.
+    /// Returns a simulation from which to replay up to `to`: the one on display if it is usable and no further from `to`, or else
+    /// a copy of the latest keyframe at or before `to`. The one on display is copied if `keep_shown_state` is true, and moved out
+    /// otherwise.
     fn nearest_state_to_replay_from(&mut self, to: RunPosition, keep_shown_state: bool) -> Box<dyn Running> {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
         if !self.shown_state_predates_edit
@@ -176,7 +179,8 @@ impl Playback {
         start
     }
 
-    /// Copies the state shown if it is the frontier, so that the frontier can move without affecting it.
+    /// If the user is looking at the latest simulated state, gives the display its own copy, so that the simulation can advance
+    /// without changing what is shown.
     fn fork_shown_state_from_frontier(&mut self) {
         if self.shown_past_simulation.is_none() {
             self.shown_past_simulation = Some(self.latest_world.fork());
@@ -191,7 +195,8 @@ impl Playback {
         self.warn_on_digest_mismatch();
     }
 
-    /// Advances the frontier towards `to`, saving keyframes. Returns true if it arrived or can go no further.
+    /// Simulates towards `to`, recording the trace, saving keyframes and subtracting the events from `budget`. Returns true if
+    /// the simulation reached `to` or cannot continue, and false if the budget ran out first.
     pub(super) fn advance_frontier_towards(&mut self, to: RunPosition, budget: &mut u64) -> bool {
         while to > self.latest_simulated_moment || self.latest_world.events().0 == 0 {
             if self.stop_reason.is_some() {
@@ -221,8 +226,8 @@ impl Playback {
         true
     }
 
-    /// Advances the frontier by one slice of at most `events` events. Returns true if it reached `to` or can go no
-    /// further.
+    /// Simulates at most `events` events towards `to`, recording the trace, and saves a keyframe if one is due. Returns true if
+    /// the simulation reached `to` or cannot continue.
     pub(super) fn advance_latest_world_toward(&mut self, to: RunPosition, events: u64) -> bool {
         let stop = self.latest_world.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         let done = match stop {
@@ -245,7 +250,8 @@ impl Playback {
         done
     }
 
-    /// Runs any commands still due at the frontier's moment after it was stopped by the event budget.
+    /// After the event budget has stopped the simulation, runs any commands that are still due at the moment reached, so that
+    /// `latest_world` does not hold a partly simulated moment.
     fn run_commands_due_at_frontier(&mut self) {
         let bound = self.moment_after_events(self.latest_world.events().0);
         self.latest_world.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
@@ -432,7 +438,8 @@ impl Playback {
         None
     }
 
-    /// Like [`Playback::seek_next_significant_event`], but returns only whether an event was found.
+    /// Moves to just after the next significant event, as [`Playback::seek_next_significant_event`] does. Returns true if there
+    /// was one.
     pub fn try_seek_next_significant_event(&mut self) -> bool {
         self.seek_next_significant_event().is_some()
     }

@@ -10,9 +10,10 @@ use sim::lab::{Running, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{Trace, TraceRecorder};
 
-/// The number of samples over a whole run.
+/// The number of evenly spaced times in a run at which the lab's metrics are computed for plotting.
 const SAMPLES_PER_RUN: u64 = 150;
-/// The cost of measuring a thousand trace records, expressed in simulated events.
+/// How many simulated events take as long as computing the metrics over 1,000 trace records. It is used to charge each sample to
+/// the event budget.
 const EVENT_COST_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
@@ -20,7 +21,8 @@ pub(super) struct MeasureSampler {
     trace: Trace,
     commands: Vec<TimedCommand>,
     series: Vec<TimeSeries>,
-    /// The number of the next sample, starting at 1.
+    /// The number of the next sample to take, from 1 to [`SAMPLES_PER_RUN`]. Sample `n` is taken at `n / SAMPLES_PER_RUN` of the
+    /// run's length.
     next_sample_number: u64,
     is_simulation_stuck: bool,
 }
@@ -37,8 +39,9 @@ impl MeasureSampler {
         }
     }
 
-    /// Simulates about `max_events` events, no further than `frontier`. Returns true if work remains. `run` must be
-    /// unchanged up to the moment already reached, but later commands may differ.
+    /// Simulates about `max_events` more events of `run`, no further than the position `frontier`, and takes the samples that
+    /// fall due. Returns true if work remains. `run` must be unchanged up to the moment that the sampler has reached, but later
+    /// commands may differ.
     pub fn simulate_and_report_if_unfinished(
         &mut self,
         run: &Run,

@@ -37,9 +37,10 @@ use sim::timeline_data::Value;
 use sim::trace::Trace;
 use time_series::TimeSeries;
 
-/// The number of points per window.
+/// The number of points that a rate or latency plot has within the length of one sliding window. With 10, a window of 1 s gives a
+/// point every 100 ms.
 pub const POINTS_PER_SLIDING_WINDOW: u64 = 10;
-/// The number of windows in a run, before rounding.
+/// The length of a run divided by the length of the sliding window for rates and percentiles, before the window is rounded up.
 const SLIDING_WINDOWS_PER_RUN: u64 = 30;
 
 /// The window length for a run that ends at `end`: a thirtieth of the run, rounded up to 1, 2 or 5 times a power of
@@ -63,7 +64,7 @@ pub enum PlotLineSource {
     Measure(usize),
 }
 
-/// The definition of a chart: curves over the time of a run that share a unit.
+/// The definition of a chart of one or more lines against the run's virtual time. All the lines have the same unit.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plot {
     /// A stable ID for saving the selection, such as `operations`, `fact committed 0` or `measure leaderless`.
@@ -87,7 +88,8 @@ pub struct PlotLine<'a> {
     pub actor: Option<ActorId>,
     /// The points, as `(seconds, value)`.
     pub series: &'a TimeSeries,
-    /// The point for the latest computed moment, if that is after the last point of `series`.
+    /// An extra `(seconds, value)` point that extends the line to the latest simulated time, if that is after the last point of
+    /// `series`.
     pub tail: Option<(f64, f64)>,
 }
 
@@ -198,8 +200,8 @@ pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     Some(Plot::titled_plot_of_fact_field(lab.names(), fact.name, value.parse().ok()?))
 }
 
-/// Returns the name and index of each numeric fact field. Only recent facts are scanned, because every kind of fact
-/// recurs.
+/// Returns `(fact name, field index)` for each integer field of the facts that actors have recorded. Only the most recent facts
+/// are scanned, because every kind of fact recurs.
 fn numeric_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
     const MAX_FACTS_SCANNED: usize = 4_000;
     let mut found = SortedSet::new();
@@ -216,15 +218,16 @@ fn numeric_fact_fields(trace: &Trace) -> SortedSet<(&'static str, u8)> {
 /// The points of the selected plots, updated incrementally as a run grows. See the module documentation.
 #[derive(Default)]
 pub struct PlotDataCache {
-    /// The run and the moment up to which the points have been computed.
+    /// The run that the cached points belong to, and how far into it they reach. The cache is cleared if an edit changes the run
+    /// at or before that moment.
     points_computed_up_to: Option<(Run, RunPosition)>,
     series_builders: Vec<QuantitySeriesBuilder>,
     measure_sampler: Option<MeasureSampler>,
 }
 
 impl PlotDataCache {
-    /// Updates the `selected_plots` plots with the new events of the run. Metrics use a second simulation, which advances by at
-    /// most about `max_events` events. Returns true if work remains.
+    /// Brings the points of `selected_plots` up to date with `playback`. Plots of the lab's metrics need a second simulation of
+    /// the run, which advances by about `max_events` events at most. Returns true if another call is needed to catch up.
     pub fn update_and_check_work_remains(
         &mut self,
         playback: &Playback,

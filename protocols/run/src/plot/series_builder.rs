@@ -9,10 +9,11 @@ use sim::time::{Span, Time};
 use sim::timeline_data::{OperationOutcome, TimelineState, Value};
 use sim::trace::{HistoryStep, Trace};
 
-/// A quantity and the state of its time series.
+/// Builds the time series of one plotted quantity, such as a rate or a latency percentile, incrementally as the trace grows.
 pub(super) struct QuantitySeriesBuilder {
     pub quantity: PlottedQuantity,
-    /// The number of history steps or facts processed so far.
+    /// How many trace records have been processed: entries of `trace.history` for a rate or a latency, and of `trace.facts` for a
+    /// fact field.
     processed_record_count: usize,
     accumulator: SeriesAccumulator,
 }
@@ -21,7 +22,8 @@ enum SeriesAccumulator {
     Rate(RateSeries),
     Latency(LatencySeries),
     Fact(FactFieldTimeSeries),
-    /// Role versions, with the number of each node's bands processed so far.
+    /// Each node's term or view number over time. The map counts how many of each node's state periods (`bands`) have been
+    /// processed.
     TermsByNode(FactFieldTimeSeries, SortedMap<ActorId, usize>),
 }
 
@@ -42,7 +44,7 @@ impl QuantitySeriesBuilder {
         Self { quantity, processed_record_count: 0, accumulator }
     }
 
-    /// Gives an actor's curve of a fact its value at time zero.
+    /// Starts the series for `actor` with `value` at time zero. Does nothing unless the plotted quantity is a field of a fact.
     pub fn set_initial_value(&mut self, actor: ActorId, value: f64) {
         if let SeriesAccumulator::Fact(facts) = &mut self.accumulator {
             facts.add_sample(actor, Time::ZERO, value);
@@ -109,7 +111,8 @@ impl QuantitySeriesBuilder {
     }
 }
 
-/// Returns the time at which a history step counts towards the rate `quantity`, if it counts.
+/// Returns the time at which to count the history step `step` in the rate `quantity`: the invocation time for the request rate,
+/// and the completion time for the success or failure rate. Returns `None` if that rate does not count the step.
 fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: HistoryStep) -> Option<Time> {
     let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = step;
     let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
@@ -137,7 +140,8 @@ fn response_latency(trace: &Trace, step: HistoryStep) -> Option<(Time, f64)> {
     Some((at, at.since(operation.invoked).0 as f64 / 1e6))
 }
 
-/// Divides time into equal buckets, [`POINTS_PER_SLIDING_WINDOW`] per window. Bucket `n` covers the times in `(n * span, (n + 1) * span]`.
+/// Divides time into equal buckets, with [`POINTS_PER_SLIDING_WINDOW`] buckets in each sliding window. Bucket `n` covers the
+/// times in `(n * width_nanos, (n + 1) * width_nanos]`.
 #[derive(Clone, Copy)]
 struct TimeBuckets {
     width_nanos: u64,
@@ -169,7 +173,8 @@ impl TimeBuckets {
     }
 }
 
-/// Events per second over a trailing window.
+/// Builds the time series of an operation rate, such as successes per second. Each point is the average over the sliding window
+/// that ends at that point.
 struct RateSeries {
     buckets: TimeBuckets,
     window: Span,
@@ -201,7 +206,7 @@ impl RateSeries {
         self.counts_by_bucket[bucket] += 1;
     }
 
-    /// The rate over the window that ends with `bucket`.
+    /// The number of counted operations per second in the sliding window whose last bucket has the index `bucket`.
     fn rate_in_window_ending_at(&self, bucket: usize) -> f64 {
         let counts =
             self.counts_by_bucket.get(TimeBuckets::window_start_bucket(bucket)..).unwrap_or_default();
@@ -218,7 +223,7 @@ impl RateSeries {
         }
     }
 
-    /// The provisional point for the current bucket, if it has started but is not complete.
+    /// The provisional `(seconds, rate)` point for the current bucket, if that bucket has started but is not complete.
     fn point_for_incomplete_bucket(&self) -> Option<(f64, f64)> {
         let at = self.processed_until.seconds();
         (at > self.buckets.end_seconds(self.closed_bucket_count) - Span(self.buckets.width_nanos).seconds())
@@ -226,7 +231,8 @@ impl RateSeries {
     }
 }
 
-/// A latency percentile over a trailing window.
+/// Builds the time series of one latency percentile. Each point covers the responses in the sliding window that ends at that
+/// point.
 struct LatencySeries {
     buckets: TimeBuckets,
     /// The percentile in basis points: 9,900 is p99.

@@ -82,8 +82,9 @@ impl TimeSeries {
         (low <= high).then_some((low, high))
     }
 
-    /// Returns the points to draw between two times in a chart that is `columns` wide, including one neighbour on each
-    /// side. If there are too many, each column keeps only its first, lowest, highest and last value.
+    /// Returns the `(time, value)` points to draw between the times `from` and `to`, plus the nearest point outside each end. The
+    /// range is divided into `columns` equal columns. If there are more than four points per column overall, each column keeps
+    /// only its first, lowest, highest and last value.
     pub fn downsampled(&self, from: f64, to: f64, columns: usize) -> Vec<(f64, f64)> {
         let start = self.points.partition_point(|point| point.0 < from).saturating_sub(1);
         let end = (self.points.partition_point(|point| point.0 <= to) + 1).min(self.points.len());
