@@ -1,5 +1,6 @@
 //! [`LogModel`]: an append-only log in which each entry has its own offset.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -37,8 +38,16 @@ pub enum LogCall {
 pub struct LogState {
     /// The log's entries in append order, as `(offset, value)` pairs. The offset is `None` if it is unknown.
     entries: PersistentSeq<(Option<i64>, Value)>,
-    /// The offsets known to be gaps in the log, sorted. No entry may ever have one of them.
-    skipped_offsets: Vec<i64>,
+    /// The offsets at which a read found nothing, sorted.
+    empty_reads: Vec<EmptyRead>,
+}
+
+/// An offset at which a read found nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct EmptyRead {
+    offset: i64,
+    /// None of the log's first `entry_count` entries can have this offset. An entry that was appended after the read still can.
+    entry_count: usize,
 }
 
 impl LogState {
@@ -59,34 +68,34 @@ impl LogState {
         Some(value)
     }
 
-    /// Whether there are at least `entry_count` offsets, not counting skipped ones, strictly between `previous_offset` and
-    /// `offset`. If `previous_offset` is `None`, there is no lower bound.
+    /// Whether a read found nothing at `offset` when the entry at `index` was already in the log.
+    fn is_offset_ruled_out(&self, offset: i64, index: usize) -> bool {
+        let found = self.empty_reads.binary_search_by_key(&offset, |read| read.offset);
+        found.is_ok_and(|at| index < self.empty_reads[at].entry_count)
+    }
+
+    /// Whether the entries at `indexes` can be given increasing offsets strictly between `previous_offset` and `offset`. If
+    /// `previous_offset` is `None`, there is no lower bound.
     fn entries_fit_between_offsets(
         &self,
         previous_offset: Option<i64>,
         offset: i64,
-        entry_count: usize,
+        indexes: Range<usize>,
     ) -> bool {
-        let (previous_offset, offset) =
-            (previous_offset.map_or(i128::from(i64::MIN) - 1, i128::from), i128::from(offset));
-        let taken = self
-            .skipped_offsets
-            .iter()
-            .filter(|hole| (previous_offset + 1..offset).contains(&i128::from(**hole)));
-        offset > previous_offset && offset - previous_offset > (entry_count + taken.count()) as i128
+        // Giving each entry the lowest offset that it can have leaves the most room for the rest.
+        let mut free_offsets = previous_offset.map_or(i64::MIN, |at| at.saturating_add(1))..offset;
+        previous_offset.is_none_or(|at| at < offset)
+            && indexes.into_iter().all(|index| free_offsets.any(|at| !self.is_offset_ruled_out(at, index)))
     }
 
     /// Whether the known offsets are increasing and leave enough unused offsets between them for the entries whose offsets are
     /// unknown.
     fn has_consistent_offsets(&self) -> bool {
-        let (mut last, mut waiting) = (None, 0);
-        self.entries.iter().all(|(offset, _)| {
-            let Some(offset) = *offset else {
-                waiting += 1;
-                return true;
-            };
-            let (before, entries) = (last.replace(offset), std::mem::take(&mut waiting));
-            self.entries_fit_between_offsets(before, offset, entries)
+        let (mut previous_offset, mut first_unknown) = (None, 0);
+        self.entries.iter().enumerate().all(|(index, (offset, _))| {
+            let Some(offset) = *offset else { return true };
+            let unknown = std::mem::replace(&mut first_unknown, index + 1)..index;
+            self.entries_fit_between_offsets(previous_offset.replace(offset), offset, unknown)
         })
     }
 
@@ -96,8 +105,7 @@ impl LogState {
         let length = self.entries.len();
         let last = (0..length).rev().find(known);
         let before = last.and_then(|at| self.entries.get(at)?.0);
-        self.skipped_offsets.binary_search(&offset).is_err()
-            && self.entries_fit_between_offsets(before, offset, length - last.map_or(0, |at| at + 1))
+        self.entries_fit_between_offsets(before, offset, last.map_or(0, |at| at + 1)..length)
     }
 
     fn states_after_read(&self, offset: i64, observed: &Value) -> Vec<LogState> {
@@ -108,19 +116,21 @@ impl LogState {
         let mut found = Vec::new();
         if *observed == Value::Nil {
             let mut after = self.clone();
-            // An offset past the last entry is not a hole: it may be filled later.
-            if end < self.entries.len() || start < end {
-                after.skipped_offsets.push(offset);
-                after.skipped_offsets.sort_unstable();
-                after.skipped_offsets.dedup();
+            // The read says something new only about entries whose offset is unknown.
+            if start < end {
+                let read = EmptyRead { offset, entry_count: end };
+                match after.empty_reads.binary_search_by_key(&offset, |read| read.offset) {
+                    Ok(at) => after.empty_reads[at] = read,
+                    Err(at) => after.empty_reads.insert(at, read),
+                }
             }
             found.push(after);
-        } else if self.skipped_offsets.binary_search(&offset).is_err() {
+        } else {
             let is_seen = |at: &usize| self.entries.get(*at).is_some_and(|(_, value)| value == observed);
-            for at in (start..end).filter(is_seen) {
+            for at in (start..end).filter(is_seen).filter(|at| !self.is_offset_ruled_out(offset, *at)) {
                 let entries =
                     self.entries.with_removed(at).with_inserted(at, (Some(offset), observed.clone()));
-                found.push(LogState { entries, skipped_offsets: self.skipped_offsets.clone() });
+                found.push(LogState { entries, empty_reads: self.empty_reads.clone() });
             }
         }
         found.retain(LogState::has_consistent_offsets);
@@ -179,7 +189,7 @@ impl Model for LogModel {
             LogCall::Append { value, offset } => {
                 let entries = || state.entries.with_inserted(state.entries.len(), (*offset, value.clone()));
                 let fits = offset.is_none_or(|offset| state.can_append_at(offset));
-                fits.then(|| LogState { entries: entries(), skipped_offsets: state.skipped_offsets.clone() })
+                fits.then(|| LogState { entries: entries(), empty_reads: state.empty_reads.clone() })
             }
             // Entries with unknown offsets are matched by value. Among equal values, take the first.
             LogCall::ReadAt(offset, Some(observed)) => {
@@ -203,7 +213,7 @@ impl Model for LogModel {
     }
 
     fn size(&self, state: &LogState) -> u64 {
-        state.entries.bytes_per_additional_version() + size_of_val(&*state.skipped_offsets) as u64
+        state.entries.bytes_per_additional_version() + size_of_val(&*state.empty_reads) as u64
     }
 
     fn needs(&self, call: &LogCall) -> Option<u64> {
