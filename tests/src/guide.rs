@@ -6,6 +6,11 @@ mod lab;
 
 conformance::tests!(lab::LAB);
 
+/// A macro's arms are compiled only where they are used, so the guide's other form is tested too.
+mod with_recorded_hashes {
+    conformance::tests!(super::lab::LAB, records = "guide/records");
+}
+
 #[test]
 fn the_guide_shows_the_tested_files() {
     let guide = include_str!("../../protocols/sim/README.md");

@@ -5,11 +5,11 @@
 //! sweeps at either depth.
 //!
 //! Two more checks are opt-in, because they require optional parts of a lab: [`assert_monitor_matches_scan`] needs a scan, and
-//! [`text::check`] needs a complete table of names.
+//! [`generated_text::check_generated_text`] needs a complete table of names.
 //!
 //! | module | contents |
 //! |-|-|
-//! | [`rule_cards`], [`whiteboards`] | Checks of a lab's rule card, picture and cast. |
+//! | [`rule_cards`], [`whiteboards`] | Checks of a lab's rule card, picture and roster. |
 //! | [`hashes`], [`generated_text`] | Snapshot tests of trace hashes and generated text, which are stored in [`GoldenFilesFolder`]. |
 //! | [`run_helpers`], [`script`], [`parallel`] | Helpers for a lab's own tests: single runs, scenario scripts and parallel seeds. |
 
@@ -53,8 +53,8 @@ macro_rules! tests {
         #[test]
         fn trace_hashes_have_not_changed() {
             let records = $crate::GoldenFilesFolder::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/", $folder));
-            $crate::hashes::update_if_requested(&[&$lab], records);
-            $crate::hashes::check(&$lab, records);
+            $crate::hashes::update_trace_hashes_if_requested(&[&$lab], records);
+            $crate::hashes::assert_golden_trace_hashes_match(&$lab, records);
         }
     };
     (@with $lab:expr, $records:expr) => {
