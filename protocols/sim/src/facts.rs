@@ -16,14 +16,15 @@ use std::fmt;
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// A type-erased view of one fact.
+/// A view of one fact that works for any protocol. A fact is something that an actor or the kernel reported during a run, such as
+/// becoming leader or crashing.
 #[derive(Clone)]
 pub struct FactRecord<'a> {
     /// When the fact was reported.
     pub at: Time,
-    /// The event that reported it.
+    /// The simulation event during which the fact was reported.
     pub event: EventId,
-    /// The actor that it is about.
+    /// The node or client that the fact is about.
     pub actor: ActorId,
     /// The fact's kind, such as `leader` or `committed`. The kernel itself reports `crashed`, `started`, `aborted` and `wiped`.
     pub name: &'static str,
@@ -31,7 +32,7 @@ pub struct FactRecord<'a> {
     pub values: LazyFactValues<'a>,
     /// The sentence that describes the fact to the user.
     pub sentence: LazyFactDescription<'a>,
-    /// Whether the fact is significant, so that stepping to the next significant event stops at it.
+    /// Whether the fact is significant: when the user steps to the next significant event, playback stops at this fact.
     pub matters: bool,
 }
 
@@ -63,7 +64,8 @@ pub struct LazyFactDescription<'a> {
     cache: OnceCell<String>,
 }
 
-/// Where a fact's contents are stored: in the protocol's column, or as the kernel's own sentence.
+/// Where a fact's contents are stored: at an index in the list of protocol facts or, if the kernel reported the fact, in a
+/// ready-made sentence.
 #[derive(Clone, Copy)]
 enum FactStorage<'a> {
     Protocol(&'a dyn Column, usize),
@@ -129,7 +131,8 @@ impl PartialEq for FactRecord<'_> {
 struct FactMetadata {
     at: Time,
     event_index: u32,
-    /// The fact's index in the column or, for the kernel's facts, in `own`.
+    /// The fact's index in `FactLog::kernel_fact_names_and_sentences` if `is_kernel_fact` is set, and otherwise in
+    /// `FactLog::facts_reported_by_protocol`.
     storage_index: u32,
     actor: ActorId,
     is_kernel_fact: bool,
@@ -142,7 +145,7 @@ pub struct FactLog {
     metadata: PagedVec<FactMetadata>,
     /// The facts that the protocol reported. `None` until the first one.
     facts_reported_by_protocol: Option<Box<dyn Column>>,
-    /// The name and sentence of each fact that the kernel reported.
+    /// The name and user-facing description of each fact that the kernel reported, such as a crash.
     kernel_fact_names_and_sentences: Vec<(&'static str, Arc<str>)>,
     /// The display titles and aliases of the lab that reported these facts; see [`Trace::names`](crate::Trace::names).
     pub(crate) display_names: DisplayNames,
@@ -245,7 +248,8 @@ impl FactLog {
         self.facts_reported_by_protocol.is_some()
     }
 
-    /// The time and actor of a fact, and its index in [`FactLog::typed_protocol_facts`]. `None` for the kernel's own facts.
+    /// Returns the time and actor of the fact at `index` in this log, and the fact's index in [`FactLog::typed_protocol_facts`].
+    /// Returns `None` if the kernel reported the fact or `index` is out of range.
     pub(crate) fn locate_protocol_fact(&self, index: usize) -> Option<(Time, ActorId, usize)> {
         let place = self.metadata.get(index).filter(|place| !place.is_kernel_fact)?;
         Some((place.at, place.actor, place.storage_index as usize))
@@ -269,12 +273,12 @@ impl FactLog {
         )
     }
 
-    /// Returns the index of the first significant fact at or after index `from`.
+    /// Returns the index of the first significant fact (see [`FactRecord::matters`]) at or after index `from`.
     pub fn next_significant_fact_index(&self, from: usize) -> Option<usize> {
         (from..self.len()).find(|index| self.is_significant(*index))
     }
 
-    /// Returns the index of the last significant fact before index `before`.
+    /// Returns the index of the last significant fact (see [`FactRecord::matters`]) before index `before`.
     pub fn previous_significant_index(&self, before: usize) -> Option<usize> {
         (0..before.min(self.len())).rev().find(|index| self.is_significant(*index))
     }
@@ -304,7 +308,7 @@ impl FactLog {
         let own: usize =
             self.kernel_fact_names_and_sentences.iter().map(|(_, sentence)| sentence.len() + 48).sum();
         self.metadata.size_bytes()
-            + self.facts_reported_by_protocol.as_ref().map_or(0, |column| column.weight())
+            + self.facts_reported_by_protocol.as_ref().map_or(0, |column| column.size_bytes())
             + own as u64
     }
 }
@@ -314,7 +318,7 @@ impl Clone for FactLog {
         let facts_reported_by_protocol = self
             .facts_reported_by_protocol
             .as_ref()
-            .map(|facts_reported_by_protocol| facts_reported_by_protocol.copy());
+            .map(|facts_reported_by_protocol| facts_reported_by_protocol.clone_box());
         Self {
             metadata: self.metadata.clone(),
             facts_reported_by_protocol,
@@ -342,8 +346,8 @@ trait Column: Send + Sync {
     fn values(&self, index: usize) -> SmallVec<[Value; 3]>;
     fn sentence(&self, index: usize, actor: ActorId) -> String;
     fn truncate(&mut self, len: usize);
-    fn weight(&self) -> u64;
-    fn copy(&self) -> Box<dyn Column>;
+    fn size_bytes(&self) -> u64;
+    fn clone_box(&self) -> Box<dyn Column>;
     fn as_any(&mut self) -> &mut dyn Any;
     fn as_any_ref(&self) -> &dyn Any;
 }
@@ -377,11 +381,11 @@ impl<F: Fact> Column for TypedFactColumn<F> {
         self.facts.truncate(len);
     }
 
-    fn weight(&self) -> u64 {
+    fn size_bytes(&self) -> u64 {
         self.facts.size_bytes()
     }
 
-    fn copy(&self) -> Box<dyn Column> {
+    fn clone_box(&self) -> Box<dyn Column> {
         Box::new(self.clone())
     }
 

@@ -16,14 +16,14 @@ pub struct Plot {
     pub unit: &'static str,
     /// A one-sentence description of the plot for users.
     pub doc: &'static str,
-    /// The curves.
+    /// The time series that the plot draws.
     pub lines: &'static [PlotSeries],
 }
 
 /// One time series in a [`Plot`].
 #[derive(Clone, Copy, Debug)]
 pub struct PlotSeries {
-    /// Its label, such as `answered`. A per-actor quantity is drawn once per actor and labelled with the actor's ID.
+    /// The series' label, such as `answered`. A per-actor quantity is drawn once per actor and labelled with the actor's ID.
     pub name: &'static str,
     /// The quantity that the curve plots.
     pub quantity: PlottedQuantity,
@@ -47,7 +47,7 @@ pub enum PlottedQuantity {
     Fact {
         /// The fact's name.
         name: &'static str,
-        /// The index in the fact's values.
+        /// Which of the fact's values to plot, as an index from 0.
         value: u8,
         /// Whether to plot the sum over all actors instead of one curve per actor.
         sum: bool,
@@ -63,18 +63,19 @@ pub struct Figure {
     pub title: &'static str,
     /// The citation, with the figure or table number.
     pub source: &'static str,
-    /// A sentence or two on what it shows, and why our version differs from the paper if it does.
+    /// A sentence or two on what the figure shows, and why our version differs from the paper's if it does.
     pub doc: &'static str,
     /// The horizontal axis.
     pub x: Axis,
     /// The vertical axis.
     pub y: Axis,
-    /// The reference curves, or a table's columns. [`crate::Protocol::CURVE_SOURCES`] says whether each is published, derived
-    /// or ours.
+    /// The reference curves (or table columns) that the simulated ones are compared with. Despite the field's name, some are
+    /// derived from a formula or are our own; [`crate::Protocol::CURVE_SOURCES`] says which.
     pub published: &'static [ReferenceCurve],
     /// How the simulated curves, which are compared with the reference curves, are computed.
     pub ours: FigureMethod,
-    /// The deviation from the published values that a test allows: `medians within a quarter`.
+    /// A description, for users, of how far the tests allow our results to deviate from the reference values, such as `medians
+    /// within a quarter`.
     pub tolerance: &'static str,
 }
 
@@ -92,7 +93,7 @@ pub struct Axis {
     pub categories: &'static [&'static str],
 }
 
-/// A curve of known points, in order.
+/// A curve of known (x, y) points, in order, that simulated results are compared with, such as one taken from a paper.
 #[derive(Clone, Copy, Debug)]
 pub struct ReferenceCurve {
     /// The curve's name. A simulated curve with the same name is drawn in the same colour.
@@ -112,64 +113,67 @@ pub enum CurveDataSource {
     OwnMeasurement,
 }
 
-/// Declares the provenance of reference curves, which are those in [`Figure::published`].
+/// States where the numbers of a figure's reference curve (an entry of [`Figure::published`]) come from.
 #[derive(Clone, Copy, Debug)]
 pub struct CurveProvenance {
     /// The figure's ID.
     pub figure_id: &'static str,
     /// The curve's name. An empty name stands for every reference curve that has no entry of its own.
     pub curve_name: &'static str,
-    /// Where its numbers come from.
+    /// Whether the curve's numbers were published, derived from a published formula, or produced by this project.
     pub provenance: CurveDataSource,
 }
 
-/// A computed point of a figure: the index of its curve, x and y.
+/// A computed point of a figure, as `(curve index, x, y)`.
 pub type CurvePoint = (usize, f64, f64);
 
 /// How Potholes computes its own version of a published figure.
 #[derive(Clone, Copy, Debug)]
 pub enum FigureMethod {
-    /// The cumulative distribution of a measure over many seeds, with one curve per setting and the fraction of runs on the
-    /// vertical axis. A run without a value, such as one that ends before a leader is elected, counts as infinite.
+    /// The cumulative distribution of a per-run measure over many seeds, with one curve for each entry of `settings` and the
+    /// fraction of runs on the vertical axis. A run without a value, such as one that ends before a leader is elected, counts as
+    /// infinite.
     Distribution {
-        /// The ID of the lab's measure to plot.
+        /// The ID of the measure to plot. A measure is a number that the lab computes from one run.
         measure: &'static str,
-        /// The curves.
+        /// The parameters and commands of each curve.
         settings: &'static [CurveScenario],
         /// The number of runs per curve.
         seeds: u64,
         /// How long each run is.
         length: Span,
     },
-    /// A summary of a measure as one parameter varies.
+    /// A parameter sweep: for each value of `parameter` on the x axis, plots a statistic (such as the mean) of a measure over
+    /// many seeds.
     Along {
         /// The ID of the parameter that varies along the x axis.
         parameter: &'static str,
-        /// The parameter's values as text. The number in each gives its position on the axis.
+        /// The parameter's values as text, such as `150ms`. Each is plotted at its numeric value; non-numeric values go at 0, 1,
+        /// 2, ….
         values: &'static [&'static str],
-        /// The ID of the lab's measure to plot.
+        /// The ID of the measure to plot on the y axis. A measure is a number that the lab computes from one run.
         measure: &'static str,
-        /// The statistic to plot.
+        /// The statistic, such as the mean, that reduces the measure's values over all seeds to one point.
         summary: Statistic,
-        /// The curves.
+        /// The parameters and commands of each curve.
         settings: &'static [CurveScenario],
         /// The number of runs per point.
         seeds: u64,
         /// How long each run is.
         length: Span,
     },
-    /// Computed directly from the algorithm, in parts that each take a few milliseconds.
+    /// The lab's own function computes the points. The work is split into steps (`parts`) that each take a few milliseconds.
     Computed {
-        /// The curves' names.
+        /// The name of each curve. The curve index in a [`CurvePoint`] refers to this list.
         names: &'static [&'static str],
-        /// The number of parts.
+        /// The number of steps that the computation is split into. `part` is called once for each index in `0..parts`.
         parts: u32,
-        /// Computes the points of one part.
+        /// Performs one step of the computation: takes an index in `0..parts` and returns that step's points.
         part: fn(u32) -> Vec<CurvePoint>,
     },
 }
 
-/// The parameters and commands of a curve.
+/// The parameter values and timed commands of the runs that produce one simulated curve of a figure.
 #[derive(Clone, Copy, Debug)]
 pub struct CurveScenario {
     /// The curve's name, which matches the published curve's if there is one.
@@ -185,7 +189,7 @@ pub struct CurveScenario {
 pub enum Statistic {
     /// The mean.
     Mean,
-    /// A percentile, in basis points.
+    /// A percentile, in hundredths of a percent: 5,000 is the median and 9,900 is the 99th percentile.
     Percentile(u16),
 }
 

@@ -44,7 +44,7 @@ impl ActorId {
         Self(raw)
     }
 
-    /// The kind and number packed into one integer, for ordering events and hashing.
+    /// The ID as one integer, for ordering events and hashing: the actor's number, with the top bit set for a client.
     pub const fn raw(self) -> u16 {
         self.0
     }

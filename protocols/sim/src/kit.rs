@@ -46,14 +46,14 @@ pub mod common {
     use crate::parameter::Parameter;
     use crate::time::Span;
 
-    const SLOW: Span = Span::secs(10);
+    const MAX_LATENCY_SETTING: Span = Span::secs(10);
 
     /// The minimum one-way network latency.
     pub const LATENCY_MIN: Parameter = Parameter::span(
         "latency_min",
         Span::millis(2),
         Span::ZERO,
-        SLOW,
+        MAX_LATENCY_SETTING,
         "The shortest time that a message takes to arrive.",
     );
     /// The maximum one-way network latency.
@@ -61,7 +61,7 @@ pub mod common {
         "latency_max",
         Span::millis(8),
         Span::ZERO,
-        SLOW,
+        MAX_LATENCY_SETTING,
         "The longest time that a message takes to arrive.",
     );
     /// The minimum duration of a disk sync.
@@ -69,7 +69,7 @@ pub mod common {
         "sync_min",
         Span::millis(1),
         Span::ZERO,
-        SLOW,
+        MAX_LATENCY_SETTING,
         "The shortest time that a disk takes to sync.",
     );
     /// The maximum duration of a disk sync.
@@ -77,7 +77,7 @@ pub mod common {
         "sync_max",
         Span::millis(4),
         Span::ZERO,
-        SLOW,
+        MAX_LATENCY_SETTING,
         "The longest time that a disk takes to sync.",
     );
     /// A node's processing time per event.
@@ -183,7 +183,8 @@ impl UnsyncedWrites {
         self.0 = Some(context.sync());
     }
 
-    /// Handles [`Event::Synced`](crate::Event::Synced).
+    /// Marks all writes as durable if `sync` is the latest sync that was started. Call this on
+    /// [`Event::Synced`](crate::Event::Synced).
     pub fn on_synced(&mut self, sync: SyncId) {
         self.0.take_if(|last| *last == sync);
     }
@@ -214,8 +215,8 @@ pub fn abort_on_disk_failure<P: Protocol>(is_disk_full: bool, context: &mut Cont
     context.assert_or_abort(false, || reason.to_owned());
 }
 
-/// The part of a request or lease number that is shown to users. The high 32 bits count the node's restarts; see
-/// [`RecoveryInfo::first_request_number`](crate::RecoveryInfo::first_request_number).
+/// Returns the low 32 bits of a request or lease number, which is the part shown to users. The high 32 bits count the node's
+/// restarts; see [`RecoveryInfo::first_request_number`](crate::RecoveryInfo::first_request_number).
 pub fn strip_incarnation(number: u64) -> u64 {
     number & u64::from(u32::MAX)
 }

@@ -18,23 +18,25 @@ use crate::trace::{EventKind, TraceRecorder};
 use crate::view::ActorStatus;
 use std::sync::Arc;
 
-/// The protocol-dependent part of a command, which the world must carry out.
+/// The part of a command that the kernel cannot carry out because it depends on the protocol. [`crate::world`], which owns the
+/// actors, disks and message payloads, carries it out.
 #[derive(Clone, Debug)]
 pub(crate) enum CommandEffectForWorld {
-    /// Crash the node, keeping `keep` unsynced writes (a random number if `None`). `torn` reports a torn write at recovery.
+    /// Crash the node, keeping the first `surviving_writes` of its unsynced writes (a random number if `None`). If
+    /// `has_torn_write` is set and a write is lost, recovery reports a torn write.
     CrashActor { actor_index: ActorIndex, surviving_writes: Option<u32>, has_torn_write: bool },
     /// Start this actor.
     StartActor(ActorIndex),
     /// Erase the disk of the stopped node.
     WipeDisk(ActorIndex),
-    /// Copy the payload of message handle `of` to handle `to`.
+    /// Copy the payload of the message `from_handle` to its duplicate, `to_handle`.
     CopyMessagePayload { from_handle: u32, to_handle: u32 },
-    /// A heal completed, for the whole cluster if `is_whole_cluster` is true.
+    /// Tell the monitor that a `heal` command has finished. `is_whole_cluster` is false if it covered only some nodes.
     NotifyHealCompleted { is_whole_cluster: bool },
 }
 
-/// The maximum number of simultaneous partitions; further ones have no effect. Healing a subset of a large cluster can split
-/// a many-sided partition into a great many.
+/// The maximum number of simultaneous partitions; adding more has no effect. The limit is needed because healing only some nodes
+/// of a large cluster can split one many-sided partition into a great many partitions.
 const MAX_PARTITIONS: usize = 256;
 
 const PAUSE_FAULT_GENERATION_INDEX: usize = 0;
@@ -43,7 +45,8 @@ const DRIFT_FAULT_GENERATION_INDEX: usize = 2;
 const BYZANTINE_FAULT_GENERATION_INDEX: usize = 3;
 
 impl Kernel {
-    /// Applies a command. Returns whether it had any effect, and the work that remains for the world.
+    /// Applies the protocol-independent part of a command. Returns whether the command had any effect, and the protocol-dependent
+    /// work that the caller must still carry out.
     pub(crate) fn apply_command(
         &mut self,
         command: &Command,
@@ -159,7 +162,7 @@ impl Kernel {
         (done, effects)
     }
 
-    /// Sets the run's initial sites.
+    /// Sets the run's initial sites (groups of actors in one location, such as a data centre) and the latencies between them.
     pub(crate) fn init_sites(&mut self, initial_sites: Sites) {
         self.update_sites(|sites| {
             *sites = initial_sites;
@@ -213,7 +216,8 @@ impl Kernel {
         self.add_partition(sides, false, span)
     }
 
-    /// Resolves the sides of a partition. A single group is partitioned from all other nodes.
+    /// Resolves each group of selectors to the actors on one side of a partition. If there is only one group, all other nodes
+    /// form the second side.
     pub(crate) fn resolve_partition_sides(&self, groups: &[Vec<ActorSelector>]) -> Vec<Vec<ActorIndex>> {
         let mut sides: Vec<Vec<ActorIndex>> = groups.iter().map(|group| self.resolve_actors(group)).collect();
         if let [only] = &sides[..] {
@@ -584,15 +588,17 @@ impl Kernel {
 
     // --- heal ---
 
-    /// Resumes chaos after its own `heal`, so that Byzantine faults can follow. A user's `heal` stops chaos permanently.
+    /// Restarts random fault injection (chaos) after a `heal` that the chaos plan itself issued, so that the plan's Byzantine
+    /// faults can follow. A user's `heal` stops chaos permanently.
     pub(crate) fn resume_chaos(&mut self) {
         if std::mem::take(&mut self.is_chaos_stopped) {
             self.update_next_command();
         }
     }
 
-    /// Ends chaos, partitions, loss, holds, pauses, slowdowns, drift and disk faults, and restarts crashed nodes. If `selectors` is
-    /// not empty, this covers only those nodes, the clients and the links among them. Lost data and clock offsets stay.
+    /// Stops random fault injection (chaos), ends partitions, message loss, holds, pauses, slowdowns, clock drift, Byzantine
+    /// behaviour and disk faults, and restarts crashed nodes. If `selectors` is not empty, only the selected nodes, the clients
+    /// and the links among them are healed. Lost data and clock offsets remain.
     ///
     /// A node with an unreported disk failure would abort later, and nothing would restart it, so it is crashed and restarted
     /// now.
@@ -656,7 +662,8 @@ impl Kernel {
         effects.push(CommandEffectForWorld::NotifyHealCompleted { is_whole_cluster });
     }
 
-    /// Whether no fault is active and chaos will inject no more, either after a heal or because every fault has ended.
+    /// Whether no fault is active and the run's random fault injection (chaos) is either off or stopped by a heal. Faults may
+    /// have been healed or have ended by themselves.
     pub fn is_healthy(&self) -> bool {
         let is_well = |slot: ActorIndex| {
             let actor = self.actor(slot);

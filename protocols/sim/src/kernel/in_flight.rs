@@ -37,7 +37,7 @@ pub(crate) struct InFlightMessage {
     pub is_request: bool,
     pub is_routine: bool,
     pub size_bytes: u32,
-    /// See [`crate::Message::heap_bytes`].
+    /// The heap memory that the payload occupies, in bytes, as reported by [`crate::Message::heap_bytes`].
     pub heap_bytes: u32,
     /// The event that sent the message.
     pub send_event: EventId,
@@ -45,11 +45,12 @@ pub(crate) struct InFlightMessage {
     pub arrives_at: Time,
     pub outcome: PlannedDeliveryOutcome,
     pub stage: DeliveryStage,
-    /// Whether a `deliver` command exempted it from a hold.
+    /// Whether a `deliver` command lets this message through although a `hold` command is blocking its link.
     pub is_exempt_from_hold: bool,
     /// Changes whenever the arrival is rescheduled, which invalidates older queue entries.
     pub arrival_generation: u32,
-    /// The message's sequence number among everything that its sender scheduled at the instant of sending.
+    /// The message's sequence number among the messages, timers and other events that its sender scheduled at the same instant.
+    /// It breaks ties in the event order and keys the message's random draws.
     pub send_order_within_instant: u32,
 }
 
@@ -94,7 +95,8 @@ impl InFlightMessages {
         }
     }
 
-    /// Frees a message's handle. The world keeps the payload until the handle is reused.
+    /// Marks a message as finished and frees its handle. Its payload, which is stored outside the kernel, remains until the
+    /// handle is reused.
     #[inline]
     pub fn remove(&mut self, handle: u32) {
         self.heap_bytes = self.heap_bytes.saturating_sub(u64::from(self.get(handle).heap_bytes));
@@ -108,7 +110,7 @@ impl InFlightMessages {
         self.slab.len() - self.free_slab_indices.len()
     }
 
-    /// The heap memory of the messages that [`InFlightMessages::count`] counts.
+    /// The total heap memory of all messages in flight, in bytes, including those that wait for their sender's sync.
     pub fn heap_bytes(&self) -> u64 {
         self.heap_bytes
     }
@@ -131,7 +133,7 @@ impl InFlightMessages {
 }
 
 impl InFlightMessage {
-    /// The event queue key for this message's arrival.
+    /// Returns the event queue key for this message's arrival. `from` and `to` are the raw actor IDs of its sender and receiver.
     #[inline]
     pub fn arrival_queue_key(&self, from: u16, to: u16) -> EventQueueKey {
         EventQueueKey::new(self.arrives_at, to, from, self.send_order_within_instant, self.sent_at)

@@ -12,7 +12,7 @@ pub(crate) struct Link {
     /// The number of partitions that block this link.
     pub blocking_partition_count: u16,
     pub is_holding_messages: bool,
-    /// Whether a command has overridden the link's quality.
+    /// Whether a command has overridden the link's delay, loss, duplication, reordering or bandwidth.
     pub has_quality_override: bool,
 }
 
@@ -24,7 +24,8 @@ impl Link {
     }
 }
 
-/// A link's overrides of the lab's profile, with the stamp of the command that set them.
+/// The conditions (such as delay and loss) that commands have set on a link in place of the lab's defaults, with the generation
+/// number of the fault that last set them.
 #[derive(Clone, Debug)]
 struct QualityOverride {
     quality: LinkQualityOverrides,
@@ -58,15 +59,18 @@ pub(crate) struct PendingDropCommand {
     pub message_kind: Option<Arc<str>>,
 }
 
-/// All links of a cluster. The tables are shared copy-on-write between forks.
+/// The state of all network links in a cluster. Clones of a run share the per-link tables until one of them writes
+/// (copy-on-write).
 #[derive(Clone, Debug)]
 pub(crate) struct LinkTable {
     actor_count: usize,
     links: Arc<Vec<Link>>,
     quality_overrides: SortedMap<(ActorIndex, ActorIndex), QualityOverride>,
-    /// Allocated on first use by an in-order or bandwidth-limited link.
+    /// The queueing state of every link, indexed by `link_index`. Empty until an in-order or bandwidth-limited link first needs
+    /// it.
     queue_states: Arc<Vec<LinkQueueState>>,
-    /// The inter-site latency of each link. Empty if there is none.
+    /// The extra latency of each link that is due to the distance between sites, indexed by `link_index`. Empty if no link has
+    /// any.
     pub inter_site_latencies: Arc<[Span]>,
     pub partitions: Vec<Partition>,
     pub pending_drop_commands: Vec<PendingDropCommand>,
@@ -109,7 +113,7 @@ impl LinkTable {
             && self.links.iter().all(is_open)
     }
 
-    /// The extra latency between the sites of two actors.
+    /// The latency that a link adds because its two actors are at different sites (such as data centres). Zero if they are not.
     pub fn inter_site_latency(&self, from: ActorIndex, to: ActorIndex) -> Span {
         self.inter_site_latencies.get(self.link_index(from, to)).copied().unwrap_or(Span::ZERO)
     }
@@ -131,7 +135,8 @@ impl LinkTable {
         busy.map(move |(at, ends)| (pair(at).0, pair(at).1, ends.busy_until.since(now)))
     }
 
-    /// Returns a link's overrides of the lab's profile.
+    /// Returns the delay, loss, duplication, reordering and bandwidth that commands have set on a link in place of the lab's
+    /// defaults.
     #[inline]
     pub fn quality(&self, from: ActorIndex, to: ActorIndex) -> LinkQualityOverrides {
         match self.get(from, to).has_quality_override {
@@ -168,13 +173,13 @@ impl LinkTable {
         self.quality_overrides.keys().copied()
     }
 
-    /// Returns the directed links whose quality was last set by the command with this stamp.
+    /// Returns the links, as `(from, to)`, whose current quality override was set by the fault with this generation number.
     pub fn links_overridden_by(&self, generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
         let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == generation;
         self.quality_overrides.iter().filter(by).map(|(link, _)| *link).collect()
     }
 
-    /// Returns the directed links that are held.
+    /// Returns the links, as `(from, to)`, on which a `hold` command is holding back messages.
     pub fn held_links(&self) -> Vec<(ActorIndex, ActorIndex)> {
         let held = self.links.iter().enumerate().filter(|(_, link)| link.is_holding_messages);
         held.map(|(at, _)| ((at / self.actor_count) as ActorIndex, (at % self.actor_count) as ActorIndex))

@@ -9,7 +9,7 @@
 //! | `queue` | the priority queue of scheduled events |
 //! | `step` | choosing the next event and dispatching or queueing it |
 //! | `state` | the kernel's state for each actor, disk and fault |
-//! | `transmission`, `links`, `flights` | message transmission, link state, messages in flight |
+//! | `transmission`, `links`, `in_flight` | message transmission, link state, messages in flight |
 //! | `timers` | scheduling timers and disk syncs |
 //! | `pending_timers` | the pending timers of one actor |
 //! | `faults`, `select` | applying commands and resolving their selectors |
@@ -63,14 +63,15 @@ pub struct Kernel {
     /// The number of events so far at the current instant, excluding commands.
     event_count_at_current_instant: u32,
     event_count: u64,
-    /// The extra cost that handlers reported in the current slice, measured in typical events. It only determines where
-    /// slices end, and never affects the run.
+    /// The extra CPU cost that handlers have reported during the current call to `advance`, in units of one typical event. It
+    /// counts towards that call's event limit, so the call returns sooner, but it never affects the run.
     pub(crate) extra_slice_cost_in_events: u64,
     /// Why a handler has halted the run, if one has.
     pub(crate) halt_reason: Option<Arc<str>>,
-    /// The rules that fired, while they are being collected.
+    /// The protocol rules that have fired while events are replayed in order to explain them. `None` outside such a replay.
     pub(crate) rule_firings: Option<Vec<crate::rules::RuleFiring>>,
-    /// What remains of the run's resource budgets.
+    /// What remains of the run's resource budgets: token buckets, shared by all nodes, that limit what untrusted programs may
+    /// use.
     pub(crate) remaining_resource_budgets: crate::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
     pub(crate) actor_counts: ActorCounts,
@@ -95,11 +96,12 @@ pub struct Kernel {
     next_chaos_command_index: u32,
     /// The next command from either `scripted_commands` or `chaos_commands`.
     next_scripted_or_chaos_command: Option<NextCommand>,
-    /// The timer, sync or command that the next `Step::HandleInput` passes to its actor. Messages use `Step::Deliver` instead.
+    /// The timer expiry, disk notification or lab command that the next `KernelStep::HandleInput` passes to its actor. Messages
+    /// use `KernelStep::DeliverMessage` instead.
     pub(crate) next_handler_input: QueuedActorInput,
-    /// All lab-specific commands (verbs) issued to actors so far.
+    /// All lab-specific commands, such as `put x=1`, that have been issued to actors so far.
     issued_lab_commands: Arc<Vec<IssuedLabCommand>>,
-    /// Whether a heal has stopped chaos.
+    /// Whether a `heal` command has stopped the run's random fault injection (`chaos_commands`).
     is_chaos_stopped: bool,
     /// The time of the last heal of the whole cluster.
     pub(crate) healed_at: Option<Time>,
@@ -282,7 +284,8 @@ impl Kernel {
 
     // --- order and randomness ---
 
-    /// Returns an actor's next sequence number within the current instant.
+    /// Increments and returns an actor's sequence number, which restarts from 1 whenever simulated time advances. It orders the
+    /// events that the actor schedules at one instant.
     #[inline]
     pub(crate) fn next_sequence_in_instant(&mut self, slot: ActorIndex) -> u32 {
         let now = self.now.0;
@@ -319,7 +322,8 @@ impl Kernel {
         self.event_queue.push(key, event_to_schedule);
     }
 
-    /// Schedules an event for `target`, caused by `origin`, and returns its queue key.
+    /// Schedules an event to happen at `time` on the actor `target`, and returns its queue key. `origin` is the actor that caused
+    /// it; the two actors break ties between simultaneous events.
     #[inline]
     pub(crate) fn schedule_event(
         &mut self,
@@ -350,8 +354,8 @@ impl Kernel {
 
     // --- events ---
 
-    /// Numbers an event, mixes it into the hash and records it. Always inlined, because on the hot paths many of the
-    /// arguments are constants.
+    /// Starts an event: assigns its ID, mixes it into the trace hash and records it. Returns the ID. Always inlined, because on
+    /// the hot paths many of the arguments are constants.
     #[inline(always)]
     pub(super) fn begin_event_inlined(
         &mut self,
@@ -390,7 +394,8 @@ impl Kernel {
         event
     }
 
-    /// Like [`Kernel::begin_event_inlined`], but not inlined.
+    /// Starts an event: assigns its ID, mixes it into the trace hash and records it. Returns the ID. This is
+    /// [`Kernel::begin_event_inlined`] without the forced inlining.
     pub(crate) fn begin_event(
         &mut self,
         slot: Option<ActorIndex>,
@@ -409,7 +414,8 @@ impl Kernel {
         self.update_next_command();
     }
 
-    /// Stores a verb for its target to handle. Verbs are never freed, because there are no more of them than commands.
+    /// Stores a lab-specific command, and returns the input that refers to it for the target actor to handle. Stored commands are
+    /// never freed, because their number is bounded by the number of commands in the run.
     pub(crate) fn store_lab_command(&mut self, verb: IssuedLabCommand) -> QueuedActorInput {
         let all = Arc::make_mut(&mut self.issued_lab_commands);
         all.push(verb);
@@ -432,7 +438,8 @@ impl Kernel {
         id
     }
 
-    /// Returns the moment for a command that the user issues now: the roundest time before the next event.
+    /// Returns the position in the run at which to schedule a command that the user issues now. It picks the roundest time from
+    /// now until just before the next event (1.2 s rather than 1.1873 s), or the current position if there is no gap.
     pub(crate) fn next_command_position(&mut self) -> RunPosition {
         let now = self.run_position();
         match self.peek_next_time_and_actor() {
@@ -449,7 +456,8 @@ impl Kernel {
     }
 }
 
-/// Returns the smallest of the numbers in `low..high` that have the most trailing zeros.
+/// Returns the roundest number in `low..high`: the one with the most trailing decimal zeros (counting at most 12), or the
+/// smallest such number if there are several. For example, `1_187..1_350` gives 1,200.
 pub(crate) fn number_with_most_trailing_zeros(low: u64, high: u64) -> u64 {
     let mut unit = 1_000_000_000_000_u64;
     while unit > 1 {

@@ -22,7 +22,8 @@ pub(crate) struct PendingTimer {
     pub deadline: Time,
     pub duration: Span,
     pub is_shown_in_ui: bool,
-    /// The timer's position in the event order. If the clock's rate changes, only the time in this key changes.
+    /// The timer's sort key in the event queue, which includes its due time in simulated time. If the clock's rate changes, only
+    /// that time changes.
     pub event_queue_key: EventQueueKey,
     pub set_by_event: EventId,
 }
@@ -39,11 +40,11 @@ struct TimerSlot {
     timer: PendingTimer,
     /// The timer's queue entry, which is never later than its due time. `None` once the entry has been popped.
     queue_entry: Option<TimerQueueEntry>,
-    /// The creation order. Rescheduling a pending timer does not change it.
+    /// The timer's sequence number among the actor's timers; lower is older. Rescheduling a pending timer does not change it.
     creation_order: u32,
 }
 
-/// Maps a timer's packed name, or the stamp of its queue entry, to the timer's index.
+/// Finds a timer's index in `PendingTimers::records` from its packed ID or from the generation of its event queue entry.
 #[derive(Clone, Debug, Default)]
 struct TimerLookupIndex {
     record_index_by_packed_id: BTreeMap<u64, usize>,
@@ -108,7 +109,7 @@ impl PendingTimers {
         }
     }
 
-    /// Returns the index of the timer whose queue entry has this stamp.
+    /// Returns the index of the timer whose event queue entry has this generation.
     #[inline]
     pub fn index_of_entry(&self, generation: u32) -> Option<usize> {
         match &self.lookup_index {
@@ -119,7 +120,7 @@ impl PendingTimers {
         }
     }
 
-    /// Whether the queue entry with this stamp belongs to a timer and matches its current due time.
+    /// Whether the event queue entry with this generation belongs to a pending timer and matches that timer's current due time.
     pub fn is_queue_entry_current(&self, generation: u32) -> bool {
         let alarm = self.index_of_entry(generation).map(|index| &self.records[index]);
         alarm.is_some_and(|alarm| {

@@ -4,17 +4,18 @@
 //! global counter, so extra events at one actor do not change the order of other actors' events.
 //!
 //! The queue is a 4-ary heap. It is half as deep as a binary heap, and with 32-byte entries, the children of an entry fill
-//! two adjacent cache lines. Deletion is lazy: a cancelled or rescheduled entry stays in the heap, and the stamp or epoch in
+//! two adjacent cache lines. Deletion is lazy: a cancelled or rescheduled entry stays in the heap, and the generation or incarnation in
 //! [`ScheduledEvent`] marks it as stale.
 
 use super::ActorIndex;
 use crate::time::Time;
 
-/// The arity of the heap.
+/// The maximum number of children of an entry in the heap.
 const HEAP_ARITY: usize = 4;
 
-/// The sort key of an event: (time, target, origin, ordinal at that origin and instant, creation time). The middle three are
-/// packed into one word, so a comparison involves only three integers.
+/// The sort key of a scheduled event. Events are ordered by due time, then by target actor, originating actor, the originator's
+/// sequence number within that instant, and the time of scheduling. The middle three are packed into one word, so a comparison
+/// involves only three integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EventQueueKey {
     due_nanos: u64,
@@ -56,7 +57,8 @@ impl EventQueueKey {
     }
 }
 
-/// A scheduled event.
+/// Something that the event queue holds until it is due. Its generation or incarnation, if it has one, reveals whether it has
+/// become stale in the meantime.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ScheduledEvent {
     /// A message arrives or is lost.
@@ -71,12 +73,12 @@ pub(crate) enum ScheduledEvent {
     ActorBecomesIdle { actor_index: ActorIndex, incarnation: u32 },
     /// An actor starts.
     Boot { actor_index: ActorIndex },
-    /// A temporary fault ends. Holds an index into `endings`.
+    /// A temporary fault ends. Holds an index into `Kernel::scheduled_fault_ends`.
     FaultEnd(u32),
 }
 
-/// [`ScheduledEvent`] packed into one word. From the lowest bit: 3 bits for the variant, 29 for a handle (flight, slot or index)
-/// and 32 for a stamp or an epoch.
+/// A [`ScheduledEvent`] packed into one word. From the lowest bit: 3 bits for the variant, 29 for the message handle, actor index
+/// or fault index, and 32 for the generation or incarnation.
 #[derive(Clone, Copy, Debug)]
 struct PackedScheduledEvent(u64);
 
@@ -126,7 +128,7 @@ impl From<PackedScheduledEvent> for ScheduledEvent {
     }
 }
 
-/// An entry of the heap.
+/// A scheduled event and the key by which the event queue orders it.
 #[derive(Clone, Copy, Debug)]
 struct HeapEntry {
     key: EventQueueKey,

@@ -11,7 +11,8 @@ use smallvec::SmallVec;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// An event queued at a busy or paused actor.
+/// An input for an actor's handler, such as a message or an expired timer. It waits in the actor's queue while the actor is busy
+/// or paused.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum QueuedActorInput {
     Message(u32),
@@ -27,11 +28,11 @@ pub(crate) enum QueuedActorInput {
         is_disk_full: bool,
         triggering_event: EventId,
     },
-    /// An index into [`super::Kernel::issued_lab_commands`].
+    /// A lab-specific command, given by its index in [`super::Kernel::issued_lab_commands`].
     LabCommand(u32),
 }
 
-/// A lab-specific command (a verb), such as `put x=1`, that was issued to an actor.
+/// A lab-specific command, such as `put x=1`, that was issued to an actor.
 #[derive(Clone, Debug)]
 pub(crate) struct IssuedLabCommand {
     pub command_name: Arc<str>,
@@ -48,7 +49,7 @@ pub(crate) struct PendingSync {
     pub triggering_event: EventId,
 }
 
-/// A disk's timing and faults.
+/// The kernel's state for one node's disk: its syncs in progress, the messages that wait for them, and its faults.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DiskState {
     pub pending_syncs: VecDeque<PendingSync>,
@@ -63,7 +64,8 @@ pub(crate) struct DiskState {
     pub has_torn_write: bool,
     pub is_corrupt: bool,
     pub was_wiped: bool,
-    /// The stamp of the active fault. A scheduled end with a different stamp is stale.
+    /// The generation number that identifies the latest disk fault. A scheduled fault end with a different generation is stale
+    /// and is ignored.
     pub active_fault_generation: u32,
     /// The handles of the messages that wait for a sync, each with that sync's ID.
     pub messages_awaiting_sync: VecDeque<(SyncId, u32)>,
@@ -75,7 +77,7 @@ pub(crate) struct DiskState {
 #[derive(Clone, Debug)]
 pub(crate) struct ByzantineFault {
     pub behaviour: Arc<str>,
-    /// The targets. Empty means all actors.
+    /// The actors towards which the faulty actor misbehaves. Empty means all actors.
     pub targets: SmallVec<[ActorIndex; 4]>,
 }
 
@@ -84,7 +86,8 @@ pub(crate) struct ByzantineFault {
 pub(crate) struct ActorState {
     pub id: ActorId,
     pub status: ActorStatus,
-    /// The stamps of the active pause, slowdown, drift and Byzantine fault.
+    /// The generation numbers that identify the actor's latest pause, slowdown, clock drift and Byzantine fault, in that order. A
+    /// scheduled fault end with a different generation is stale and is ignored.
     pub active_fault_generation_by_kind: [u32; 4],
     pub slowdown_factor: u32,
     pub clock: Clock,
@@ -108,11 +111,13 @@ pub(crate) struct ActorState {
     pub byzantine_fault: Option<ByzantineFault>,
     pub abort_reason: Option<AbortReason>,
     pub role: Option<Role>,
-    /// A client's current process ID in the history.
+    /// The Jepsen-style process ID under which a client's operations appear in the history. The client gets a new one after an
+    /// operation whose outcome is unknown.
     pub history_process_id: u64,
 }
 
-/// The scheduled end of a temporary fault, identified by the fault's stamp.
+/// A temporary fault whose end is scheduled. The `u32` in each variant is the fault's generation number, which shows whether the
+/// fault has since been replaced or removed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ExpiringFault {
     Partition(u32),

@@ -10,43 +10,46 @@ use crate::time::{RunPosition, Span, Time};
 use crate::trace::TraceRecorder;
 use crate::view::ActorStatus;
 
-/// The next action for the world to perform. It is kept small, because every event returns one.
+/// The result of [`Kernel::step`]: what the protocol-dependent side of the simulator ([`crate::world`]) must do next. The type is
+/// kept small, because every event returns one.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum KernelStep {
-    /// The requested moment was reached.
+    /// The run has reached the position `until` that was passed to [`Kernel::step`].
     ReachedTargetTime,
     /// No events or commands remain.
     NoMoreEvents,
     /// The run hit a limit; see [`Kernel::describe_exceeded_limit`].
     LimitExceeded,
-    /// Run the command at this index in the chaos plan or the run's own list.
+    /// Run the command at `command_index`: in `Kernel::chaos_commands` (randomly generated faults) if `is_from_fault_generator`
+    /// is set, and otherwise in `Kernel::scripted_commands`.
     RunCommand { is_from_fault_generator: bool, command_index: u32 },
     /// Deliver a message to an idle actor.
     DeliverMessage { actor_index: ActorIndex, message_handle: u32 },
-    /// Let an idle actor handle the event in [`Kernel::next_handler_input`].
+    /// Let an idle actor handle the input, such as an expired timer, that is stored in [`Kernel::next_handler_input`].
     HandleInput { actor_index: ActorIndex },
     /// A sync's latency has elapsed; see [`Kernel::finish_sync`].
     CompleteSync { actor_index: ActorIndex },
     /// An actor starts.
     BootActor { actor_index: ActorIndex },
-    /// A temporary fault ended, in this event.
+    /// A temporary fault has ended. Holds the ID of the event that recorded its end.
     FaultEnded(EventId),
-    /// The kernel handled the event itself. It may have freed message handles.
+    /// The kernel handled the event itself, so the caller has no handler to run. Message handles may have been freed, for example
+    /// because a message was lost.
     HandledByKernel,
 }
 
-/// The result of offering an event to an actor.
+/// What happens to an input (such as a message or an expired timer) when it reaches an actor.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ActorInputAdmission {
     /// The actor is idle, and the caller must run its handler now.
     HandleNow,
-    /// The event was queued.
+    /// The actor is busy or paused, or has earlier inputs waiting, so the input was added to its queue.
     Queued,
-    /// The actor's queue is full.
+    /// The actor's queue is full, so the message was not added to it.
     ActorQueueFull,
 }
 
-/// The next command to run, and its position in its list.
+/// The next command to run: which list it is in (chaos or scripted), its index in that list, and when it is due.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NextCommand {
     is_from_chaos: bool,
@@ -55,7 +58,8 @@ pub(super) struct NextCommand {
 }
 
 impl Kernel {
-    /// Advances time to the next event at or before `until`, and returns what the world must do.
+    /// Advances time to the next event or command at or before `until`, and returns what the caller must do next, such as deliver
+    /// a message.
     pub(crate) fn step(&mut self, until: RunPosition, trace: &mut TraceRecorder<'_>) -> KernelStep {
         if self.exceeds_event_or_message_limit() {
             return KernelStep::LimitExceeded;
@@ -161,7 +165,8 @@ impl Kernel {
         due.then_some(upcoming)
     }
 
-    /// Advances to the next command, unless it is scheduled after `until`.
+    /// Advances time to the given command and returns the step that runs it. If the command is due after `until`, advances only
+    /// to `until` and returns [`KernelStep::ReachedTargetTime`].
     fn advance_to_command(
         &mut self,
         NextCommand { is_from_chaos: is_from_fault_generator, command_index, at }: NextCommand,
@@ -181,7 +186,8 @@ impl Kernel {
         KernelStep::RunCommand { is_from_fault_generator, command_index }
     }
 
-    /// Returns the time and the actor of the next event or command, discarding stale queue entries.
+    /// Returns the time of the next event or command and the actor that will handle it (`None` for a command or the end of a
+    /// fault). Discards stale entries at the front of the event queue.
     pub(crate) fn peek_next_time_and_actor(&mut self) -> Option<(Time, Option<ActorIndex>)> {
         while let Some((time, scheduled)) = self.event_queue.peek()
             && !self.is_scheduled_event_still_valid(scheduled)
@@ -320,7 +326,8 @@ impl Kernel {
         ActorInputAdmission::Queued
     }
 
-    /// Dispatches or queues an event that is exempt from the queue limit.
+    /// Returns the step that handles `input` if the actor is idle, and otherwise queues it. Only for inputs other than messages,
+    /// which are exempt from the limit on queue length.
     #[inline]
     fn dispatch_or_queue(&mut self, slot: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(slot, input) {

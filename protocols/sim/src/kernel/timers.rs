@@ -96,7 +96,8 @@ impl Kernel {
         self.actor_mut(slot).timers.remove(packed_id);
     }
 
-    /// Whether the queue entry with this stamp belongs to a timer and matches its current due time.
+    /// Whether the event queue entry with this generation belongs to one of the actor's pending timers and matches that timer's
+    /// current due time.
     pub(super) fn is_timer_entry_still_valid(&self, slot: ActorIndex, generation: u32) -> bool {
         self.actor(slot).timers.is_queue_entry_current(generation)
     }
@@ -105,7 +106,7 @@ impl Kernel {
         self.actor(slot).timers.get(packed_id).is_some()
     }
 
-    /// Removes an expired timer, and records and returns its event.
+    /// Removes the expired timer `packed_id`, records its firing as an event, and returns that event's ID.
     pub(crate) fn fire_timer(
         &mut self,
         slot: ActorIndex,

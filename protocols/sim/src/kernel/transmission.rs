@@ -28,10 +28,11 @@ pub(crate) struct OutgoingMessage {
     pub send_event: EventId,
 }
 
-/// Sender and receiver.
+/// The IDs of a message's two ends, as `(sender, receiver)`.
 type SenderAndReceiver = (ActorId, ActorId);
 
-/// The sampled outcome of a transmission: its arrival time and fate, and the arrival time of any duplicate.
+/// The randomly sampled result of sending a message: when it arrives, whether it is delivered or lost, and when its duplicate
+/// arrives if there is one.
 struct SampledTransmissionOutcome {
     arrives_at: Time,
     outcome: PlannedDeliveryOutcome,
@@ -77,8 +78,8 @@ impl Kernel {
         (handle, second.map(|arrives| self.duplicate_message(handle, arrives, trace)))
     }
 
-    /// Sends the messages that were waiting for syncs with IDs below `completed_sync_count`. Returns the handles of the originals and
-    /// duplicates for any that the link duplicated.
+    /// Sends the actor's messages that were waiting for syncs with IDs below `completed_sync_count`. Returns an `(original,
+    /// duplicate)` pair of handles for each message that its link duplicated.
     pub(crate) fn send_messages_awaiting_sync(
         &mut self,
         slot: ActorIndex,
@@ -107,7 +108,8 @@ impl Kernel {
         copies
     }
 
-    /// Puts a message on its link and samples its outcome. Returns the arrival time of its duplicate, if any.
+    /// Puts a message on its link: assigns its ID, samples its arrival time and whether it is lost, and records the send. Returns
+    /// the arrival time of the duplicate if the link duplicates the message.
     #[inline(always)]
     fn transmit(
         &mut self,
@@ -164,7 +166,9 @@ impl Kernel {
         self.plan_transmission_over_impaired_link(*flight, link_key, latency, depart)
     }
 
-    /// The slow path for links with loss, duplication, reordering, extra delay, limited bandwidth or in-order delivery.
+    /// Samples a message's arrival time and outcome on a link with loss, duplication, reordering, extra delay, limited bandwidth
+    /// or in-order delivery (the slow path). The message leaves at `depart`, `latency` is its base latency, and `link_key`
+    /// identifies the link in random draws.
     #[inline(never)]
     fn plan_transmission_over_impaired_link(
         &mut self,
@@ -239,7 +243,7 @@ impl Kernel {
         self.links.backlogged_links(self.now()).filter_map(waits).collect()
     }
 
-    /// Duplicates the message with handle `handle`, and returns the handle of the copy.
+    /// Puts a copy of the message `handle` in flight, to arrive at time `arrives`, and returns the copy's handle.
     pub(crate) fn duplicate_message(
         &mut self,
         handle: u32,
@@ -286,7 +290,6 @@ impl Kernel {
         self.enqueue_arrival(handle, &flight, self.sender_and_receiver(&flight));
     }
 
-    /// Returns a message's sender and receiver.
     #[inline]
     fn sender_and_receiver(&self, flight: &InFlightMessage) -> SenderAndReceiver {
         (self.actor_id(flight.from), self.actor_id(flight.to))
@@ -407,7 +410,7 @@ impl Kernel {
         landed
     }
 
-    /// Records a message's delivery and returns the event.
+    /// Records the delivery of message `id`, which the event `sent_by` sent, and returns the ID of the delivery event.
     pub(crate) fn record_delivery(
         &mut self,
         slot: ActorIndex,
@@ -421,7 +424,8 @@ impl Kernel {
         event
     }
 
-    /// Records the loss of a message as an event, and frees its handle.
+    /// Records the loss of a message as an event, with `end` as the reason, and frees its handle. Always returns
+    /// [`KernelStep::HandledByKernel`].
     #[cold]
     pub(crate) fn lose_message(
         &mut self,

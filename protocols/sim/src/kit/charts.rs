@@ -106,7 +106,7 @@ macro_rules! bars {
     };
 }
 
-/// Places the values at x = 0, 1, 2 and so on, for [`bars!`](crate::bars).
+/// Turns y values into `(x, y)` points with x = 0, 1, 2 and so on. Used by [`bars!`](crate::bars).
 #[doc(hidden)]
 pub const fn points_with_index_as_x<const N: usize>(values: [f64; N]) -> [(f64, f64); N] {
     let mut points = [(0.0, 0.0); N];
@@ -136,12 +136,12 @@ impl Axis {
 }
 
 impl PlottedQuantity {
-    /// One curve per actor: the value at this index in the actor's latest fact with this ID.
+    /// Plots one curve per actor: value number `index` in the actor's latest fact named `fact`.
     pub const fn fact_value_per_actor(fact: &'static str, index: u8) -> Self {
         Self::Fact { name: fact, value: index, sum: false }
     }
 
-    /// One curve: the sum of [`PlottedQuantity::fact_value_per_actor`] over all actors.
+    /// Plots a single curve: the sum, over all actors, of value number `index` in each actor's latest fact named `fact`.
     pub const fn fact_value_total(fact: &'static str, index: u8) -> Self {
         Self::Fact { name: fact, value: index, sum: true }
     }

@@ -8,16 +8,17 @@ use crate::protocol::{Fact, FactValues, Monitor, MonitorEvent, MonitorReport, Pr
 use crate::time::{Span, Time};
 use serde::Serialize;
 
-/// What `#[sim::protocol]` reads from a lab's settings. `#[derive(Settings)]` implements it from the fields named below, and
-/// `()` implements it for a lab that has no settings.
+/// The interface through which `#[sim::protocol]` reads a lab's settings. `#[derive(Settings)]` implements it from fields with
+/// conventional names, such as `latency_min`, and `()` implements it for a lab that has no settings.
 pub trait LabSettings: Sized {
-    /// The potholes of the field that is marked `#[potholes]`.
+    /// The bugs (potholes) that users can inject into the lab, taken from the settings field that is marked `#[potholes]`.
     const POTHOLES: &'static [Pothole] = &[];
-    /// The assignments that stop automatic requests: `load=off`, if there is a switch called `load`.
+    /// The parameter assignments that stop clients from sending requests automatically: `load=off` if the lab has a `load`
+    /// switch.
     const QUIET: &'static [&'static str] = &[];
 
-    /// Reads the settings. A lab that has derived fields or must resolve conflicts defines an inherent `of`, which is used
-    /// instead.
+    /// Builds the settings from the run's parameter values. A lab that computes some fields from others, or must resolve
+    /// conflicting values, defines an inherent `of` function, which is used instead.
     fn of(parameters: &Parameters) -> Self;
 
     /// The range of message latencies: `latency_min` to `latency_max`, or 2 to 8 ms without those fields.

@@ -62,7 +62,7 @@ impl Experiment {
         texts.into_iter().fold(self, |experiment, text| experiment.command(text.as_ref()))
     }
 
-    /// The settings so far.
+    /// The parameter values: the lab's defaults, with the assignments made so far.
     pub fn parameters(&self) -> &Parameters {
         &self.parameters
     }
@@ -72,12 +72,13 @@ impl Experiment {
         Self::record_trace(&mut *self.lab.start(self.into_setup(length)))
     }
 
-    /// Simulates the run and applies a lab's `measure` function to its trace.
+    /// Simulates the run for `length`, and returns the result of calling `measure` with its trace and end time.
     pub fn measure<M>(self, length: Span, measure: fn(&Trace, Time) -> M) -> M {
         measure(&self.run(length), Time::ZERO + length)
     }
 
-    /// The setup of the run. A figure that inspects the cluster starts it from this, and then calls [`Experiment::record_trace`].
+    /// Returns the setup for a run that lasts `length`, without running it. Use this to inspect the cluster: start a cluster from
+    /// the setup, and pass it to [`Experiment::record_trace`].
     pub fn into_setup(self, length: Span) -> RunSetup {
         let Self { lab, parameters, seed, commands } = self;
         for timed in &commands {
