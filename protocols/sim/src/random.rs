@@ -8,7 +8,8 @@ use rand::{RngExt, TryRng};
 use serde::{Deserialize, Serialize};
 use std::convert::Infallible;
 
-/// Mixes one word into a hash: multiply to 128 bits, fold the halves.
+/// Returns `hash` with the 64-bit value `word` mixed in. The main step multiplies to 128 bits and XORs the two halves of the
+/// product.
 #[inline]
 pub const fn mix_word(hash: u64, word: u64) -> u64 {
     let product = (hash ^ word ^ 0x9e37_79b9_7f4a_7c15) as u128 * 0xd6e8_feb8_6659_fd93_u128;
@@ -30,7 +31,7 @@ pub const fn finalize_hash(mut hash: u64) -> u64 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]
 pub enum RandomPurpose {
-    /// A handler called [`Context::new_rng`](crate::Context::new_rng).
+    /// The protocol's own random choices, which its handlers draw from [`Context::new_rng`](crate::Context::new_rng).
     ActorHandler = 1,
     /// Latency of a message.
     MessageLatency,
@@ -38,15 +39,15 @@ pub enum RandomPurpose {
     MessageLoss,
     /// Whether a message is duplicated.
     MessageDuplication,
-    /// The latency of a duplicate.
+    /// The network latency of the extra copy of a duplicated message.
     DuplicateLatency,
     /// Whether a message is reordered, and its extra delay.
     MessageReordering,
-    /// How long a sync takes.
+    /// How long a disk sync (fsync) takes.
     DiskSyncLatency,
     /// How many unsynced writes survive a crash.
     Crash,
-    /// How a message is tampered with.
+    /// How a Byzantine sender or a command tampers with a message.
     MessageTampering,
     /// The random faults that are injected into a run.
     RandomFaultInjection,
@@ -56,14 +57,16 @@ pub enum RandomPurpose {
     Workload,
 }
 
-/// A domain separator that keeps reseeded keys distinct from initial ones.
+/// A constant that is hashed into the random keys when a run is reseeded, so that they differ from the keys of a newly seeded
+/// run.
 const RESEED_DOMAIN_SEPARATOR: u64 = 0x7265_6472_6177;
 
 impl RandomPurpose {
     const COUNT: usize = RandomPurpose::Workload as usize;
 }
 
-/// The precomputed hash of the seed and each purpose, which is the common prefix of a run's random keys.
+/// For each [`RandomPurpose`], the hash of the run's seed and that purpose. Every [`KeyedRng`] key starts from one of these
+/// hashes, so they are computed only once.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RandomKeyPrefixByPurpose([u64; RandomPurpose::COUNT]);
 
@@ -76,7 +79,8 @@ impl RandomKeyPrefixByPurpose {
         Self(keys)
     }
 
-    /// Returns the keys for an alternative future, in which all later random numbers differ.
+    /// Returns these key prefixes with `number` mixed in, which changes all later random numbers of the run. The `redraw` command
+    /// uses this to try an alternative future.
     pub fn reseeded_for_alternative_future(mut self, number: u32) -> Self {
         for key in &mut self.0 {
             *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), number.into());
@@ -84,7 +88,8 @@ impl RandomKeyPrefixByPurpose {
         self
     }
 
-    /// Equivalent to [`KeyedRng::new`] with this run's seed.
+    /// Creates the generator that [`KeyedRng::new`] would create from this run's seed and these arguments, without hashing the
+    /// seed and the purpose again.
     #[inline]
     pub fn rng_for(&self, purpose: RandomPurpose, actor_or_link: u64, time: u64, ordinal: u64) -> KeyedRng {
         let key = self.0[purpose as usize - 1];
@@ -101,8 +106,9 @@ pub struct KeyedRng {
 }
 
 impl KeyedRng {
-    /// Creates the generator for a seed, a purpose, an actor or link, a virtual time and a sequence number within that
-    /// instant.
+    /// Creates a generator whose output depends only on these arguments. `actor_or_link` identifies the actor or link that needs
+    /// the numbers, `time` is the virtual time in nanoseconds, and `ordinal` distinguishes generators that are otherwise the
+    /// same.
     pub fn new(seed: u64, purpose: RandomPurpose, actor_or_link: u64, time: u64, ordinal: u64) -> Self {
         let key = mix_word(
             mix_word(mix_word(mix_word(mix_word(0, seed), purpose as u64), actor_or_link), time),

@@ -1,7 +1,7 @@
 //! What each actor is for: broker, consumer, database and so on.
 //!
 //! An actor's [`ActorKind`] follows from the lab's settings and stays the same while it runs, unlike its
-//! [`Role`](crate::story::Role) (leader, follower). The cast is used for display only, and never affects a run.
+//! [`Role`](crate::story::Role) (leader, follower). The roster is used for display only, and never affects a run.
 
 mod prefix_ids;
 
@@ -47,7 +47,8 @@ pub enum ActorIcon {
     Client,
 }
 
-/// An actor's fixed function in the system, such as broker or consumer, with its icon.
+/// What an actor is in the system's architecture, such as a broker or a consumer, with its icon. Unlike a role, it does not
+/// change during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActorKind {
     /// A noun in lower case that can precede the actor's ID, as in "consumer n5".
@@ -57,9 +58,9 @@ pub struct ActorKind {
 }
 
 impl ActorKind {
-    /// The part of a node that the lab does not describe.
+    /// The default kind of a node, used when the lab does not assign it one.
     pub const NODE: ActorKind = ActorKind { name: "node", icon: ActorIcon::Server };
-    /// The part of a client that the lab does not describe.
+    /// The default kind of a client, used when the lab does not assign it one.
     pub const CLIENT: ActorKind = ActorKind { name: "client", icon: ActorIcon::Client };
 }
 
@@ -72,7 +73,8 @@ pub struct ActorGroup {
     pub members: Vec<ActorId>,
 }
 
-/// A lab's architecture, for display: each actor's function, the groups of actors, and which actors talk to each other.
+/// A lab's architecture, for display: each actor's kind (such as broker or consumer), the groups of actors, and which actors talk
+/// to each other.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
     actor_kinds: Vec<(ActorId, ActorKind)>,
@@ -81,7 +83,7 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// Assigns these actors a [`ActorKind`] with this name and icon. A later call overrides an earlier one.
+    /// Assigns these actors an [`ActorKind`] with this name and icon. A later call overrides an earlier one.
     #[must_use]
     pub fn with_kind(mut self, name: &'static str, icon: ActorIcon, actors: &[ActorId]) -> Self {
         self.actor_kinds.extend(actors.iter().map(|actor| (*actor, ActorKind { name, icon })));
@@ -96,21 +98,21 @@ impl Roster {
         self
     }
 
-    /// Declares that each of `these` exchanges messages with each of `those`. If a lab declares any connections, only those
-    /// are drawn while no message or fault is on them.
+    /// Declares that each actor in `these` exchanges messages with each actor in `those`. Once a lab declares any connection, the
+    /// cluster diagram hides the undeclared links, unless they carry a message, have a fault or are selected.
     #[must_use]
     pub fn with_connections(mut self, these: &[ActorId], those: &[ActorId]) -> Self {
         self.connections.push([these.to_vec(), those.to_vec()]);
         self
     }
 
-    /// Returns an actor's function in the system. The default is a plain node or client.
+    /// Returns an actor's kind, such as broker or consumer. The default is [`ActorKind::NODE`] or [`ActorKind::CLIENT`].
     pub fn kind_of(&self, actor: ActorId) -> ActorKind {
         let default = if actor.is_client() { ActorKind::CLIENT } else { ActorKind::NODE };
         self.actor_kinds.iter().rfind(|(id, _)| *id == actor).map_or(default, |(_, part)| *part)
     }
 
-    /// Returns an actor's function followed by its ID, such as `consumer n5`.
+    /// Returns the name of an actor's kind followed by its ID, such as `consumer n5`.
     pub fn kind_name_and_id(&self, actor: ActorId) -> String {
         format!("{} {actor}", self.kind_of(actor).name)
     }
@@ -125,7 +127,7 @@ impl Roster {
         !self.connections.is_empty()
     }
 
-    /// Whether the architecture connects these two actors.
+    /// Whether the lab declares a connection between these two actors. Always true if it declares no connections at all.
     pub fn are_connected(&self, one: ActorId, other: ActorId) -> bool {
         let joins = |[these, those]: &[Vec<ActorId>; 2]| {
             these.contains(&one) && those.contains(&other) || these.contains(&other) && those.contains(&one)
@@ -134,7 +136,7 @@ impl Roster {
     }
 }
 
-/// The nodes `n{first}` and following, `count` in all.
+/// Returns `count` consecutive node IDs starting at number `first`. For example, `node_ids(2, 3)` is n2, n3 and n4.
 pub fn node_ids(first: u16, count: u16) -> Vec<ActorId> {
     (first..first + count).map(ActorId::node).collect()
 }

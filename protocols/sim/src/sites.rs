@@ -104,8 +104,9 @@ impl Sites {
     }
 }
 
-/// Returns the commands that `marks` record, expanded with [`Sites::expand_command`] starting from the sites `initial_sites`. Roles are
-/// left unresolved, and a partition of a single site does not list its other side.
+/// Parses the recorded commands in `marks` and replaces each site name with the site's members at that point, starting from
+/// `initial_sites`. Returns each resulting command with the record that it came from. Roles such as `@leader` are left
+/// unresolved, and a partition that names a single site does not list its other side.
 pub fn expand_sites_in_recorded_commands<'a>(
     initial_sites: &Sites,
     marks: impl IntoIterator<Item = &'a ExecutedCommand>,

@@ -14,12 +14,12 @@ pub struct Time(pub u64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Span(pub u64);
 
-/// A position in a run: after all events before `at`, and after the first `after` events of that instant.
+/// A point between two events of a run: a virtual time, and how many of the events at exactly that time have already happened.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct RunPosition {
-    /// The instant.
+    /// The virtual time of the position.
     pub at: Time,
-    /// How many events of that instant have happened.
+    /// How many of the events at time `at` have already happened. `u32::MAX` means all of them.
     pub after: u32,
 }
 
@@ -112,12 +112,12 @@ impl RunPosition {
     /// Before anything happened.
     pub const START: RunPosition = RunPosition { at: Time::ZERO, after: 0 };
 
-    /// Just before the first event at `at`.
+    /// Returns the position just before the first event at time `at`.
     pub const fn at(at: Time) -> Self {
         Self { at, after: 0 }
     }
 
-    /// After every event at `at`.
+    /// Returns the position just after the last event at time `at`.
     pub const fn end_of(at: Time) -> Self {
         Self { at, after: u32::MAX }
     }

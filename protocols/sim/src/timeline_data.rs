@@ -188,7 +188,7 @@ pub enum TimelineState {
     Up,
     /// Down, drawn as a gap in the lane.
     Down,
-    /// Paused.
+    /// The actor is frozen until it is resumed.
     Paused,
 }
 
@@ -260,11 +260,11 @@ pub struct MessageArrow {
     pub asks: bool,
     /// Whether it is background traffic such as a heartbeat, which is drawn fainter.
     pub routine: bool,
-    /// The sender's rank at the time of sending, which determines the arrow's colour.
+    /// The category of the sender's role when it sent the message, such as leader or follower. It determines the arrow's colour.
     pub rank: RoleCategory,
 }
 
-/// The stored form of an [`MessageArrow`]. Two fit in a cache line.
+/// The compact, 32-byte form in which a [`MessageArrow`] is stored. Two fit in a cache line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct PackedMessageArrow {
     sent_at: Time,
@@ -274,7 +274,8 @@ struct PackedMessageArrow {
     from: ActorId,
     to: ActorId,
     message_kind_index: u16,
-    /// From the lowest bit: 3 bits for `end`, 3 for `rank`, 1 for `asks` and 1 for `routine`.
+    /// Four fields of [`MessageArrow`] in one byte. From the lowest bit: 3 bits for the outcome (`end`), 3 for the sender's role
+    /// category (`rank`), 1 for whether it is a request (`asks`) and 1 for whether it is background traffic (`routine`).
     outcome_role_and_flags: u8,
 }
 
@@ -333,7 +334,7 @@ impl From<PackedMessageArrow> for MessageArrow {
     }
 }
 
-/// A story's arrows, indexed by [`MessageId`]. They are stored packed and returned by value.
+/// The timeline's message arrows, indexed by [`MessageId`]. They are stored in a compact form and returned by value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageArrows {
     packed_arrows: PagedVec<PackedMessageArrow>,
@@ -496,9 +497,9 @@ pub struct ExecutedCommand {
     pub text: Arc<str>,
     /// Whether the command had no effect.
     pub nothing_to_do: bool,
-    /// Why it had no effect, such as `n1 was running`. Otherwise empty.
+    /// Why the command had no effect, such as `n1 was running`. Empty if it had an effect.
     pub why: Arc<str>,
-    /// Whether chaos issued the command, rather than the user.
+    /// Whether the command came from random fault injection ("chaos") rather than from the user.
     pub by_chaos: bool,
 }
 
@@ -515,9 +516,10 @@ impl ExecutedCommand {
 pub struct TimelineData {
     /// The lanes, from top to bottom.
     pub lanes: Vec<TimelineLane>,
-    /// The messages, sorted by `sent`.
+    /// One arrow for each message, sorted by the time at which it was sent.
     pub arrows: MessageArrows,
-    /// The longest duration of any completed arrow, in nanoseconds. It bounds the binary search for arrows in a time window.
+    /// The longest time from sending to delivery or loss of any message so far, in nanoseconds. It limits how far back a search
+    /// for the arrows in a time window must look.
     pub longest_flight: u64,
     /// The message kinds, in order of first use.
     pub kinds: Vec<&'static str>,
@@ -525,21 +527,23 @@ pub struct TimelineData {
     pub operations: Vec<OperationRecord>,
     /// The commands that ran, in order.
     pub marks: Vec<ExecutedCommand>,
-    /// The initial sites.
+    /// The sites (regions or data centres) and their members at the start of the run.
     pub sites: Sites,
-    /// The events and times at which the last active fault ended without a `heal`, by expiring or by an individual repair.
+    /// Each event, with its time, at which the cluster became free of faults without a `heal` command, because the last fault
+    /// expired or was repaired individually.
     pub whole: Vec<(EventId, Time)>,
-    /// The time up to which the story is recorded.
+    /// The virtual time up to which the timeline has been recorded.
     pub end: Time,
 }
 
 impl TimelineData {
-    /// Returns an actor's lane, or `None` if the story has no such actor.
+    /// Returns an actor's lane (its row on the timeline), or `None` if the timeline has no such actor.
     pub fn lane(&self, actor: ActorId) -> Option<&TimelineLane> {
         self.lanes.iter().find(|lane| lane.actor == actor)
     }
 
-    /// Returns the band that covers time `at` in an actor's lane.
+    /// Returns the period in an actor's lane that includes time `at`, or `None` if the actor has no lane or no recorded state by
+    /// then.
     pub fn state_period_at(&self, actor: ActorId, at: Time) -> Option<&ActorStatePeriod> {
         let bands = &self.lane(actor)?.bands;
         bands[..bands.partition_point(|band| band.from <= at)].last()
@@ -558,8 +562,8 @@ impl TimelineData {
         low..high.max(low)
     }
 
-    /// Rewinds the arrows to just before `event` at time `end`. Keeps the first `arrow_count` arrows and the kinds they use, and
-    /// puts those that ended at or after `event` back in flight.
+    /// Restores the message arrows to their state just before `event`, at time `end`. Only the first `arrow_count` arrows and
+    /// their message kinds are kept. Messages that were delivered or lost at or after `event` are in flight again.
     pub(crate) fn rewind_arrows(&mut self, arrow_count: usize, event: EventId, end: Time) {
         self.arrows.truncate(arrow_count);
         self.kinds.truncate(self.arrows.first_arrow_index_by_kind.len());

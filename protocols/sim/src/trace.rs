@@ -18,17 +18,17 @@ use std::sync::Arc;
 pub enum EventKind {
     /// An actor started (or restarted).
     ActorStarted,
-    /// A message was handled.
+    /// A message was delivered, and its receiver handled it.
     Deliver(MessageId),
     /// A timer fired. Holds the packed timer.
     Timer(u64),
-    /// A sync completed.
+    /// A disk sync (fsync) completed.
     DiskSynced,
     /// A node was notified that its disk is full or has failed.
     DiskFailed,
     /// A command ran. Holds its index in [`TimelineData::marks`].
     Command(u32),
-    /// An actor handled a lab's verb or a manual client request.
+    /// An actor handled a lab-specific command or a client request that was issued by hand.
     LabCommand,
     /// A temporary fault expired.
     FaultEnded,
@@ -37,7 +37,8 @@ pub enum EventKind {
 }
 
 impl EventKind {
-    /// The variant's code in the trace hash and in packed events.
+    /// A fixed number that identifies the variant. It goes into the hash of a run's trace and into `PackedEvent`, so it must
+    /// not change.
     #[inline]
     pub(crate) fn stable_code(self) -> u64 {
         match self {
@@ -69,22 +70,23 @@ pub struct EventRecord {
     pub previous: EventId,
 }
 
-/// An event's causal predecessors without the rest of its record, for fast scans over millions of events.
+/// The parts of an [`EventRecord`] that are needed to find the event's causes. It is cheaper to read than the full record, which
+/// matters in scans over millions of events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CausalLinks {
     /// When the event happened.
     pub at: Time,
     /// The actor that handled it, or `None` for events such as commands.
     pub actor: Option<ActorId>,
-    /// Whether it is a start or a timer, which a command at the same instant may have caused.
+    /// Whether the event is an actor's start or a timer firing. A command at the same virtual time may have caused such an event.
     pub at_once: bool,
-    /// As in [`EventRecord`].
+    /// The event that sent the message, set the timer or requested the disk sync. This event's own ID if there is none.
     pub trigger: EventId,
-    /// As in [`EventRecord`].
+    /// The same actor's previous event, or this event's own ID if there is none.
     pub previous: EventId,
 }
 
-/// The [`CausalLinks`] of consecutive events.
+/// The [`CausalLinks`] of a block of up to 64 consecutive events, as returned by [`EventLog::causal_links_block`].
 #[derive(Clone, Copy, Debug)]
 pub struct ConsecutiveEventsCausalLinks<'a> {
     packed_events: &'a [PackedEvent],
@@ -97,9 +99,9 @@ impl ConsecutiveEventsCausalLinks<'_> {
         self.packed_events.iter().map(PackedEvent::causal_links)
     }
 
-    /// Returns a bitmask of the events that belong to `actors`, with the first event in the lowest bit. Returns `None` unless
-    /// all their causes are known to belong to `actors` too. That can be known only for deliveries, syncs, and timers that
-    /// are the first event of their instant.
+    /// Returns a bitmask of the block's events that were handled by a member of `actors`, with the first event in the lowest bit.
+    /// Returns `None` if any of those events may have been caused from outside `actors`. That can be ruled out only for message
+    /// deliveries, disk syncs, and timers that are the first event at their virtual time.
     #[inline]
     pub fn member_event_mask_if_closed(&self, actors: &ActorSet) -> Option<u64> {
         // Check every event, to avoid branching.
@@ -121,7 +123,7 @@ pub struct ActorSet {
     is_member_by_actor_id: Vec<bool>,
     /// For each [`actor_hash_bucket`], whether the set contains every actor in that bucket.
     contains_all_in_hash_bucket: [bool; 256],
-    /// For each bucket, the number of its actors that are not in the set.
+    /// For each value of [`actor_hash_bucket`], how many of the run's actors hash to it and are not in the set.
     non_member_count_by_bucket: [u16; 256],
 }
 
@@ -161,7 +163,7 @@ fn actor_hash_bucket(actor: ActorId) -> u8 {
     (actor.raw() % 255) as u8 + 1
 }
 
-/// The bucket that stands for no actor.
+/// A value that [`actor_hash_bucket`] never returns. It marks an event whose cause cannot be attributed to a single actor.
 const BUCKET_FOR_NO_ACTOR: u8 = 0;
 
 /// The stored form of an [`EventRecord`], half its size.
@@ -170,12 +172,14 @@ struct PackedEvent {
     at: Time,
     trigger_event: u32,
     previous_event: u32,
-    /// The message ID, the packed timer or the command's mark index, depending on `tag`.
+    /// The data of the event's [`EventKind`] variant, which `kind_tag` identifies: a message ID, a timer ID or an index into
+    /// [`TimelineData::marks`]. It is 0 for variants without data.
     event_kind_payload: u32,
-    /// The raw actor ID, or 0 for none.
+    /// The [`ActorId::raw`] value of the actor that handled the event, or 0 if no actor did.
     raw_actor_id: u16,
     kind_tag: u8,
-    /// The bucket of the actor whose event triggered this one, or [`BUCKET_FOR_NO_ACTOR`] if there may be other causes.
+    /// The [`actor_hash_bucket`] of the actor whose event triggered this one, or [`BUCKET_FOR_NO_ACTOR`] if this event may have
+    /// another cause, such as a command.
     bucket_of_triggering_actor: u8,
 }
 
@@ -193,7 +197,8 @@ impl PackedEvent {
     }
 }
 
-/// A placeholder for a timer that does not fit in 32 bits, and is stored in [`EventLog::wide_timer_ids_by_event`].
+/// The value that a [`PackedEvent`] holds in place of a timer ID that does not fit in 32 bits. The real ID is in
+/// [`EventLog::wide_timer_ids_by_event`].
 const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
 
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
@@ -246,7 +251,7 @@ impl EventLog {
         self.packed.get(index).map(PackedEvent::causal_links)
     }
 
-    /// Returns the [`EventLog::causal_links`] of up to 64 events, starting at index `64 * word`, for bulk scans.
+    /// Returns the [`CausalLinks`] of a block of up to 64 events, starting at event `64 * block_index`, for bulk scans.
     #[inline]
     pub fn causal_links_block(&self, block_index: usize) -> ConsecutiveEventsCausalLinks<'_> {
         ConsecutiveEventsCausalLinks { packed_events: self.packed.slice_within_page(block_index * 64, 64) }
@@ -272,8 +277,9 @@ impl EventLog {
         });
     }
 
-    /// Returns the bucket of the actor that triggered a new event. Returns [`BUCKET_FOR_NO_ACTOR`] if the event may have other causes: a
-    /// command can cause a start, or a timer that is not the first event of its instant.
+    /// Returns the [`actor_hash_bucket`] of the actor that triggered `record`, the event about to be appended. Returns
+    /// [`BUCKET_FOR_NO_ACTOR`] if the event may have another cause. For example, a command may have started an actor, or fired a
+    /// timer that is not the first event at its virtual time.
     #[inline]
     fn hash_bucket_of_triggering_actor(&self, record: EventRecord) -> u8 {
         let plain = match record.kind {
@@ -357,14 +363,14 @@ pub struct Trace {
     pub story: TimelineData,
     /// The reported facts, in order.
     pub facts: FactLog,
-    /// The invocations and completions in order, each with its event.
+    /// The invocations and completions of client operations in order, each with the event in which it happened.
     pub history: Vec<(EventId, HistoryStep)>,
-    /// The first violation of each `always` invariant, in order of occurrence.
+    /// The first violation of each invariant that must always hold, in order of occurrence.
     pub violations: Vec<Violation>,
 }
 
 impl Trace {
-    /// The titles and aliases of the lab whose run this is.
+    /// Returns the lookup table of user-facing titles and aliases for the lab that produced this trace.
     pub fn names(&self) -> crate::names::DisplayNames {
         self.facts.display_names
     }
@@ -385,7 +391,7 @@ impl Trace {
             + (operations + history) as u64
     }
 
-    /// The facts of this name, newest first, at or before an event.
+    /// Iterates over the facts called `name` that were reported during or before `event`, newest first.
     pub fn named_facts_at_or_before<'a>(
         &'a self,
         event: EventId,
@@ -395,9 +401,10 @@ impl Trace {
         self.facts.range(..end).rev().filter(move |fact| fact.name == name)
     }
 
-    /// Discards all records from event `event_count` on, so that a branch can continue from there. `message_count` is the number of
-    /// messages sent by then. It cannot be derived from the sending events, because those are earlier than the actual
-    /// departure for a message that waited for a sync or was duplicated by a command.
+    /// Discards everything from event `event_count` on and makes `end` the timeline's end time, so that a new branch of the run
+    /// can continue from there. `message_count` is the number of messages that had left their senders by then. The caller must
+    /// supply it, because a message that waited for a disk sync or was duplicated by a command leaves later than the event that
+    /// sent it.
     pub fn truncate(&mut self, event_count: EventId, message_count: MessageId, end: Time) {
         let before = |event: EventId| event < event_count;
         self.events.truncate(usize::try_from(event_count.0).unwrap_or(usize::MAX));
@@ -432,25 +439,25 @@ impl Trace {
 pub struct DecisionNote {
     /// The event during which the note was made.
     pub event: EventId,
-    /// The time of that event.
+    /// The virtual time at which the note was made.
     pub at: Time,
     /// The actor that made the note.
     pub actor: ActorId,
-    /// The rule and the values: "vote denied: candidate's last term 2 < mine 3".
+    /// The decision and the values that led to it, such as "vote denied: candidate's last term 2 < mine 3".
     pub text: String,
 }
 
-/// The destinations for the records that a run produces.
+/// Where a running simulation writes its records: a [`Trace`], a list of [`DecisionNote`]s, or nowhere.
 #[derive(Default)]
 pub struct TraceRecorder<'a> {
     /// The trace to extend, when this part of the run executes for the first time.
     pub trace: Option<&'a mut Trace>,
-    /// The list of notes, when they are being collected.
+    /// The list that receives the actors' explanations of their decisions, or `None` if they are not being collected.
     pub notes: Option<&'a mut Vec<DecisionNote>>,
 }
 
 impl<'a> TraceRecorder<'a> {
-    /// Creates a recorder that discards everything, for replays.
+    /// Creates a recorder that records nothing, for replaying a part of the run that is already in the trace.
     pub fn discarding() -> Self {
         Self { trace: None, notes: None }
     }

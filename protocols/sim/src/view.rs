@@ -23,7 +23,7 @@ pub enum ActorStatus {
 }
 
 impl ActorStatus {
-    /// The status as it is written in JSON.
+    /// Returns the status's name in JSON output: `up`, `down`, `off` or `paused`.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Up => "up",
@@ -52,7 +52,7 @@ pub struct InspectorField {
 pub struct SiteView {
     /// The site's name.
     pub name: Arc<str>,
-    /// The remote sites, each with its extra one-way latency.
+    /// Each other site to which messages from this site take extra time, with that extra one-way latency.
     pub away: Vec<(Arc<str>, Span)>,
 }
 
@@ -61,23 +61,25 @@ pub struct SiteView {
 pub struct ActorView {
     /// The actor's ID.
     pub id: ActorId,
-    /// Its site, if it has one.
+    /// The site (region or data centre) that the actor is in, if any.
     pub site: Option<SiteView>,
-    /// Whether it is running.
+    /// Whether the actor is running, crashed, paused or not yet started.
     pub status: ActorStatus,
     /// Its current role, or `None` if it is down or has not reported one.
     pub role: Option<Role>,
-    /// Whether it is a stale leader, superseded by a leader with a newer term. Its crown is drawn hollow.
+    /// Whether the actor still acts as leader although another leader has a newer term. The cluster diagram draws its crown
+    /// hollow.
     pub stale: bool,
     /// A one-line summary of its state: `Leader of term 1`.
     pub headline: String,
     /// A second line of the actor's summary, shown below the headline.
     pub subline: String,
-    /// A client's pending request and its status: `write tea`, `waits for n3`.
+    /// For a client with a pending request, the request's description and its status, such as `("write tea", "waits for n3")`.
     pub waiting: Option<(String, String)>,
     /// The total duration and the remaining time of the timer that is drawn around the actor, such as an election timeout.
     pub timer: Option<(Span, Span)>,
-    /// A small caption below its name on the canvas, replacing the role's version: `12 coins`.
+    /// A small caption for the actor in the cluster diagram, such as `12 coins`. If it is not empty, it replaces the term or
+    /// epoch that is normally shown below the actor's name.
     pub badge: String,
     /// The named values that the inspector panel lists for this actor.
     pub fields: Vec<InspectorField>,
@@ -93,13 +95,14 @@ pub struct ActorView {
     pub unsynced: u32,
     /// The total number of writes to its disk.
     pub written: u64,
-    /// Its disk fault, such as `slow 10x`. Empty if there is none.
+    /// A description of the faults of the actor's disk, such as `10x slower, full`. Empty if there are none.
     pub disk: String,
-    /// Its Byzantine behaviour. Empty if it is honest.
+    /// The name of the actor's Byzantine behaviour, as set by the `lie` command. Empty if the actor is honest.
     pub lies: String,
     /// Why it aborted, if it did.
     pub aborted: Option<AbortReason>,
-    /// The number of nodes it can reach in both directions, including itself.
+    /// The number of nodes that the actor can both send to and receive from. A node counts itself. It is 0 if the actor is not
+    /// running.
     pub reaches: u16,
 }
 
@@ -140,7 +143,8 @@ impl ActorView {
         }
     }
 
-    /// Adds a row to the inspector.
+    /// Adds a named value for the inspector panel to list. `id` identifies it in lesson conditions, `name` is its label, and
+    /// `changed_by_fact` is the name of the fact that changes it (empty if there is none).
     pub fn add_field(
         &mut self,
         id: &'static str,
@@ -161,9 +165,10 @@ pub struct InFlightMessageView {
     pub from: ActorId,
     /// The actor that the message is addressed to.
     pub to: ActorId,
-    /// Its kind, as written in selectors.
+    /// The message's kind as commands name it, such as `append` in `drop n1->n3 append`.
     pub kind: &'static str,
-    /// Its `#` in a selector: 1 for the oldest message of this kind on this link. 0 once it is queued at the receiver.
+    /// The message's position among the messages of its kind on its link, counted from 1 for the oldest. Commands use it to pick
+    /// a message, as in `drop n1->n3 append #2`. It is 0 once the message is queued at the receiver.
     pub number: u32,
     /// A short label, about two words long.
     pub label: String,
@@ -179,32 +184,35 @@ pub struct InFlightMessageView {
     pub sent: Time,
     /// When it is scheduled to arrive.
     pub arrives: Time,
-    /// Whether it is waiting on a held link.
+    /// Whether a `hold` command keeps the message on its link until it is released or delivered manually.
     pub held: bool,
     /// Whether it has arrived and is queued at a busy or paused receiver.
     pub waiting: bool,
-    /// Whether a partition will block it unless the link is reconnected first.
+    /// Whether the message's link is partitioned, so that the message will be lost unless the link is reconnected before it
+    /// arrives.
     pub doomed: bool,
 }
 
-/// An active fault or pothole with the command that ends it. The UI shows each as a chip.
+/// An active fault or an enabled pothole (a planted bug), with the command that ends it. The UI shows each as a small label with
+/// a repair button.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ActiveFault {
-    /// A description of the fault: `n1 | n2 n3 n4 n5`.
+    /// The fault's description for the user, such as `n1 | n2 n3 n4 n5` for a partition.
     pub text: String,
     /// The label of the repair button: `reconnect`, `restart`, `turn off`.
     pub verb: &'static str,
     /// The command that ends the fault.
     pub mend: Command,
-    /// Whether it is a pothole rather than a fault.
+    /// Whether this is a pothole (a planted bug in the protocol) rather than an injected fault.
     pub pothole: bool,
-    /// The affected actors, for drawing: the sides of a partition, or a single actor as the first side.
+    /// The affected actors in groups, for drawing. A partition has one group for each side, and a fault on a single actor has one
+    /// group that holds that actor.
     pub sides: Vec<Vec<ActorId>>,
-    /// Whether only messages from the first side to the second are affected.
+    /// Whether the fault affects only messages from the actors in `sides[0]` to those in `sides[1]`.
     pub one_way: bool,
 }
 
-/// How a cell of a strip is drawn.
+/// How far a log entry has got towards being durable, committed and applied, which determines how its [`LogCell`] is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LogCellState {
     /// The entry is only in memory. It has a dashed outline.
@@ -215,13 +223,13 @@ pub enum LogCellState {
     Durable,
     /// This node knows that the entry is committed. It is filled.
     Committed,
-    /// Applied to the state machine: filled, with a mark.
+    /// The entry has been applied to the state machine. Its cell is filled and marked.
     Applied,
     /// Compacted into a snapshot.
     Snapshot,
 }
 
-/// One cell in a strip's row, such as a log entry, a Paxos slot or a shard.
+/// One cell of a [`LogRow`], such as a log entry, a Paxos slot or a shard.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogCell {
     /// The cell's column, such as its log index.
@@ -234,34 +242,34 @@ pub struct LogCell {
     pub state: LogCellState,
 }
 
-/// One actor's row of cells in a strip, such as a node's log.
+/// One actor's row of cells in a [`StatePanel`], such as a node's log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogRow {
     /// The actor that the row belongs to.
     pub actor: ActorId,
-    /// The row's cells in column order. The strip shows the newest ones that fit.
+    /// The row's cells in column order. The panel shows the newest ones that fit.
     pub cells: Vec<LogCell>,
-    /// The first column that the row still holds. Earlier columns are in the snapshot.
+    /// The lowest column, such as a log index, that the row still holds. Earlier entries have been compacted into a snapshot.
     pub first: u64,
 }
 
-/// A lab-specific view below the canvas, which shows the protocol's main state.
+/// A lab-specific panel below the cluster diagram that shows the protocol's main state, such as each node's log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StatePanel {
-    /// The strip's title, such as `Logs`.
+    /// The panel's title, such as `Logs`.
     pub title: &'static str,
-    /// The legend, which explains the strip's numbers, colours and fills.
+    /// The text that explains the panel's numbers, colours and fills.
     pub legend: &'static str,
-    /// The strip's contents.
+    /// What the panel shows, such as logs, a table or a chart.
     pub body: StatePanelBody,
 }
 
-/// The contents of a strip. A lab picks the kind that fits, and the UI can draw each kind without knowing the lab.
+/// The contents of a [`StatePanel`]. A lab picks the kind that fits, and the UI can draw each kind without knowing the lab.
 #[derive(Clone, Debug, PartialEq)]
 pub enum StatePanelBody {
     /// Rows of cells in numbered columns: logs, slots, write-ahead logs.
     Cells(Vec<LogRow>),
-    /// Named columns: keys on nodes, accounts on shards, readings of clocks.
+    /// A table with named columns, such as the keys on each node, the accounts on each shard or the readings of each clock.
     Table(Table),
     /// A hash ring, its points and the keys on it.
     Ring(HashRingView),
@@ -274,7 +282,7 @@ pub enum StatePanelBody {
 }
 
 impl StatePanel {
-    /// Returns the rows of a [`StatePanelBody::Cells`] strip. Empty for other kinds.
+    /// Returns the panel's rows if its body is [`StatePanelBody::Cells`], and an empty slice otherwise.
     pub fn rows(&self) -> &[LogRow] {
         match &self.body {
             StatePanelBody::Cells(rows) => rows,
@@ -282,7 +290,7 @@ impl StatePanel {
         }
     }
 
-    /// Returns the entry in `actor`'s row and the named column, if the strip is a table.
+    /// Returns the cell in `actor`'s row and the named column, or `None` if the panel is not a table or has no such cell.
     pub fn table_entry(&self, actor: ActorId, column: &str) -> Option<&TableEntry> {
         let StatePanelBody::Table(table) = &self.body else { return None };
         let at = table.columns.iter().position(|name| &**name == column)?;
@@ -290,7 +298,8 @@ impl StatePanel {
     }
 }
 
-/// The emphasis of an element. Strips never show verdicts, so there are no tones for pass or fail.
+/// How an element of a [`StatePanel`] is highlighted. There are no variants for pass and fail, because these panels never show
+/// whether a check passed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Emphasis {
     /// The normal text colour.
@@ -298,11 +307,11 @@ pub enum Emphasis {
     Plain,
     /// Dimmed: stale, empty or about to be removed.
     Faint,
-    /// The leader's colour: a primary, an owner, a coordinator.
+    /// The colour of leaders, for a primary, an owner or a coordinator.
     Leader,
     /// The colour for a transitional state, such as locked, in doubt or migrating.
     InTransition,
-    /// Outlined, because it disagrees with the other replicas.
+    /// An outline that marks a value that disagrees with the other replicas.
     Divergent,
 }
 
@@ -331,11 +340,11 @@ pub struct TableRow {
 pub struct TableEntry {
     /// A short text, such as `milk`.
     pub text: Arc<str>,
-    /// The term, version or epoch that determines its tint, if any.
+    /// The term, version or epoch number that determines the cell's tint, if any.
     pub version: Option<u64>,
     /// The colour or outline that highlights this element.
     pub tone: Emphasis,
-    /// Its tooltip: `milk, written by c1, version n1:2 n3:1`. Empty if the text is complete.
+    /// The cell's tooltip, such as `milk, written by c1, version n1:2 n3:1`. Empty if there is nothing to add to `text`.
     pub detail: Arc<str>,
 }
 
@@ -352,7 +361,7 @@ impl TableEntry {
         self
     }
 
-    /// Tints the entry with this version's colour.
+    /// Sets the term, version or epoch number that determines the cell's tint.
     #[must_use]
     pub fn with_version(mut self, version: u64) -> Self {
         self.version = Some(version);
@@ -383,7 +392,7 @@ pub struct HashRingToken {
     pub at: u32,
     /// The node that owns the token.
     pub actor: ActorId,
-    /// Whether that node is available.
+    /// Whether the node that owns the token is available.
     pub up: bool,
 }
 
@@ -403,11 +412,11 @@ pub struct HashRingKey {
 /// A bar chart.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BarChart {
-    /// The unit, such as `keys`.
+    /// The unit of the bars' values, such as `keys`.
     pub unit: &'static str,
     /// The bars, from left to right.
     pub bars: Vec<Bar>,
-    /// A labelled reference line, such as a capacity or an average.
+    /// A reference line across the chart, such as a capacity or an average, given as its value and its label.
     pub line: Option<(f64, &'static str)>,
 }
 
@@ -435,7 +444,7 @@ pub struct Gauge {
     pub value: f64,
     /// The expected value, if known.
     pub expected: Option<f64>,
-    /// The unit, such as `coins`.
+    /// The unit of the gauge's value, such as `coins`.
     pub unit: &'static str,
     /// A breakdown of the value, such as the amounts in accounts and in transit.
     pub detail: Arc<str>,
@@ -455,11 +464,12 @@ pub struct ClockOffsetRow {
     pub actor: ActorId,
     /// The readings of the actor's clocks.
     pub marks: SmallVec<[ClockReading; 2]>,
-    /// The clock's uncertainty interval: the earliest and latest that it believes true time can be.
+    /// The clock's uncertainty interval, if it has one: the earliest and the latest that the actor believes the time can be, both
+    /// as offsets from true time in nanoseconds.
     pub doubt: Option<(i64, i64)>,
 }
 
-/// A clock reading on a scale.
+/// One clock's reading, plotted as a point in a [`ClockOffsetChart`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClockReading {
     /// The reading minus true time, in nanoseconds.
@@ -484,15 +494,15 @@ pub struct PendingOperation {
 pub struct ClusterView {
     /// The moment of the snapshot.
     pub moment: RunPosition,
-    /// How many events have happened.
+    /// The number of events that have happened so far, which is also the ID of the next event.
     pub events: EventId,
     /// Nodes first, then clients.
     pub actors: Vec<ActorView>,
     /// The messages in flight, oldest first.
     pub flights: Vec<InFlightMessageView>,
-    /// The active faults and potholes.
+    /// The active faults and the enabled potholes (planted bugs).
     pub broken: Vec<ActiveFault>,
-    /// The lab's strips, starting with the default one.
+    /// The lab's panels of protocol state, such as the nodes' logs. The first is shown by default.
     pub strips: Vec<StatePanel>,
     /// The pairs of actors that can exchange messages, each listed once.
     pub links: Vec<(ActorId, ActorId)>,

@@ -28,7 +28,8 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         100
     }
 
-    /// Heap memory that it occupies in the host, in bytes. Only labs whose messages can be large need to report it.
+    /// The number of bytes of real heap memory that the message occupies in the simulator, as opposed to its simulated size on
+    /// the wire. Only labs whose messages can be large need to report it.
     fn heap_bytes(&self) -> u32 {
         0
     }
@@ -48,7 +49,7 @@ pub trait Fact: Clone + Debug + Serialize + Send + Sync + 'static {
     /// The fact's ID in lesson conditions, such as `leader` or `committed`.
     fn name(&self) -> &'static str;
 
-    /// The fact's values, such as a term and an index, in the order in which conditions match them.
+    /// The fact's values, such as a term and a log index. Lesson conditions match them by position, so their order matters.
     fn values(&self) -> FactValues;
 
     /// The actor's new role, if this fact changes it.
@@ -71,7 +72,7 @@ pub trait Timer: Copy + Eq + Debug + Send + Sync + 'static {
     fn pack(self) -> u64;
     /// Decodes the result of [`Timer::pack`].
     fn unpack(packed: u64) -> Self;
-    /// The timer's name in commands.
+    /// The name by which commands refer to the timer, such as `election` in `fire n2 election`.
     fn name(self) -> &'static str;
     /// Whether the cluster diagram shows the remaining time as an arc around the node, as for an election timeout or a
     /// lease.

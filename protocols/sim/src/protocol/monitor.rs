@@ -13,7 +13,7 @@ pub enum MonitorEvent<'a, P: Protocol> {
     Fact(&'a P::Fact),
     /// An actor crashed (its volatile state is gone).
     Crashed,
-    /// An actor started; its state is as it recovered.
+    /// An actor started or restarted, with the state that it recovered from its disk.
     Started,
     /// All faults were healed. Guarantees that need a healthy cluster apply from now until the next fault.
     Healed,
@@ -86,7 +86,8 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         None
     }
 
-    /// The actor whose clock the monitor treats as the reference, if any. [`MonitorReport::reference_clock_time`] gives that clock's reading.
+    /// The actor whose monotonic clock the monitor needs to read while it observes other actors, if any.
+    /// [`MonitorReport::reference_clock_time`] gives that clock's reading.
     fn reference(&self) -> Option<ActorId> {
         None
     }
@@ -105,7 +106,8 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         None
     }
 
-    /// Called after the first event at or after [`Monitor::due`], or when that time passes and the run has no events left.
+    /// Lets the monitor check the deadline that [`Monitor::due`] returned. It is called after the first event at or after the
+    /// deadline, or when the deadline passes and the run has no events left.
     fn on_due(&mut self, _at: Time, _report: &mut MonitorReport) {}
 }
 
@@ -168,7 +170,8 @@ impl MonitorReport {
         self.violations.iter().map(|(place, sentence)| (usize::from(*place), &**sentence))
     }
 
-    /// Reports that a coverage goal was reached.
+    /// Reports that the run reached a coverage goal: an invariant that must be true at some point in some run, rather than
+    /// always.
     pub fn goal_reached(&mut self, invariant: impl Place) {
         self.reached_goals.push(invariant.place() as u16);
     }

@@ -59,7 +59,7 @@ impl<P: Protocol> Disk<P> {
         self.unsynced.push_back(write);
     }
 
-    /// Makes the first `write_count` writes durable.
+    /// Makes unsynced writes durable, oldest first, until `write_count` writes are durable in total or none are left.
     pub(crate) fn make_durable_up_to(&mut self, write_count: u64) {
         while self.durable_write_count < write_count {
             let Some(write) = self.unsynced.pop_front() else { break };
@@ -81,7 +81,8 @@ impl<P: Protocol> Disk<P> {
     }
 }
 
-/// The message payloads and disks, indexed by the kernel's handles.
+/// Stores the payloads of the messages in flight, indexed by message handle, and the actors' disks, indexed by actor index. They
+/// are kept outside the kernel because their types depend on the protocol.
 #[derive(Clone)]
 pub struct PayloadAndDiskStore<P: Protocol> {
     pub(crate) messages: Vec<Option<P::Message>>,

@@ -1,18 +1,19 @@
-//! Puts each actor's part before its ID in a sentence that was written with IDs alone.
+//! Puts each actor's kind before its ID in a sentence that was written with IDs alone.
 
 use super::{ActorKind, Roster};
 use crate::english::capitalized;
 use crate::ids::ActorId;
 
-/// Nouns that already say what an actor is when they are next to its ID, besides the cast's own parts.
+/// Space-separated nouns that say what an actor is, as in "leader n1". An ID next to one of them, or next to the name of one of
+/// the roster's kinds, gets no prefix.
 const ROLE_NOUNS: &str = "node client server replica leader follower candidate primary backup learner voter member peer \
                      proposer acceptor coordinator participant owner holder head tail shard worker";
 
 impl Roster {
-    /// Puts an actor's part before the first mention of its ID: "n5 skips offset 3" becomes "consumer n5 skips offset 3".
-    /// Use [`capitalized`](crate::kit::capitalized) to start the result with a capital letter.
+    /// Puts the name of each actor's kind before the first mention of its ID: "n5 skips offset 3" becomes "consumer n5 skips
+    /// offset 3". Use [`capitalized`](crate::kit::capitalized) to start the result with a capital letter.
     ///
-    /// An ID stays as it is if its part is the plain "node", if a part or role is already next to it ("the leader, n1"), or
+    /// An ID stays as it is if its kind is the plain "node", if a kind or role is already next to it ("the leader, n1"), or
     /// if it is in a list, a range, quotation marks or the notation of a command (`n1→n2`, `n1@3`).
     pub fn prefix_ids_with_kinds(&self, sentence: &str) -> String {
         let words: Vec<&str> = sentence.split(' ').collect();
@@ -47,9 +48,10 @@ impl Roster {
         text
     }
 
-    /// Whether several actors have this function, as the brokers of a cluster do.
-    fn has_several_actors_of_kind(&self, part: ActorKind) -> bool {
-        part == ActorKind::CLIENT || self.actor_kinds.iter().filter(|(_, other)| *other == part).count() > 1
+    /// Whether the roster has more than one actor of this kind, as with the brokers of a cluster. Always true for the default
+    /// client kind.
+    fn has_several_actors_of_kind(&self, kind: ActorKind) -> bool {
+        kind == ActorKind::CLIENT || self.actor_kinds.iter().filter(|(_, other)| *other == kind).count() > 1
     }
 
     /// Whether the words around an ID say what the actor is: "broker n1", "n1, the leader" or "n1 is the controller".

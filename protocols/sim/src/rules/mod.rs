@@ -59,11 +59,11 @@ macro_rules! card {
 pub struct RuleFiring {
     /// The event during which the rule fired.
     pub event: EventId,
-    /// The time of that event.
+    /// The virtual time at which the rule fired.
     pub at: Time,
     /// The node or client that applied the rule.
     pub actor: ActorId,
-    /// The rule's ID on the lab's card.
+    /// The [`Rule::id`] of the rule that fired.
     pub rule_id: &'static str,
     /// What the actor decided, with the values that it compared.
     pub explanation: String,
@@ -120,9 +120,10 @@ pub struct Rule {
     pub title: String,
     /// The section of the cited paper or manual that states the rule. Empty if there is none.
     pub citation_section: String,
-    /// Settings and timed commands that make the rule fire. Empty if it fires in ordinary runs.
+    /// The settings and timed commands of an example run in which the rule fires, such as `nodes=3` and `1s crash @leader`. Empty
+    /// if the rule fires in ordinary runs.
     pub setup_lines_that_fire_rule: Vec<String>,
-    /// The pseudocode.
+    /// The lines of the rule's pseudocode, in order.
     pub pseudocode_lines: Vec<PseudocodeLine>,
 }
 

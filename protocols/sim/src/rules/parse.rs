@@ -6,7 +6,7 @@ use std::fmt;
 /// A syntax error in a rule card.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseCardError {
-    /// The line, from 1.
+    /// The number of the line that has the error, counted from 1.
     pub line_number: usize,
     /// A description of the syntax that was expected on that line.
     pub expected: &'static str,

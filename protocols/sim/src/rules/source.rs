@@ -41,7 +41,8 @@ impl SourceFile {
     }
 }
 
-/// Whether the compiler's path names the file at `path`. It depends on the platform and on where the crate was built.
+/// Whether `compiler_path`, as reported by [`Location::file`], names the same file as `path`, a [`SourceFile::path`]. The two
+/// cannot be compared directly, because `compiler_path` depends on the platform and on where the crate was built.
 fn is_same_file(path: &str, compiler_path: &str) -> bool {
     let Some((family, within_crate)) = path.split_once('/') else { return false };
     compiler_path.replace('\\', "/").strip_suffix(within_crate).is_some_and(|crate_folder| {
