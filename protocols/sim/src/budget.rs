@@ -8,22 +8,22 @@ use crate::time::{Span, Time};
 /// Budgets stop growing after this much virtual time.
 const BUDGETS_STOP_GROWING_AFTER: Span = Span::secs(1_200);
 
-/// How much of one resource a run may use.
+/// A limit on how much of one resource a run may use, as a token bucket that refills over virtual time.
 #[derive(Clone, Copy, Debug)]
 pub struct ResourceBudget {
-    /// The resource. Budgets with the same name share a bucket.
+    /// The name of the resource. Budgets with the same name draw from the same token bucket.
     pub resource_name: &'static str,
-    /// The capacity of the bucket at the start of a run.
+    /// How many units of the resource the token bucket holds when full, before any growth.
     pub burst_capacity: u64,
-    /// The refill per second of virtual time at the start of a run.
+    /// How many units of the resource the token bucket regains per second of virtual time, before any growth.
     pub refill_per_second: u64,
-    /// The capacity and the refill rate each grow by their initial value in this time, for the first 20 minutes.
-    /// `None` keeps them constant.
+    /// The period of linear growth: in each period, the capacity and the refill rate increase by their initial values. Growth
+    /// stops after 20 minutes of virtual time. `None` keeps both constant.
     pub growth_period: Option<Span>,
 }
 
 impl ResourceBudget {
-    /// Scales an amount by how much this budget has grown at time `now`.
+    /// Scales `amount`, an initial capacity or refill rate, by the factor by which this budget has grown at time `now`.
     fn scale_by_budget_growth(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.growth_period else { return amount };
         let extra = u128::from(amount) * u128::from(now.0.min(BUDGETS_STOP_GROWING_AFTER.0))
@@ -38,14 +38,15 @@ impl ResourceBudget {
 pub struct BudgetBalance {
     /// The amount of the resource that can be spent now.
     pub available: u64,
-    /// The amount that could be spent if the bucket were full.
+    /// The balance that would be available if the token bucket were full.
     pub capacity: u64,
 }
 
 #[derive(Clone, Debug)]
 struct TokenBucket {
     resource_name: &'static str,
-    /// Spent and not yet refilled, in billionths, so that a refill over one nanosecond is exact.
+    /// The tokens that have been spent and not yet refilled. The unit is a billionth of a token, so that the refill over one
+    /// nanosecond is a whole number.
     spent_token_billionths: u128,
     updated_at: Time,
 }

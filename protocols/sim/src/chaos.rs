@@ -68,8 +68,8 @@ impl fmt::Display for ChaosLevel {
 }
 
 impl ChaosLevel {
-    /// Returns the probability that a fault class is enabled, in basis points, and the interval between its faults, as a
-    /// percentage of the mean from [`stream_id_and_interval_millis`].
+    /// Returns the probability that each fault class is enabled in a run, in basis points, and a percentage that scales the
+    /// class's mean interval between faults (see [`stream_id_and_interval_millis`]).
     const fn enable_chance_and_interval_percent(self) -> (u32, u64) {
         match self {
             ChaosLevel::None => (0, 100),
@@ -80,23 +80,24 @@ impl ChaosLevel {
     }
 }
 
-/// The targets and Byzantine behaviours that chaos can choose from.
+/// The actors, roles and Byzantine behaviours that random fault injection can choose from.
 #[derive(Clone, Copy, Debug)]
 pub struct ChaosTargets {
     /// The numbers of nodes, spares and clients.
     pub population: ActorCounts,
     /// The roles that selectors accept, such as `leader`.
     pub roles: &'static [&'static str],
-    /// The IDs of the Byzantine behaviours.
+    /// The IDs of the Byzantine behaviours that the lab implements, such as `equivocate`.
     pub lies: &'static [&'static str],
 }
 
-/// When all faults are healed, as a percentage of the run's length.
+/// The point in a run at which all faults are healed, as a percentage of the run's length.
 const HEAL_AT_RUN_PERCENT: u64 = 80;
 /// The maximum number of faults per class, which bounds the plan of a very long run.
 const MAX_FAULTS_PER_CLASS: u64 = 400;
 
-/// Returns the ID of a class's random stream, and the mean interval between its faults in milliseconds.
+/// Returns the ID that keys this fault class's own random number stream, and the base mean interval between its faults in
+/// milliseconds.
 fn stream_id_and_interval_millis(class: &FaultClass) -> (u64, u64) {
     match class {
         FaultClass::Crash => (1, 2_500),
@@ -119,8 +120,8 @@ fn stream_id_and_interval_millis(class: &FaultClass) -> (u64, u64) {
     }
 }
 
-/// Returns the commands that chaos adds to a run ending at `end`, sorted by time and on whole milliseconds. Only Byzantine
-/// faults follow the final `heal`.
+/// Generates the random fault commands for a run that ends at `end`, drawn from the classes in `faults`. They are sorted by time,
+/// fall on whole milliseconds and include a final `heal`, which only Byzantine faults may follow.
 pub fn plan_faults(
     seed: u64,
     level: ChaosLevel,
@@ -188,8 +189,9 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    /// Appends the faults before the heal to `commands`, and the Byzantine faults that outlast it to `post_heal_commands`. `mean_interval_ms` is the
-    /// mean interval in milliseconds.
+    /// Generates all faults of this class for the run, on average about `mean_interval_ms` milliseconds apart (the rate varies
+    /// per run). Appends their commands to `commands`, except that Byzantine faults that start after the final `heal` go to
+    /// `post_heal_commands`.
     fn generate_fault_commands_into(
         mut self,
         mean_interval_ms: u64,
@@ -225,7 +227,8 @@ impl<'a> FaultGenerator<'a> {
         (-libm::log(self.rng.random_fraction()) * mean as f64) as u64
     }
 
-    /// Makes the choices that last for the whole run: a degraded network from the start, or the faulty nodes.
+    /// Makes this fault class's once-per-run choices. A loss, duplication or reordering class may degrade all links from time
+    /// zero; a Byzantine or disk-wipe class picks the nodes that it will affect.
     fn choose_run_wide_faults(&mut self) {
         let share = [50, 200, 500, 1_000][self.rng.random_below(4) as usize];
         let mut quality = LinkQualityOverrides::default();
@@ -338,7 +341,8 @@ impl<'a> FaultGenerator<'a> {
         self.random_node_selector()
     }
 
-    /// Picks a fault's duration: usually about an election timeout, sometimes much shorter or longer.
+    /// Picks a random duration for a fault, between 10 ms and 6 s. The most likely range is 100 to 500 ms, about an election
+    /// timeout.
     fn random_duration(&mut self) -> Span {
         let (low, high) =
             self.pick_random(&[(10, 100), (100, 500), (100, 500), (500, 2_000), (2_000, 6_000)]);
@@ -357,7 +361,7 @@ impl<'a> FaultGenerator<'a> {
 
     // --- fault classes ---
 
-    /// Crashes one node, or all nodes as in a power failure. They restart one by one.
+    /// Crashes one random node or, occasionally, all nodes as in a power failure. Each restarts after its own random delay.
     fn inject_crash(&mut self, at: Time) {
         let mut down = if self.rng.random_bool_basis_points(1_500) {
             self.initial_nodes()
@@ -374,7 +378,8 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    /// Splits the nodes into groups, and puts some clients on one side of the partition.
+    /// Partitions the network for a random duration. Either isolates the node with some role, or splits the nodes into two or
+    /// three groups and adds some of the clients to them.
     fn inject_partition(&mut self, at: Time) {
         let span = Some(self.random_duration());
         if !self.targets.roles.is_empty() && self.rng.random_bool_basis_points(2_500) {
@@ -475,7 +480,8 @@ impl<'a> FaultGenerator<'a> {
         self.schedule(at, Command::Link { links, quality: Some(quality), span });
     }
 
-    /// Makes a clock drift within the lab's assumed bound. Half of the time, the drift is exactly at the bound.
+    /// Makes a random node's clock run fast or slow for a while, by at most `limit_ppb` parts per billion, the bound that the lab
+    /// assumes. Half of the time, the drift is exactly at the bound.
     fn inject_clock_drift(&mut self, at: Time, limit_ppb: i64) {
         let most = limit_ppb.max(0);
         let far = if self.rng.random_bool_basis_points(5_000) {
@@ -516,7 +522,8 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    /// Starts a random Byzantine behaviour towards all nodes or a subset. It is temporary if `is_temporary` is true.
+    /// Schedules a random Byzantine behaviour for node `liar` at time `at`, aimed at all actors or at a random subset of the
+    /// nodes. It ends after a random duration if `is_temporary`, and otherwise has no time limit.
     fn inject_byzantine_fault(&mut self, at: Time, liar: ActorId, is_temporary: bool) {
         if self.targets.lies.is_empty() {
             return;
@@ -536,7 +543,8 @@ impl<'a> FaultGenerator<'a> {
         self.schedule(at, Command::Lie { who: ActorSelector::Actor(liar), how, to, span });
     }
 
-    /// Issues one of the lab's own commands for a random node or spare. A spare is started first.
+    /// Schedules a lab-specific command, built by replacing `{node}` in `template` with a random node. If that node is a spare,
+    /// it is started first.
     fn inject_lab_command(&mut self, at: Time, template: &str) {
         let ActorCounts { nodes, spares, .. } = self.targets.population;
         let node = ActorId::node(1 + self.rng.random_below(u64::from(nodes) + u64::from(spares)) as u16);

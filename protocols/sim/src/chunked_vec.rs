@@ -7,12 +7,13 @@ use std::sync::Arc;
 /// The number of entries per chunk.
 const ENTRIES_PER_CHUNK: usize = 64;
 
-/// A persistent vector with random access that grows and shrinks at its end.
+/// A vector that is cheap to clone, because clones share their storage in copy-on-write chunks. It has random access, and grows
+/// and shrinks at its end.
 #[derive(Clone, Debug)]
 pub struct ChunkedVec<T> {
-    /// Full chunks.
+    /// The leading entries, in chunks of exactly [`ENTRIES_PER_CHUNK`] that clones of the vector share.
     full_chunks: Arc<Vec<Arc<Vec<T>>>>,
-    /// The last chunk, which is never full.
+    /// The entries after the last full chunk. There are always fewer than [`ENTRIES_PER_CHUNK`].
     partial_chunk: Arc<Vec<T>>,
 }
 

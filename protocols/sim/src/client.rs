@@ -23,14 +23,14 @@ pub use crate::kit::routing::{LeaderSearch, next_node, random_among, random_node
 /// The maximum number of user requests that can wait at one client. Further ones are dropped.
 const MAX_QUEUED_REQUESTS: usize = 100;
 
-/// The lab's timers that a [`Client`] sets and handles.
+/// The three timers that a [`Client`] sets and handles, as values of the lab's timer type `T`.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientTimers<T> {
-    /// The think time is over, so the client generates its next request.
+    /// The timer that fires when the pause between requests (the think time) ends, so that the client generates its next request.
     pub think: T,
-    /// The current attempt has timed out.
+    /// The timer that fires when an attempt times out, so that the client resends the request.
     pub retry: T,
-    /// The request has reached its deadline.
+    /// The timer that fires at the request's deadline, so that the client abandons it.
     pub give_up: T,
 }
 
@@ -75,7 +75,8 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     /// An operation that the client can perform.
     type Request: Clone + Debug + Serialize + Send + Sync + 'static;
 
-    /// The lab's timers for the client. [`default_pacing!`](crate::default_pacing) defines this and [`Requests::pace`].
+    /// The lab's timers that the client uses for its think time, retries and deadline. The
+    /// [`default_pacing!`](crate::default_pacing) macro can define both this and [`Requests::pace`].
     const TIMERS: ClientTimers<<Self::Protocol as Protocol>::Timer>;
     /// The outcome that the history records for an abandoned request.
     const GIVEN_UP: OperationOutcome = OperationOutcome::Unknown;
@@ -89,10 +90,11 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     /// Returns a message that describes the expected arguments.
     fn read(verb: &str, args: &[Arc<str>]) -> Result<Self::Request, String>;
 
-    /// Generates the workload's next request. After `None`, the client stays idle until the user sends a request.
+    /// Generates the workload's next request. If it returns `None`, the client stays idle until the user sends a request.
     fn choose(client: &mut Client<Self>, context: &mut Context<'_, Self::Protocol>) -> Option<Self::Request>;
 
-    /// Records the start of a request in the history, with [`Context::invoke_operation`]. Returns the operation and the first node to try.
+    /// Records the start of a request in the history, by calling [`Context::invoke_operation`]. Returns the operation's ID and
+    /// the node to send the request to first.
     fn begin(
         &mut self,
         request: &Self::Request,
@@ -108,7 +110,8 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
         context: &mut Context<'_, Self::Protocol>,
     ) -> Option<Span>;
 
-    /// Called when the client abandons a request, typically to report a fact.
+    /// Called when the client abandons the request `open` at its deadline. Implementations typically report this with
+    /// [`Context::report_fact`].
     fn gave_up(&mut self, open: &OpenRequest<Self::Request>, context: &mut Context<'_, Self::Protocol>);
 
     /// Handles a message. For the response to the open request, call [`Client::take_request_if_current`] and then [`Client::complete_request`].
@@ -133,7 +136,8 @@ pub struct OpenRequest<R> {
     pub node: ActorId,
 }
 
-/// A closed-loop client, whose lab-specific behaviour is `M`.
+/// A closed-loop client: it has at most one request in progress, retries it after a timeout and abandons it at a deadline. `M`
+/// supplies the lab-specific behaviour and state.
 #[derive(Clone, Debug, Serialize)]
 pub struct Client<M: Requests> {
     last_request_number: u64,
@@ -144,7 +148,8 @@ pub struct Client<M: Requests> {
 }
 
 impl<M: Requests> Client<M> {
-    /// Creates an idle client, and schedules its first request if load is on.
+    /// Creates an idle client with the lab-specific state `memory`, and schedules its first request if the generated workload is
+    /// enabled.
     pub fn start(memory: M, context: &mut Context<'_, M::Protocol>) -> Self {
         let client =
             Self { last_request_number: 0, open_request: None, queued_requests: VecDeque::new(), memory };
@@ -167,12 +172,14 @@ impl<M: Requests> Client<M> {
         self.queued_requests.len() as u64
     }
 
-    /// The number of requests started so far.
+    /// The sequence number of the most recently started request, or 0 before the first. This is also the number of requests
+    /// started.
     pub fn last_request_number(&self) -> u64 {
         self.last_request_number
     }
 
-    /// Fills in the parts of the view that all clients share. `format_request` formats a request.
+    /// Fills in the inspector fields that all clients share, such as the request in progress and the queue length.
+    /// `format_request` gives the display text of a request.
     pub fn fill_view(&self, view: &mut ActorView, format_request: impl Fn(&M::Request) -> String) {
         view.role = Some(Role { rank: RoleCategory::Client, label: "client", version: 0 });
         view.headline = "Client".to_owned();
@@ -235,7 +242,8 @@ impl<M: Requests> Client<M> {
         self.send_open_request(false, context);
     }
 
-    /// Sends the open request and resets its retry timer. `is_retry` is passed on to [`Requests::send`].
+    /// Sends the request in progress, if any, and restarts its retry timer. `is_retry` tells [`Requests::send`] whether the
+    /// previous attempt timed out.
     pub fn send_open_request(&mut self, is_retry: bool, context: &mut Context<'_, M::Protocol>) {
         let Some(open) = &mut self.open_request else { return };
         match self.memory.send(open, is_retry, context) {
@@ -244,7 +252,7 @@ impl<M: Requests> Client<M> {
         }
     }
 
-    /// Schedules the next generated request after 0.5 to 1.5 times the think time, if load is on.
+    /// If the generated workload is enabled, sets the timer for the next request to a random 0.5 to 1.5 times the think time.
     fn schedule_next_request(&self, context: &mut Context<'_, M::Protocol>) {
         if let Some(Span(think)) = M::pace(context.settings()).think {
             let span = Span(think / 2 + context.new_rng().random_range(0..think.max(1)));
@@ -265,7 +273,8 @@ impl<M: Requests> Client<M> {
 
     // --- responses ---
 
-    /// Returns the open request if it has this number. Otherwise, notes that the response is late.
+    /// Returns the request in progress if its sequence number is `number`. Otherwise, records a note that a late response is
+    /// being ignored, and returns `None`.
     pub fn open_request_if_current(
         &mut self,
         number: u64,
@@ -348,7 +357,7 @@ pub fn parse_node(word: &str) -> Result<ActorId, String> {
     }
 }
 
-/// Splits an optional `to n2` or `@n2` off the end of a command's arguments.
+/// Splits an optional `to n2` or `@n2` off the end of a command's arguments. Returns the remaining arguments and the node.
 ///
 /// # Errors
 /// Fails if the target is not a node ID.
@@ -365,7 +374,7 @@ pub fn split_target_node(args: &[Arc<str>]) -> Result<(&[Arc<str>], Option<Actor
     }
 }
 
-/// Checks that a request's target, if it has one, is among the nodes with these numbers.
+/// Checks that `node`, the optional target of a request, has a node number in `accepting_nodes`.
 ///
 /// # Errors
 /// Returns a message that names the nodes that accept requests.
@@ -376,8 +385,8 @@ pub fn check_target_node(node: Option<ActorId>, accepting_nodes: RangeInclusive<
     Err(format!("{node} does not accept requests in this lab. Send the request to {others}"))
 }
 
-/// Returns the command that repeats a key-value operation, such as `get c1 list`, `put c1 list=milk` or `del c1 list`. A lab
-/// with these commands can use this function as its [`Protocol::by_hand`].
+/// Returns the command that a user would type to repeat a key-value operation, such as `get c1 list`, `put c1 list=milk` or `del
+/// c1 list`, or `None` for any other operation. A lab with these commands can implement [`Protocol::by_hand`] with this function.
 pub fn key_value_operation_to_command(operation: &OperationRecord) -> Option<String> {
     let OperationRecord { client, key, .. } = operation;
     match (operation.function, operation.input.first()) {
@@ -390,8 +399,8 @@ pub fn key_value_operation_to_command(operation: &OperationRecord) -> Option<Str
 
 // --- unique values ---
 
-/// Returns a distinct shopping-list item for each number: `milk`, `rice`, and later `milk2`. Histories are much faster to
-/// check if every write has a unique value.
+/// Maps each number to a distinct, readable value for a client to write: `milk`, `rice` and so on, then `milk2` once the words
+/// run out. Histories are much faster to check if every write has a unique value.
 pub fn unique_value(number: u64) -> Arc<str> {
     const GROCERY_ITEM_NAMES: [&str; 24] = [
         "milk", "rice", "tea", "salt", "bread", "eggs", "soap", "oats", "figs", "beans", "flour", "plums",
@@ -404,20 +413,23 @@ pub fn unique_value(number: u64) -> Arc<str> {
     if round == 0 { word.into() } else { format!("{word}{}", round + 1).into() }
 }
 
-/// Generates one client's share of the [`unique_value`] values, so that no two writes in a run have the same value.
+/// A per-client generator of [`unique_value`] values. Clients draw from disjoint sets, so no two writes in a run have the same
+/// value.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct UniqueValues {
     generated_count: u64,
 }
 
 impl UniqueValues {
-    /// Returns a number that none of the run's `client_count` clients has had before. `me` is the calling client.
+    /// Returns a number that no client in the run has been given before. `me` is the calling client and `client_count` is the
+    /// number of clients, which together keep the clients' sequences disjoint.
     pub fn next_number(&mut self, me: ActorId, client_count: u16) -> u64 {
         self.generated_count += 1;
         (self.generated_count - 1) * u64::from(client_count) + u64::from(me.number()) - 1
     }
 
-    /// Returns the [`unique_value`] value for [`UniqueValues::next_number`].
+    /// Returns a readable value, such as `milk`, that no client in the run has been given before. `me` is the calling client and
+    /// `client_count` is the number of clients.
     pub fn next_value(&mut self, me: ActorId, client_count: u16) -> Arc<str> {
         unique_value(self.next_number(me, client_count))
     }

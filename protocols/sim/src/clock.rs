@@ -8,7 +8,7 @@
 use crate::time::Time;
 use serde::Serialize;
 
-/// The denominator of a drift rate.
+/// The denominator of drift rates, which are in parts per billion.
 const BILLION: i128 = 1_000_000_000;
 
 /// The maximum drift in either direction, in parts per billion (50 %). If a clock could stop or run backwards, a timer's
@@ -20,20 +20,22 @@ pub const MAX_DRIFT_PPB: i64 = 500_000_000;
 pub struct InherentClockError {
     /// The wall clock minus true time at the start of the run, in nanoseconds.
     pub skew: i64,
-    /// How fast both clocks run, in parts per billion, unless a fault sets another rate.
+    /// How much faster than true time both clocks run, in parts per billion (negative is slower), unless a fault sets another
+    /// drift.
     pub drift: i64,
 }
 
-/// An actor's monotonic and wall clocks. Successive reads must not go back in true time.
+/// An actor's monotonic and wall clocks. Callers pass in the true (simulator) time, which must not decrease from one call to the
+/// next.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Clock {
-    /// True time at which the rate last changed.
+    /// The true (simulator) time at which the drift was last set.
     #[serde(rename = "since")]
     rate_changed_at: Time,
-    /// The monotonic clock's reading at `since`.
+    /// The monotonic clock's reading at `rate_changed_at`.
     #[serde(rename = "shown")]
     reading_at_rate_change: Time,
-    /// The drift in parts per billion. Positive is fast.
+    /// The clock's drift in parts per billion. A positive drift means that the clock runs fast.
     #[serde(rename = "drift")]
     drift_ppb: i64,
     /// Wall clock minus monotonic clock, in nanoseconds.
@@ -82,7 +84,7 @@ impl Clock {
         i64::try_from(error).unwrap_or(if error < 0 { i64::MIN } else { i64::MAX })
     }
 
-    /// Returns the drift in parts per billion. Positive is fast.
+    /// Returns the clock's drift in parts per billion. A positive drift means that the clock runs fast.
     pub const fn drift_ppb(&self) -> i64 {
         self.drift_ppb
     }

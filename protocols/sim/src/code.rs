@@ -10,20 +10,21 @@ use std::sync::{Arc, OnceLock};
 /// The maximum length of a program, in bytes.
 pub const MAX_PROGRAM_BYTES: usize = 32 * 1024;
 
-/// The first line of a text that describes an external program instead of being source code.
+/// The first line of a placeholder text that stands in for source code when the nodes run an external executable.
 pub const EXTERNAL_PROGRAM_HEADER: &str = "//! The nodes run an external program.";
 
-/// A program's source. Clones are cheap and share the parsed form, so a sweep parses the program only once.
+/// The source of a learner's program. Clones are cheap and share the parsed form, so running many seeds parses the program only
+/// once.
 #[derive(Clone)]
 pub struct ProgramSource(Arc<ProgramTextAndOrigin>);
 
 struct ProgramTextAndOrigin {
     source: Box<str>,
-    /// The file it was loaded from, if any.
+    /// The name of the file that the program was loaded from, if any.
     file_name: Option<Box<str>>,
     /// The command-line options that selected an external program.
     command_line_options: Vec<String>,
-    /// An external program's saved output, in its lab's encoding.
+    /// The recorded output of an external program, which allows a replay without the program. The lab defines its encoding.
     recorded_output: Option<Box<str>>,
     parsed_cache: OnceLock<Arc<dyn Any + Send + Sync>>,
 }
@@ -51,7 +52,8 @@ impl ProgramSource {
         Self::from_parts(text, Some(file.into()), Vec::new(), None)
     }
 
-    /// Creates the description of an external program, with the command-line options that selected it or its saved output.
+    /// Creates the source of a program that runs as an external executable, with `text` as its description. `options` are the
+    /// command-line options that selected the executable, and `recording` is its saved output, which allows a replay without it.
     pub fn external(text: &str, options: Vec<String>, recording: Option<&str>) -> Self {
         Self::from_parts(text, None, options, recording.map(Box::from))
     }
@@ -72,7 +74,7 @@ impl ProgramSource {
         }))
     }
 
-    /// Whether the text describes an external program.
+    /// Whether the program is an external executable, in which case the text is only a description of it and not source code.
     pub fn is_external(&self) -> bool {
         self.text().starts_with(EXTERNAL_PROGRAM_HEADER)
     }
@@ -82,7 +84,7 @@ impl ProgramSource {
         &self.0.command_line_options
     }
 
-    /// An external program's saved output, which lets its run play without the program.
+    /// The recorded output of an external program, if any. It allows the run to be replayed without the program.
     pub fn recorded_output(&self) -> Option<&str> {
         self.0.recorded_output.as_deref()
     }
@@ -97,7 +99,8 @@ impl ProgramSource {
         &self.0.source
     }
 
-    /// Parses the source with `parse`, and caches the result for all clones. Only the first result type is cached.
+    /// Returns the parsed program, calling `parse` on first use and caching the result for all clones. There is only one cache
+    /// slot, so a later call with a different type `T` parses again every time.
     pub fn parse_cached<T: Send + Sync + 'static>(&self, parse: impl Fn(&str) -> T) -> Arc<T> {
         let made = self.0.parsed_cache.get_or_init(|| Arc::new(parse(self.text())));
         Arc::clone(made).downcast().unwrap_or_else(|_| Arc::new(parse(self.text())))
@@ -116,18 +119,19 @@ impl fmt::Debug for ProgramSource {
     }
 }
 
-/// The timers that a program sets, as far as its text shows.
+/// The names of the timers that a learner's program sets, as found by scanning its source text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ProgramTimers {
-    /// The names that are written as string literals.
+    /// The distinct timer names that appear in the program as string literals.
     pub names_given_as_string_literals: Vec<String>,
-    /// Whether the program also computes names, so that any name may be valid.
+    /// Whether the program also sets a timer whose name is not a string literal. If so, any timer name may be valid.
     pub has_computed_names: bool,
 }
 
 impl ProgramTimers {
-    /// Finds the calls of `function`, whose first argument is a timer's name.
+    /// Scans the program `text` for calls to `function`, which sets a timer, and collects the timer names passed as its first
+    /// argument.
     pub fn from_source(text: &str, function: &str) -> Self {
         let is_code = |(word, piece): &(&str, TokenKind)| *piece != TokenKind::Comment && !word.is_empty();
         let tokens: Vec<_> =
@@ -224,7 +228,8 @@ fn string_literal_len(text: &str, quote: char) -> usize {
     text.len()
 }
 
-/// Iterates over a program's identifiers and single-word string literals, including repeats.
+/// Iterates over the identifiers in a program and the contents of its string literals that look like identifiers, including
+/// repeats. Words longer than 24 bytes are skipped.
 pub fn identifier_like_words(text: &str) -> impl Iterator<Item = &str> {
     let word = |(range, piece): (Range<usize>, TokenKind)| {
         let word = text.get(range)?;

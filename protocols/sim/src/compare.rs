@@ -2,7 +2,8 @@
 
 use std::cmp::Ordering;
 
-/// Returns the relation of each field of two nodes, with a number that identifies the field.
+/// A function that compares the states of two nodes field by field. For each field, it returns a number that identifies the field
+/// and the result of the comparison.
 pub type NodeComparator<Actor> = fn(&Actor, &Actor) -> Vec<(u64, FieldComparison)>;
 
 /// How a field of one node compares with the same field of another.
@@ -11,16 +12,17 @@ pub type NodeComparator<Actor> = fn(&Actor, &Actor) -> Vec<(u64, FieldComparison
 pub enum FieldComparison {
     /// The two values are the same.
     Equal,
-    /// The first is a smaller number, or a prefix or subset of the second.
+    /// The first value is a smaller number than the second, or a prefix or subset of it.
     FirstBehind,
-    /// The first is a larger number, or extends the second.
+    /// The first value is a larger number than the second, or contains it as a prefix or subset.
     FirstAhead,
-    /// Neither value extends the other.
+    /// The two values have diverged: they differ, and neither is a prefix or subset of the other.
     Conflicting,
 }
 
 impl FieldComparison {
-    /// The relation of the second value to the first.
+    /// Returns the result of the same comparison with the two values swapped, so `FirstAhead` becomes `FirstBehind` and vice
+    /// versa.
     pub fn reverse(self) -> Self {
         match self {
             FieldComparison::FirstBehind => FieldComparison::FirstAhead,
@@ -29,7 +31,8 @@ impl FieldComparison {
         }
     }
 
-    /// The relation between two compound values whose parts have these two relations.
+    /// Merges the comparisons of two parts of a value into a comparison of the whole. `Equal` defers to the other result, and two
+    /// other results that disagree give `Conflicting`.
     pub fn combine(self, other: Self) -> Self {
         match (self, other) {
             (FieldComparison::Equal, relation) | (relation, FieldComparison::Equal) => relation,

@@ -56,7 +56,8 @@ impl<'a, P: Protocol> Context<'a, P> {
         }
     }
 
-    /// Returns the handler's processing time and, if the node aborts, the reason.
+    /// Consumes the context when its handler returns. Returns the handler's simulated processing time and, if the handler aborted
+    /// the node, the reason.
     #[inline]
     pub(crate) fn into_duration_and_abort_reason(self) -> (Span, Option<AbortReason>) {
         (self.handler_processing_time, self.abort_reason)
@@ -178,15 +179,15 @@ impl<P: Protocol> Context<'_, P> {
             self.handler_processing_time + self.kernel.scale_by_slowdown(self.actor_index, span);
     }
 
-    /// Reports that this handler took as much real time as `event_equivalents` typical events, so that a caller that advances the run in
-    /// slices can end the slice early. This does not affect the run.
+    /// Reports that this handler used as much real CPU time as `event_equivalents` typical events. A caller that simulates a
+    /// limited number of events at a time can then stop earlier and stay responsive. The run's outcome is not affected.
     pub fn report_cpu_cost(&mut self, event_equivalents: u64) {
         self.kernel.extra_slice_cost_in_events =
             self.kernel.extra_slice_cost_in_events.saturating_add(event_equivalents);
     }
 
-    /// Charges `amount` to a budget that all nodes share, and returns what remains. Spend 0 to read the balance. The kernel
-    /// only keeps the account: the caller decides what happens when nothing is left.
+    /// Deducts `amount` from a resource budget that all nodes share, and returns the remaining balance. Spend 0 to read the
+    /// balance. The budget is not enforced: the caller decides what happens when nothing is left.
     pub fn spend_budget(&mut self, budget: &ResourceBudget, amount: u64) -> BudgetBalance {
         let now = self.kernel.now();
         self.kernel.remaining_resource_budgets.spend(budget, amount, now)
@@ -198,7 +199,8 @@ impl<P: Protocol> Context<'_, P> {
         self.kernel.in_flight_messages.heap_bytes()
     }
 
-    /// Reports a fact, such as a state change, to the trace and the monitor.
+    /// Reports something that happened in the protocol, such as a state change. The fact is recorded in the trace and passed to
+    /// the monitor that checks the lab's guarantees.
     pub fn report_fact(&mut self, fact: P::Fact) {
         if let Some(role) = fact.role() {
             self.kernel.record_role_change(self.actor_index, role, self.current_event, &mut self.recorder);
@@ -210,8 +212,8 @@ impl<P: Protocol> Context<'_, P> {
         self.reported_facts.push(fact);
     }
 
-    /// Explains a decision, with its rule and values. The closure runs only when notes are being collected. Notes are part of
-    /// neither the state nor the trace hash.
+    /// Records a note for the user that explains a decision of this handler, such as the rule it applied and the values it
+    /// compared. `text` is called only when notes are being collected. Notes affect neither the state nor the trace hash.
     pub fn note_decision(&mut self, text: impl FnOnce() -> String) {
         let (at, actor) = (self.kernel.now(), self.me());
         if let Some(notes) = self.recorder.notes.as_deref_mut() {
@@ -219,9 +221,9 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Records that the rule with this ID on the lab's [card](crate::rules) fired. `explain` says what this actor decided and
-    /// which values it compared. It runs only when notes are being collected, and its text also serves as a
-    /// [note](Self::note_decision).
+    /// Records that this actor applied the protocol rule `id` from the lab's [list of rules](crate::rules). `explain` returns
+    /// what the actor decided and which values it compared. It is called only when notes are being collected, and its text is
+    /// also recorded as a [note](Self::note_decision).
     #[inline]
     #[track_caller]
     pub fn rule(&mut self, id: &'static str, explain: impl FnOnce() -> String) {
@@ -231,12 +233,14 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Whether this event is being replayed to collect its rule firings. Nothing that affects the run may depend on the result.
+    /// Whether the simulator is replaying this event to record which rules fired, so that it can explain them to the user.
+    /// Nothing that affects the run may depend on the result.
     pub fn is_replaying_for_explanation(&self) -> bool {
         self.kernel.rule_firings.is_some()
     }
 
-    /// Attaches the lines of a learner's program that ran to the [rule](Self::rule) that this event fired last.
+    /// Records which lines of a learner's program ran, by attaching their numbers to the latest [rule firing](Self::rule) of the
+    /// current event. Does nothing if this event has no recorded firing.
     pub fn record_executed_lines(&mut self, lines: Vec<u32>) {
         let last = self.kernel.rule_firings.as_mut().and_then(|firings| firings.last_mut());
         if let Some(firing) = last.filter(|firing| firing.event == self.current_event) {
@@ -244,9 +248,9 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Asserts a condition that only disk damage, a tampered message or a pothole can violate. If it is false, the node
-    /// aborts after this handler, as a real process would, and the run continues. Returns `holds`, so that the handler can
-    /// return early.
+    /// Asserts a condition that only disk damage, a tampered message or a deliberately injected bug (a pothole) can violate. If
+    /// `holds` is false, the node aborts after this handler, as a real process would, and the run continues. Returns `holds`, so
+    /// that the handler can return early.
     pub fn assert_or_abort(&mut self, holds: bool, reason: impl FnOnce() -> String) -> bool {
         if !holds && self.abort_reason.is_none() {
             self.abort_reason = Some(AbortReason { reason: reason().into(), mistake: None });
@@ -262,13 +266,15 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Ends the run after this event, because what happens next cannot be computed. This violates no guarantee.
+    /// Stops the whole simulation after this event because it cannot continue, for example because the external program that the
+    /// nodes run is unavailable. This does not count as a violation of any guarantee.
     pub fn halt_run(&mut self, reason: &str) {
         self.kernel.halt_reason.get_or_insert_with(|| reason.into());
     }
 
-    /// Records the invocation of a client operation in the history, and returns its ID. The client's other operations stay
-    /// open. After an unknown outcome, the client continues as a new process in the history.
+    /// Records the invocation of a client operation in the history, and returns its ID. `function` names the operation, such as
+    /// `put`, and `label` is its display text. Any other operations of this client stay pending. After an operation ends with an
+    /// unknown outcome, the client's later ones are recorded under a new process ID.
     pub fn invoke_operation(
         &mut self,
         function: &'static str,
@@ -323,13 +329,13 @@ impl<P: Protocol> Context<'_, P> {
         );
     }
 
-    /// Returns this node's Byzantine behaviour, if it has one. Behaviours that only alter outgoing messages can use
-    /// [`Protocol::bend`] instead.
+    /// Returns the ID of this node's Byzantine behaviour, or `None` if it is honest. A behaviour that only alters outgoing
+    /// messages need not check this, and can be implemented in [`Protocol::bend`] instead.
     pub fn byzantine_behaviour(&self) -> Option<&str> {
         self.kernel.byzantine_behaviour_of(self.actor_index)
     }
 
-    /// Whether this node's Byzantine behaviour applies to `target`.
+    /// Whether this node currently has a Byzantine behaviour that applies to `target`. A behaviour can be limited to some actors.
     pub fn is_byzantine_towards(&self, target: ActorId) -> bool {
         self.kernel
             .actor_index_of(target)
@@ -342,7 +348,8 @@ impl<P: Protocol> Context<'_, P> {
     }
 }
 
-/// The part of [`Context::rule`] that is compiled once for all labs and rules.
+/// Records a rule firing and its note for [`Context::rule`]. It is a separate, non-generic function so that it is compiled once
+/// rather than for every lab and call site.
 #[cold]
 #[inline(never)]
 #[track_caller]

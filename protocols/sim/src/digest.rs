@@ -9,9 +9,11 @@ use crate::random::{finalize_hash, mix_word};
 use serde::ser::{self, Serialize, Serializer};
 use std::fmt;
 
-/// Hashed in place of the length if that is not known in advance. [`SEQUENCE_END_MARKER`] then follows the elements.
+/// The value that is hashed in place of the length of a sequence or map whose length is not known in advance.
+/// [`SEQUENCE_END_MARKER`] then follows the elements.
 const UNKNOWN_LENGTH_MARKER: u64 = u64::MAX;
-/// Marks the end of a sequence whose length was not known, and a value that cannot be serialised.
+/// The value that is hashed after the last element of a sequence or map of unknown length. It is also hashed when a value fails
+/// to serialise.
 const SEQUENCE_END_MARKER: u64 = 0x656e_6421_656e_6421;
 
 /// The hash of one value.
@@ -25,9 +27,9 @@ pub fn hash_of<T: Serialize + ?Sized>(value: &T) -> u64 {
 /// Mixes a value into a rolling hash. The result depends on the order of the calls.
 #[inline]
 pub fn mix_into_hash<T: Serialize + ?Sized>(hash: &mut u64, value: &T) {
-    let mut digester = HashingSerializer { hash: *hash };
-    let outcome = value.serialize(&mut digester);
-    *hash = if outcome.is_ok() { digester.hash } else { mix_word(digester.hash, SEQUENCE_END_MARKER) };
+    let mut hasher = HashingSerializer { hash: *hash };
+    let outcome = value.serialize(&mut hasher);
+    *hash = if outcome.is_ok() { hasher.hash } else { mix_word(hasher.hash, SEQUENCE_END_MARKER) };
 }
 
 /// A serialiser that hashes its input.
@@ -74,7 +76,7 @@ impl ser::Error for SerializeError {
 macro_rules! words {
     ($($method:ident($type:ty)),*) => {$(
         #[inline]
-        fn $method(self, value: $type) -> Result<(), Refused> {
+        fn $method(self, value: $type) -> Result<(), SerializeError> {
             self.mix_word(value as u64);
             Ok(())
         }
@@ -229,24 +231,24 @@ impl<'a> Serializer for &'a mut HashingSerializer {
     }
 }
 
-/// The state for hashing a sequence or a map.
+/// The serde helper through which [`HashingSerializer`] hashes the elements of a sequence or a map.
 #[derive(Debug)]
 pub struct SequenceHashingSerializer<'a> {
-    digester: &'a mut HashingSerializer,
+    hasher: &'a mut HashingSerializer,
     needs_end_marker: bool,
 }
 
 impl<'a> SequenceHashingSerializer<'a> {
     #[inline]
-    fn begin(digester: &'a mut HashingSerializer, length: Option<usize>) -> Self {
-        digester.mix_word(length.map_or(UNKNOWN_LENGTH_MARKER, |n| n as u64));
-        Self { digester, needs_end_marker: length.is_none() }
+    fn begin(hasher: &'a mut HashingSerializer, length: Option<usize>) -> Self {
+        hasher.mix_word(length.map_or(UNKNOWN_LENGTH_MARKER, |n| n as u64));
+        Self { hasher, needs_end_marker: length.is_none() }
     }
 
     #[inline]
     fn finish(self) {
         if self.needs_end_marker {
-            self.digester.mix_word(SEQUENCE_END_MARKER);
+            self.hasher.mix_word(SEQUENCE_END_MARKER);
         }
     }
 }
@@ -256,7 +258,7 @@ impl ser::SerializeSeq for SequenceHashingSerializer<'_> {
     type Error = SerializeError;
     #[inline]
     fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), SerializeError> {
-        value.serialize(&mut *self.digester)
+        value.serialize(&mut *self.hasher)
     }
     #[inline]
     fn end(self) -> Result<(), SerializeError> {
@@ -270,11 +272,11 @@ impl ser::SerializeMap for SequenceHashingSerializer<'_> {
     type Error = SerializeError;
     #[inline]
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), SerializeError> {
-        key.serialize(&mut *self.digester)
+        key.serialize(&mut *self.hasher)
     }
     #[inline]
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), SerializeError> {
-        value.serialize(&mut *self.digester)
+        value.serialize(&mut *self.hasher)
     }
     #[inline]
     fn end(self) -> Result<(), SerializeError> {
@@ -287,13 +289,13 @@ macro_rules! fixed_shape {
     ($($trait:ident::$method:ident($($key:ty)?)),*) => {$(
         impl ser::$trait for &mut HashingSerializer {
             type Ok = ();
-            type Error = Refused;
+            type Error = SerializeError;
             #[inline]
-            fn $method<T: Serialize + ?Sized>(&mut self, $(_: $key,)? value: &T) -> Result<(), Refused> {
+            fn $method<T: Serialize + ?Sized>(&mut self, $(_: $key,)? value: &T) -> Result<(), SerializeError> {
                 value.serialize(&mut **self)
             }
             #[inline]
-            fn end(self) -> Result<(), Refused> {
+            fn end(self) -> Result<(), SerializeError> {
                 Ok(())
             }
         }

@@ -57,7 +57,8 @@ pub fn with_indefinite_article(noun: &str) -> String {
     format!("{} {noun}", if starts_with_vowel { "an" } else { "a" })
 }
 
-/// Describes a client's result in a sentence: in quotation marks, unless it is "nothing", which stands for an absent value.
+/// Formats the result that a client received for use in a sentence, by putting it in quotation marks. The text `nothing` stands
+/// for an absent value and becomes "an empty result".
 pub fn quote_result(text: &str) -> String {
     if text == "nothing" { "an empty result".to_owned() } else { format!("“{text}”") }
 }

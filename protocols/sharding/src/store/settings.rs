@@ -125,15 +125,16 @@ pub struct Potholes {
 /// The size of the Maglev lookup table.
 const MAGLEV_SLOTS: u32 = 2_039;
 
-/// The maximum number of shards. No range is split beyond it.
+/// The maximum number of shards. Once there are this many, no further range is split.
 pub const MAX_SHARDS: usize = 64;
 
 impl Settings {
     /// The metadata service's node.
     pub const METADATA_SERVICE: ActorId = ActorId::node(1);
 
-    /// Reads the settings, and adjusts them so that an enabled pothole has a guarantee to break. `no_split` needs range placement
-    /// and a skewed load, and `modulo_placement` needs a scheme that guarantees minimal movement.
+    /// Reads the settings from `parameters`, and adjusts them so that each injected bug can actually violate a guarantee.
+    /// `no_split` needs range placement and a skewed load, and `modulo_placement` needs a scheme that guarantees minimal
+    /// movement.
     pub fn of(parameters: &Parameters) -> Self {
         use PlacementScheme::{Modulo, Range, Ring};
         let mut settings = Self::read(parameters);
@@ -149,7 +150,8 @@ impl Settings {
         settings
     }
 
-    /// The placement scheme in effect. The `modulo_placement` pothole overrides `placement`, whose guarantees are still checked.
+    /// The placement scheme that is actually used: the `placement` setting, unless the `modulo_placement` bug is injected, which
+    /// forces modulo placement. The run is still checked against the guarantees of the configured scheme.
     pub fn effective_scheme(&self) -> PlacementScheme {
         if self.potholes.modulo_placement { PlacementScheme::Modulo } else { self.placement }
     }
@@ -163,12 +165,12 @@ impl Settings {
         PlacementTuning { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
     }
 
-    /// Returns true if `who` is a storage server, including a spare.
+    /// Returns true if `actor` is a storage server, including a spare.
     pub fn is_server(&self, actor: ActorId) -> bool {
         self.server_ids().any(|server| server == actor)
     }
 
-    /// All storage servers, whether or not they are members.
+    /// The IDs of all storage servers, including spares and servers that have left the cluster.
     pub fn server_ids(&self) -> impl Iterator<Item = ActorId> + use<> {
         (2..self.servers + self.spares + 2).map(ActorId::node)
     }
@@ -178,12 +180,14 @@ impl Settings {
         self.effective_scheme() == PlacementScheme::Range
     }
 
-    /// The number of positions in the key space: keys with range placement, and otherwise hash buckets.
+    /// The number of key positions, which are the units that shards cover. With range placement there is one per key, and
+    /// otherwise one per hash bucket.
     pub fn key_position_count(&self) -> u16 {
         if self.is_range_partitioned() { self.keys } else { self.shards }
     }
 
-    /// A key's position: the key itself with range placement, and otherwise its hash bucket.
+    /// Returns the position in the key space that determines a key's shard: the key itself with range placement, and otherwise
+    /// the key's hash bucket.
     pub fn key_position(&self, key: u16) -> u16 {
         if self.is_range_partitioned() {
             return key.min(self.keys.saturating_sub(1));
@@ -203,7 +207,8 @@ impl Settings {
         ShardMap { epoch: 1, next, members, before, shards: (0..).zip(owners).map(shard).collect() }
     }
 
-    /// The owner of each of `shards` shards according to the placement scheme alone.
+    /// Returns the server that the placement scheme assigns to each of `shard_count` shards, in shard order. The result depends
+    /// only on the settings and `members`, not on where the shards are now.
     pub fn owners_by_scheme(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> {
         let numbers: Vec<u32> = members.iter().map(|node| u32::from(node.number())).collect();
         let tuning = self.placement_parameters();
@@ -211,13 +216,15 @@ impl Settings {
         owners.into_iter().map(|node| ActorId::node(node as u16)).collect()
     }
 
-    /// The display name of the positions `low..high`: `k0–k3` or `k0` for keys, and `s3` for a hash bucket.
+    /// Returns the display name of the key positions `low..high`: `k0–k3` for a range of keys, `k0` for a single key, or `s3` for
+    /// a hash bucket.
     pub fn range_name(&self, low: u16, high: u16) -> Arc<str> {
         let (kind, last) = (if self.is_range_partitioned() { "k" } else { "s" }, high.saturating_sub(1));
         if last <= low { format!("{kind}{low}").into() } else { format!("{kind}{low}–{kind}{last}").into() }
     }
 
-    /// An upper bound on the fault-free duration of an exchange of a few messages and fsyncs.
+    /// A generous upper bound on how long a short protocol exchange (eight message hops, each with an fsync and some request
+    /// processing) takes when there are no faults.
     pub fn max_message_exchange_time(&self) -> Span {
         (self.latency_max + self.sync_max + self.serve * 8) * 8
     }
@@ -236,8 +243,9 @@ impl Settings {
         self.timeout * 5 + self.drive * 4 + self.max_message_exchange_time() * 3 + self.think * 2
     }
 
-    /// Returns true if progress is guaranteed. Clients must give up early enough that one server cannot stall them all, because a
-    /// server stays down if it notices its failing disk only after the faults have healed.
+    /// Returns true if the timeouts allow the lab to guarantee that clients make progress after all faults heal. They must be
+    /// long enough for a response, yet clients must give up soon enough that one dead server cannot stall them all. (A server
+    /// stays down for good if it notices its failing disk only after the faults have healed.)
     pub fn can_guarantee_progress(&self) -> bool {
         self.timeouts_exceed_latency() && self.give_up * 2 <= self.max_recovery_time()
     }

@@ -11,12 +11,13 @@ use sim::prelude::*;
 #[display("#{it}")]
 pub struct ShardId(pub u16);
 
-/// An unfinished operation on a shard: a move to another server, or a split at position `at` that creates the shard `upper`.
-/// `epoch` is the epoch that the shard, or both halves, will have afterwards.
+/// The move or split that is in progress on a shard, if any.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Reconfiguration {
     Idle,
+    /// The shard is moving to server `to`, and will have epoch `epoch` afterwards.
     Moving { to: ActorId, epoch: u64 },
+    /// The key positions from `at` onwards are becoming the new shard `upper`. Both halves will have epoch `epoch` afterwards.
     Splitting { at: u16, upper: ShardId, epoch: u64 },
 }
 
@@ -24,21 +25,21 @@ pub enum Reconfiguration {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Shard {
     pub id: ShardId,
-    /// The first position in the shard.
+    /// The inclusive start of the shard's range of key positions (keys or hash buckets).
     pub low: u16,
-    /// The position after the shard's last one.
+    /// The exclusive end of the shard's range of key positions (keys or hash buckets).
     pub high: u16,
     /// The epoch of the last change to the shard's owner or range.
     pub epoch: u64,
     pub owner: ActorId,
-    /// The planned owner.
+    /// The server that the shard is meant to be on. It differs from `owner` until the shard has moved there.
     pub wanted: ActorId,
     /// The move or split that is in progress, if any.
     pub task: Reconfiguration,
 }
 
 impl Shard {
-    /// Creates a shard that is already on its planned owner.
+    /// Creates a shard that covers the key positions `low..high` and belongs to `owner`, with no move or split pending.
     pub fn new(id: ShardId, low: u16, high: u16, epoch: u64, owner: ActorId) -> Self {
         Self { id, low, high, epoch, owner, wanted: owner, task: Reconfiguration::Idle }
     }
@@ -51,7 +52,8 @@ impl Shard {
         matches!(self.task, Reconfiguration::Moving { to, .. } if to == server)
     }
 
-    /// Returns true if the shard is on its planned owner and no move or split is in progress.
+    /// Returns true if the shard is already on the server that it is meant to be on (`wanted`), and no move or split is in
+    /// progress.
     pub fn is_at_planned_placement(&self) -> bool {
         self.owner == self.wanted && self.task == Reconfiguration::Idle
     }
@@ -63,16 +65,17 @@ pub struct ShardMap {
     pub epoch: u64,
     /// The ID for the next new shard.
     pub next: ShardId,
-    /// The member servers in bucket order. The last server takes the position of one that leaves.
+    /// The servers that are in the cluster. The order matters to placement schemes that number the servers, so when one leaves,
+    /// the last server takes its index and the others keep theirs.
     pub members: Vec<ActorId>,
-    /// The members before the last join or leave.
+    /// The servers that were in the cluster before the last join or leave.
     pub before: Vec<ActorId>,
-    /// All shards, sorted by position.
+    /// All shards, sorted by the start of their key range.
     pub shards: Vec<Shard>,
 }
 
 impl ShardMap {
-    /// The shard that contains `position`.
+    /// Returns the shard whose range contains the key position `position` (a key or a hash bucket).
     pub fn shard_at_position(&self, position: u16) -> Option<&Shard> {
         let after = self.shards.partition_point(|shard| shard.low <= position);
         self.shards[..after].last().filter(|shard| shard.contains_key_position(position))
@@ -86,7 +89,7 @@ impl ShardMap {
         self.shards.iter_mut().find(|shard| shard.id == id)
     }
 
-    /// The number of shards whose planned owner is `node`.
+    /// The number of shards that `node` will own once all planned moves are complete.
     pub fn planned_shard_count(&self, node: ActorId) -> usize {
         self.shards.iter().filter(|shard| shard.wanted == node).count()
     }
@@ -96,7 +99,8 @@ impl ShardMap {
         self.shards.iter().filter(|shard| shard.task != Reconfiguration::Idle).count()
     }
 
-    /// The first position in `0..space` that is not in exactly one shard, if any.
+    /// Checks that the shards cover the key positions `0..position_count` exactly once. Returns the first position where there is
+    /// a gap or an overlap, or `None` if there is neither.
     pub fn first_gap_or_overlap(&self, position_count: u16) -> Option<u16> {
         let mut expected_start = 0;
         for shard in &self.shards {
@@ -108,8 +112,8 @@ impl ShardMap {
         (expected_start != position_count).then_some(expected_start)
     }
 
-    /// Starts planned moves until `max_tasks` moves and splits are in progress, and returns how many it started. Starting any
-    /// increases the map's epoch.
+    /// Starts moving shards that are not on their `wanted` server, keeping at most `max_tasks` moves and splits in progress at
+    /// once. Returns the number of moves started, and increments the map's epoch if there are any.
     pub fn begin_moves(&mut self, max_tasks: usize) -> usize {
         let free_slots = max_tasks.saturating_sub(self.reconfiguring_count());
         let epoch = self.epoch + 1;
@@ -126,7 +130,8 @@ impl ShardMap {
         begun
     }
 
-    /// Completes the move of a shard to server `new_owner`. Returns false if no such move is in progress.
+    /// Completes the move of shard `id` to `new_owner`, and gives the shard the epoch `epoch`. Returns false, changing nothing,
+    /// unless a move with this destination and epoch is in progress.
     pub fn complete_move(&mut self, id: ShardId, new_owner: ActorId, epoch: u64) -> bool {
         let Some(shard) = self.shard_mut(id) else { return false };
         if shard.task != (Reconfiguration::Moving { to: new_owner, epoch }) {
@@ -137,7 +142,8 @@ impl ShardMap {
         true
     }
 
-    /// Starts splitting a shard at position `split_position`. Returns false if the shard is busy or `split_position` is not strictly inside it.
+    /// Starts splitting shard `id` so that the upper half begins at `split_position`. Returns false if the shard does not exist,
+    /// is already moving or splitting, or would be left with an empty half.
     pub fn begin_split(&mut self, id: ShardId, split_position: u16) -> bool {
         let (upper, epoch) = (self.next, self.epoch + 1);
         let shard = self.shard_mut(id).filter(|shard| shard.task == Reconfiguration::Idle);
@@ -149,8 +155,8 @@ impl ShardMap {
         true
     }
 
-    /// Completes the split for epoch `split_epoch`, and plans the upper half for `upper_owner`. Returns false if no such split is in
-    /// progress.
+    /// Completes the split of shard `id` that was started with epoch `split_epoch`. Both halves stay on the current server, but
+    /// the upper half is marked to move to `upper_owner`. Returns false if no such split is in progress.
     pub fn complete_split(&mut self, id: ShardId, split_epoch: u64, upper_owner: ActorId) -> bool {
         let Some(index) = self.shards.iter().position(|shard| shard.id == id) else { return false };
         let shard = &mut self.shards[index];

@@ -76,7 +76,8 @@ fn fill_client_view(client: &Client<ClientState>, view: &mut ActorView) {
 
 // --- strips ---
 
-/// The authoritative shard map, read from disk while the metadata service is down.
+/// Returns the metadata service's current shard map. While the service is down, returns the map on its disk, or the initial map
+/// if none is stored.
 pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap {
     let on_disk = || cluster.actors.iter().find_map(|(_, _, durable)| durable.shard_map.as_deref().cloned());
     match cluster.actor_state(Settings::METADATA_SERVICE) {
@@ -187,7 +188,8 @@ fn load_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel 
     StatePanel { title: "Load", legend, body: StatePanelBody::Bars(bars) }
 }
 
-/// A table of each scheme's placement of the same shards, and of what it moved at the last membership change.
+/// Builds a table that compares the placement schemes: where each would put the same shards, and which shards it would have moved
+/// at the last join or leave.
 fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel {
     let shards = u32::from(settings.shards);
     let numbers = |nodes: &[ActorId]| nodes.iter().map(|node| u32::from(node.number())).collect::<Vec<u32>>();

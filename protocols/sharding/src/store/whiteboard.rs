@@ -4,18 +4,19 @@ use super::{Actor, DurableShards, Fact, Invariant, Settings, Shard, ShardMap, Sh
 use super::{client, view};
 use sim::prelude::drawing::*;
 
-/// How much of the run the history of a shard covers.
+/// The length of virtual time that a shard's ownership timeline normally shows.
 const TIMELINE_SPAN: Span = Span::secs(4);
-/// The most shards that fit across the tab, and the most that leave room for the history of a violation beside them.
+/// The maximum number of shard columns that fit across the whiteboard when no violation is shown.
 const MAX_SHARD_COLUMNS: usize = 22;
+/// The maximum number of shard columns that fit beside the ownership timeline of a violation.
 const MAX_COLUMNS_BESIDE_TIMELINE: usize = 13;
 
-/// The inputs that every part of the whiteboard shares.
+/// The cluster state, trace and shard map from which the whiteboard's panels are drawn.
 struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
     past: &'a TraceSoFar<'a>,
     map: ShardMap,
-    /// The ID of the violated guarantee that the picture is about, or an empty string.
+    /// The ID of the guarantee whose violation the whiteboard is showing, or an empty string if there is none.
     violated_guarantee: &'static str,
 }
 
@@ -32,7 +33,7 @@ pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) ->
     Whiteboard { panels }
 }
 
-/// The colour that a server also has on the hash ring.
+/// Returns the colour that identifies a server on the whiteboard. It matches the server's colour on the hash ring.
 fn server_colour(server: ActorId) -> ItemStyle {
     ItemStyle::series_colour_for(u64::from(server.number()) + 5)
 }
@@ -50,7 +51,7 @@ impl WhiteboardScene<'_> {
         self.cluster.settings.range_name(shard.low, shard.high)
     }
 
-    /// What a server holds in memory, or on its disk while it is down.
+    /// Returns a server's shard state: from its memory while it is running, or from its disk while it is down.
     fn stored_state_of(&self, server: ActorId) -> Option<&DurableShards> {
         self.cluster.memory_or_disk(server, |actor| Some(actor.server()?.working_state()))
     }
@@ -60,7 +61,8 @@ impl WhiteboardScene<'_> {
             .is_some_and(|it| it.serving_shards().any(|held| held.serves_key_position(shard.low)))
     }
 
-    /// The index of the shard that the violation concerns, or else of the one that moved or split last.
+    /// Picks the shard to highlight, and returns its index in the shard map. This is the shard involved in the violation being
+    /// shown or, without one, the shard that most recently moved or became hot.
     fn focused_shard_index(&self) -> Option<usize> {
         use Invariant::{ServesOnlyOwnedShards, SingleOwnerPerKey};
         let (shards, is_safe) = (&self.map.shards, self.violated_guarantee.is_empty());
@@ -86,8 +88,9 @@ impl WhiteboardScene<'_> {
         latest.or_else(|| self.owners_before_rebalance().iter().position(|(_, needless)| *needless))
     }
 
-    /// Returns each shard's owner before the last join or leave, and whether the shard moves needlessly between two servers that
-    /// both stay. The list is empty with range placement.
+    /// Returns, for each shard, its owner before the last server joined or left, and whether that change moves it needlessly
+    /// (between two servers that were members both before and after). The list is empty with range placement or if the membership
+    /// has not changed.
     fn owners_before_rebalance(&self) -> Vec<(ActorId, bool)> {
         let (map, settings) = (&self.map, self.cluster.settings);
         if settings.is_range_partitioned() || map.before == map.members {
@@ -98,7 +101,8 @@ impl WhiteboardScene<'_> {
         before.into_iter().zip(&map.shards).map(|(old, new)| (old, is_needless(old, new.wanted))).collect()
     }
 
-    /// Draws a grid with one column per shard, which shows its owner in the shard map, its load and each server's copy.
+    /// Draws a grid with one column per shard, showing its owner in the shard map, its load and each server's copy. If not all
+    /// columns fit, the grid focuses on the one at `focused_index`.
     fn draw_shards_panel(&self, focused_index: usize) -> Panel {
         let (map, settings) = (&self.map, self.cluster.settings);
         let (mut rows, mut notes) = (Vec::new(), Vec::new());
@@ -146,7 +150,8 @@ impl WhiteboardScene<'_> {
         panel
     }
 
-    /// Adds the row of the shard map, and above it the placement before the last join or leave.
+    /// Appends to `rows` a row with each shard's assigned server, preceded, with hash placement, by a row with its owner before
+    /// the last join or leave. Appends a note to `notes` if that membership change moved shards needlessly.
     fn add_shard_map_rows(&self, rows: &mut Vec<GridRow>, notes: &mut Vec<DiagramItem>) {
         let map = &self.map;
         let moves = self.owners_before_rebalance();
@@ -220,7 +225,7 @@ impl WhiteboardScene<'_> {
         Some(DiagramItem::new(&stale.len().to_string(), ItemStyle::Pending).tooltip(&detail))
     }
 
-    /// The periods since `from` in which a server was serving a shard.
+    /// Returns the `(start, end)` periods between `from` and now during which `server` was serving `shard`.
     fn ownership_periods(&self, server: ActorId, shard: &Shard, from: Time) -> Vec<(Time, Time)> {
         let now = self.past.now();
         let keeps_serving = self.cluster.settings.potholes.serve_while_moving;
@@ -290,7 +295,9 @@ impl WhiteboardScene<'_> {
         }
     }
 
-    /// Adds a sample of the requests for a shard that a server served. Describes one that it should have rejected.
+    /// Adds markers to the timeline `lane` for the requests that `server` served for `shard` during `period`, thinned out to
+    /// about one per 80 ms. Returns an explanatory note if one of them is the violation being shown: a request served by a server
+    /// that no longer owned the shard.
     fn mark_requests(
         &self,
         lane: &mut Lane,
@@ -317,7 +324,8 @@ impl WhiteboardScene<'_> {
         note
     }
 
-    /// An arrow between the lanes of these servers for each transfer of a shard.
+    /// Returns a timeline arrow for each handoff of `shard` during `period`, from the old owner's lane to the new owner's.
+    /// `servers` lists the server of each lane, in order.
     fn transfer_arrows(&self, shard: &Shard, servers: &[ActorId], period: (Time, Time)) -> Vec<LaneArrow> {
         let lane = |server: ActorId| servers.iter().position(|it| *it == server);
         let transfer = |(at, to, fact): (Time, ActorId, &Fact)| match fact {

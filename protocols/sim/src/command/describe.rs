@@ -10,8 +10,8 @@ use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
 use std::sync::Arc;
 
-/// Describes a command as a sentence in the present tense, without a full stop. [`DisplayNames::describe_command`] does the same with a lab's
-/// titles for its settings, messages and verbs.
+/// Describes a command as a sentence in the present tense, without a full stop, such as "n1 crashes". Lab-specific settings,
+/// messages and commands appear by ID; use [`DisplayNames::describe_command`] to show their titles instead.
 pub fn describe_command(command: &Command) -> String {
     DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.describe_command(command)
 }
@@ -166,7 +166,7 @@ impl CommandDescriber {
         join_and(actors.iter().map(|who| self.describe_selector(who)))
     }
 
-    /// The actors followed by "is" or "are".
+    /// Returns the start of a sentence about these actors, with the verb in agreement: "n1 is" or "n1 and n2 are".
     fn subject_with_is_or_are(&self, actors: &[ActorSelector]) -> String {
         format!("{} {}", self.describe_selectors(actors), if actors.len() == 1 { "is" } else { "are" })
     }
@@ -210,7 +210,8 @@ impl CommandDescriber {
         }
     }
 
-    /// The links as a singular subject: "every link to and from n1".
+    /// Describes the selected links with a singular noun phrase that can be the subject of a sentence: "every link to and from
+    /// n1".
     fn describe_links(&self, links: &LinkSelector) -> String {
         match links {
             LinkSelector::All => "every link".to_owned(),
@@ -241,14 +242,14 @@ impl CommandDescriber {
         end("from", &selector.from) + &end("to", &selector.to)
     }
 
-    /// One message: "the second vote request from n1 to n3".
+    /// Describes the one message that `selector` selects: "the second vote request from n1 to n3".
     fn describe_message(&self, selector: &MessageSelector) -> String {
         let position =
             if selector.number > 1 { format!("{} ", ordinal(selector.number.into())) } else { String::new() };
         format!("the {position}{}{}", self.describe_message_type(selector), self.describe_endpoints(selector))
     }
 
-    /// Several messages: "vote request messages from n1 to n3".
+    /// Describes all messages that `selector` matches, in the plural: "vote request messages from n1 to n3".
     fn describe_messages(&self, selector: &MessageSelector) -> String {
         let kind = self.describe_message_type(selector);
         format!(
@@ -292,7 +293,8 @@ impl CommandDescriber {
         sentence + &via
     }
 
-    /// A verb's words, with each role as one phrase such as "the leader", and whether the last one names a node.
+    /// Converts a lab-specific command's arguments to phrases, replacing each role such as `@leader` with "the leader". Also
+    /// returns whether the last argument is an actor ID or a role.
     fn describe_verb_arguments(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
         let (mut phrases, mut is_node) = (Vec::new(), false);
         while let [word, ..] = words {

@@ -19,15 +19,16 @@ pub enum CommandError {
     Unknown {
         /// The unrecognised word.
         word: String,
-        /// A suggested correction.
+        /// The built-in command with the closest spelling, if the word looks like a typo of one.
         near: Option<String>,
     },
-    /// The first word may be a lab's command, but no node or client follows it.
+    /// The first word is not a built-in command, so it was taken for a lab-specific one, but it is not followed by the target
+    /// node or client that those require.
     #[error("{word}: expected a node or a client next, as in “{word} n1” or “{word} c1”{}", did_you_mean_suffix(.near))]
     Whom {
         /// The command's first word.
         word: String,
-        /// A suggested correction.
+        /// The built-in command with the closest spelling, if the word looks like a typo of one.
         near: Option<String>,
     },
     /// A word is invalid at its position.
@@ -41,7 +42,7 @@ pub enum CommandError {
         found: String,
         /// A description of what was expected.
         expected: &'static str,
-        /// A suggested correction.
+        /// The valid word with the closest spelling, if `found` looks like a typo of one.
         near: Option<String>,
     },
     /// The command ends too early.
@@ -64,14 +65,14 @@ pub enum CommandError {
         /// The first extra word.
         found: String,
     },
-    /// Too many names or words.
+    /// The command lists more actors, groups, sites or words than the limit allows.
     #[error("{command}: too many {what}; the limit is {most}")]
     TooMany {
         /// The command's first word.
         command: String,
         /// What there are too many of, as a plural noun.
         what: &'static str,
-        /// The limit.
+        /// The maximum number that is allowed.
         most: usize,
     },
     /// The line does not start with a valid time.
@@ -106,17 +107,18 @@ pub enum CommandError {
         name: String,
         /// The names that exist: `this lab has add, remove`.
         known: String,
-        /// A suggested correction.
+        /// The existing name with the closest spelling, if `name` looks like a typo of one.
         near: Option<String>,
     },
-    /// A word that can only be a site name matches no site.
+    /// A word in place of an actor is neither an actor ID nor an `@role`, so it was read as a site name, but there is no such
+    /// site.
     #[error("unknown name “{name}”{}. Use a node (n1), a client (c1), a role (@leader) or a site ({known})", did_you_mean_suffix(.near))]
     NoSite {
         /// The unknown name.
         name: String,
         /// The sites that exist: `this lab has east, west`.
         known: String,
-        /// A suggested correction.
+        /// The existing site with the closest spelling, if `name` looks like a typo of one.
         near: Option<String>,
     },
     /// A parameter is unknown, its value is invalid, or it cannot change during a run.

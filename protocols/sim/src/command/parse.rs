@@ -236,7 +236,8 @@ fn parse_sender_and_receiver(
     Ok((from, words.parse_selector_or_wildcard()?))
 }
 
-/// Parses `n1→n3 [KIND] [#2]`. The keywords in `following_keywords` are never taken as a kind.
+/// Parses a message selector of the form `n1→n3 [KIND] [#2]`. `following_keywords` lists the words that may come after the
+/// selector, such as `by`, so that they are not mistaken for the optional message kind.
 fn parse_message_selector(
     words: &mut WordCursor<'_>,
     following_keywords: &[&str],
@@ -281,7 +282,7 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
     Ok(Command::Set { parameter: parameter.into(), value: value.into() })
 }
 
-/// Parses a lab's own command: `VERB WHO WORDS...`.
+/// Parses a lab-specific command of the form `NAME TARGET ARGS...`, such as `put c1 x=1`. `rest` is the text after the name.
 fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
     let (word, near) = (
         excerpt(name),

@@ -41,7 +41,7 @@ pub struct MessageSelector {
     pub to: Option<ActorSelector>,
     /// The message kind, or `None` for any.
     pub kind: Option<Arc<str>>,
-    /// The position among the matches, where 1 is the oldest.
+    /// Which of the matching messages in flight to select: 1 is the oldest, 2 the second oldest, and so on.
     pub number: u32,
 }
 
@@ -92,21 +92,21 @@ pub enum ClockChange {
 /// An action on a run: a fault, a repair, a setting change or a client request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// `cut n1 n2 | n3 n4 n5 [for 3s]`: partitions the network between the groups. A single group is isolated from all other
-    /// nodes, and a single site (`cut east`) also from the clients at other sites.
+    /// `cut n1 n2 | n3 n4 n5 [for 3s]`: partitions the network between the groups. If only one group is given, it is cut off from
+    /// all other nodes. If that group is a site (`cut east`), it is also cut off from the clients at other sites.
     Cut {
         /// The sides of the partition.
         groups: Vec<Vec<ActorSelector>>,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the partition lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `cut n1→n3 [for 3s]`: an asymmetric partition, which blocks messages in one direction only.
     CutOneWay {
         /// The senders whose messages are blocked.
         from: Vec<ActorSelector>,
-        /// The receivers that they cannot reach.
+        /// The receivers that the senders in `from` can no longer reach.
         to: Vec<ActorSelector>,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the partition lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `mend` removes every partition. `mend n1 | n2 n3` and `mend n1→n3` remove the partition with those sides.
@@ -117,7 +117,7 @@ pub enum Command {
         who: ActorSelector,
         /// How many unsynced writes survive, or `None` for a random number.
         keep: Option<u32>,
-        /// Whether recovery finds the first lost write torn.
+        /// Whether the first lost write is left partly written (torn), which the node is told at recovery.
         torn: bool,
     },
     /// `restart n1`: starts a crashed node, which recovers from its disk alone. Also starts a spare.
@@ -126,7 +126,7 @@ pub enum Command {
     Pause {
         /// The actor to pause.
         who: ActorSelector,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the pause lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `resume n1`: ends a pause.
@@ -135,16 +135,16 @@ pub enum Command {
     Slow {
         /// The actor to slow down.
         who: ActorSelector,
-        /// The slowdown factor.
+        /// How many times longer the actor's processing takes. 1 is normal speed.
         factor: u32,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the slowdown lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `clock n1 step +200ms`, `clock n1 drift -50ppm [for 2s]`: steps a clock or makes it drift.
     Clock {
         /// The actor whose clock changes.
         who: ActorSelector,
-        /// The step or the drift.
+        /// Whether to step the clock or set its drift, and by how much.
         change: ClockChange,
         /// How long a drift lasts. Unused for a step.
         span: Option<Span>,
@@ -153,9 +153,9 @@ pub enum Command {
     Disk {
         /// The node whose disk is affected.
         who: ActorSelector,
-        /// The fault or repair.
+        /// The disk fault to inject, or `Healthy` to repair the disk.
         change: DiskFaultOrRepair,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the disk fault lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `lie n1 equivocate [to n2 n3] [for 2s]`: makes an actor Byzantine, with one of the lab's behaviours; `lie n1 off` ends
@@ -163,11 +163,11 @@ pub enum Command {
     Lie {
         /// The Byzantine actor.
         who: ActorSelector,
-        /// The behaviour's ID, or `off`.
+        /// The ID of the Byzantine behaviour to start, or `off` to make the actor honest again.
         how: Arc<str>,
         /// The actors that it misbehaves towards. Empty means all.
         to: Vec<ActorSelector>,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the actor misbehaves, or `None` if it does until another command stops it.
         span: Option<Span>,
     },
     /// `link n1→n2 loss 10% delay 50ms duplicate 5% reorder 5% bandwidth 10000 [for 2s]`: degrades links. `link all ok`
@@ -177,7 +177,7 @@ pub enum Command {
         links: LinkSelector,
         /// The new conditions, or `None` (`ok`) to restore the lab's defaults.
         quality: Option<LinkQualityOverrides>,
-        /// The duration, or `None` if it lasts until another command ends it.
+        /// How long the links stay degraded, or `None` if they do until another command restores them.
         span: Option<Span>,
     },
     /// `drop n1→n3 append #2`: drops a message in flight.
@@ -200,11 +200,11 @@ pub enum Command {
     Deliver(MessageSelector),
     /// `duplicate n1→n3 append #2`: makes a second copy of a message in flight.
     Duplicate(MessageSelector),
-    /// `bend n1→n3 vote #1 how`: tampers with a message in flight, using one of the lab's Byzantine behaviours.
+    /// `bend n1→n3 vote #1 BEHAVIOUR`: tampers with a message in flight, using the named Byzantine behaviour of the lab.
     Bend {
         /// The message to tamper with.
         which: MessageSelector,
-        /// The behaviour's ID.
+        /// The ID of the Byzantine behaviour that alters the message.
         how: Arc<str>,
     },
     /// `hold n1→n2`, `hold all`: keeps messages on these links until they are delivered manually or released.
@@ -220,9 +220,9 @@ pub enum Command {
     },
     /// `set PARAM=VALUE`, for a parameter that may change during a run.
     Set {
-        /// The parameter.
+        /// The name of the setting to change.
         parameter: Arc<str>,
-        /// Its new value.
+        /// The setting's new value, as the user typed it.
         value: Arc<str>,
     },
     /// `redraw 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected.
@@ -236,7 +236,7 @@ pub enum Command {
         verb: Arc<str>,
         /// The target node or client.
         who: ActorSelector,
-        /// The remaining arguments.
+        /// The arguments after the target, such as `x=1` in `put c1 x=1`.
         words: Vec<Arc<str>>,
     },
     /// `site east n1 n2 c1`: defines a site with exactly these members. Its name can then be used in place of an actor: `cut
@@ -291,7 +291,8 @@ impl Command {
         }
     }
 
-    /// Returns the command's target, if it has exactly one.
+    /// Returns the selector of the actor that the command acts on, such as `n1` in `crash n1`. Returns `None` for commands that
+    /// do not have a single target, such as partitions and link or message faults.
     pub(crate) fn single_target_mut(&mut self) -> Option<&mut ActorSelector> {
         match self {
             Command::Restart(who)
@@ -345,8 +346,8 @@ impl Command {
     }
 }
 
-/// Replaces each role in a verb's arguments (`put c1 x=1 to @leader in east`) with the ID that `resolve` resolves it to.
-/// Unresolved roles are kept.
+/// Returns a lab command's arguments with each role, such as `@leader` or `@leader in east`, replaced by the actor ID that
+/// `resolve` returns for it. A role is left as it is if `resolve` returns `None`.
 pub(crate) fn resolve_roles_in_args(
     args: &[Arc<str>],
     resolve: &dyn Fn(&ActorSelector) -> Option<ActorId>,
@@ -373,7 +374,7 @@ pub(crate) fn resolve_roles_in_args(
 /// A scheduled command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedCommand {
-    /// When the command runs: a time, and how many events of that instant precede it.
+    /// When the command runs: a virtual time, and the number of events at that same time that are processed before it.
     pub at: RunPosition,
     /// The command to run.
     pub command: Command,
@@ -393,7 +394,8 @@ impl TimedCommand {
     }
 }
 
-/// The first words of the kernel's own commands: a lab's verb must not be one of these.
+/// The IDs of the simulator's built-in commands, which are also their first words. A lab must not use one as the name of its own
+/// command.
 pub const KERNEL_COMMAND_IDS: &[&str] = &[
     "cut",
     "mend",
@@ -421,7 +423,8 @@ pub const KERNEL_COMMAND_IDS: &[&str] = &[
     "apart",
 ];
 
-/// The standard names of kernel commands, each with the command's ID. Either may be typed; files and JSON contain the ID.
+/// Pairs of `(alias, ID)` for the built-in commands that also have a more standard name, such as `("partition", "cut")`. Users
+/// may type either; files and JSON contain the ID.
 pub const COMMAND_ALIASES: &[(&str, &str)] = &[
     ("partition", "cut"),
     ("reconnect", "mend"),
@@ -430,12 +433,14 @@ pub const COMMAND_ALIASES: &[(&str, &str)] = &[
     ("reseed", "redraw"),
 ];
 
-/// The word to show for a kernel command: `partition` for `cut`. Any word without an alias is returned unchanged.
+/// Returns the name that users see for the built-in command with ID `word`, such as `partition` for `cut`. A word without an
+/// alias is returned unchanged.
 pub fn display_name_for_command(word: &str) -> &str {
     COMMAND_ALIASES.iter().find(|(_, id)| *id == word).map_or(word, |(alias, _)| alias)
 }
 
-/// The ID of a kernel command: `cut` for `partition`. Any word that is not an alias is returned unchanged.
+/// Returns the ID of the built-in command that `word` is an alias for, such as `cut` for `partition`. Any other word is returned
+/// unchanged.
 pub fn command_id_for_alias(word: &str) -> &str {
     COMMAND_ALIASES.iter().find(|(alias, _)| *alias == word).map_or(word, |(_, id)| id)
 }

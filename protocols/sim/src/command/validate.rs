@@ -20,13 +20,13 @@ pub fn validate_command<P: Protocol>(command: &Command, parameters: &Parameters)
     build_command_validator::<P>(parameters, None).resolve_and_check(command)
 }
 
-/// Like [`check`], but also requires each site to be defined by the lab or by a command in `run_commands`.
+/// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`.
 ///
 /// Use this only for newly typed commands. A saved list stays valid if the command that defined a site is removed; commands
 /// for that site then have no effect.
 ///
 /// # Errors
-/// As for [`check`], or if a site does not exist.
+/// As for [`validate_command`], or if a site does not exist.
 pub fn validate_command_in_run<P: Protocol>(
     command: &Command,
     parameters: &Parameters,
@@ -160,8 +160,8 @@ impl CommandValidator<'_> {
         }
     }
 
-    /// Like a site, a program's timer must exist only in a newly typed command. A saved run stays valid when its program
-    /// renames the timer.
+    /// Checks that `name` is one of the lab's timers or one that the learner's program sets. If the lab runs such a program, only
+    /// newly typed commands are checked, so that a saved run stays valid when the program renames a timer.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
         let Some(ProgramTimers { names_given_as_string_literals, has_computed_names }) =
             (self.program_timers)(self.parameters)
@@ -232,7 +232,8 @@ impl CommandValidator<'_> {
         self.check_actor_kind(command, selector, false)
     }
 
-    /// Checks that `selector` exists and is a client if `expects_client` is true, or else a node. Roles are resolved only at run time.
+    /// Checks that `selector` is valid and, if it is an actor ID, that it names a client when `expects_client` is true and a node
+    /// otherwise. A role passes either way, because it is resolved only at run time. `command` is for the error message.
     fn check_actor_kind(
         &self,
         command: &str,

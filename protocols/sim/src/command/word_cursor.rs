@@ -103,7 +103,8 @@ fn is_valid_site_name(word: &str) -> bool {
 }
 
 impl<'a> WordCursor<'a> {
-    /// Splits the arguments at whitespace and around arrows and bars.
+    /// Creates a cursor over `rest`, the text after the command's name. The text is split at whitespace, and each `→`, `->` or
+    /// `|` becomes a word of its own. Fails if there are too many words.
     pub(super) fn new(command_name: &'a str, rest: &'a str) -> Result<Self, CommandError> {
         let mut words = Vec::new();
         for word in rest.split_whitespace() {
@@ -180,13 +181,14 @@ impl<'a> WordCursor<'a> {
         CommandError::TooMany { command: self.command_name.to_owned(), what: noun, most: limit }
     }
 
-    /// Parses and consumes the next word with `read`, or fails with `expected`.
+    /// Parses the next word with `parse` and consumes it. If there is no next word or `parse` returns `None`, returns an error
+    /// that uses `expected` to describe what should be there.
     fn parse_next<T>(
         &mut self,
         expected: &'static str,
-        read: impl Fn(&'a str) -> Option<T>,
+        parse: impl Fn(&'a str) -> Option<T>,
     ) -> Result<T, CommandError> {
-        let value = self.peek().and_then(read).ok_or_else(|| self.unexpected_word_error(expected))?;
+        let value = self.peek().and_then(parse).ok_or_else(|| self.unexpected_word_error(expected))?;
         self.skip_word();
         Ok(value)
     }
@@ -297,7 +299,7 @@ impl<'a> WordCursor<'a> {
         })
     }
 
-    /// Parses an optional position such as `#2`. The default is 1.
+    /// Parses an optional `#N`, which selects the Nth oldest matching message. Returns 1 if it is absent.
     pub(super) fn parse_message_ordinal(&mut self) -> Result<u32, CommandError> {
         if !self.peek().is_some_and(|word| word.starts_with('#')) {
             return Ok(1);
@@ -361,7 +363,7 @@ impl<'a> WordCursor<'a> {
     }
 }
 
-/// Returns the byte offset and length of the first arrow or bar in a word.
+/// Finds the first `→`, `->` or `|` in `word`, and returns its offset and length in bytes.
 fn first_separator_offset_and_length(word: &str) -> Option<(usize, usize)> {
     // Fast path: most words contain neither.
     if !word.bytes().any(|byte| matches!(byte, b'|' | b'-' | 0xe2)) {

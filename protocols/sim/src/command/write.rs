@@ -198,7 +198,7 @@ impl Display for TimedCommand {
     }
 }
 
-/// Writes `mend`, followed by the sides of the partition if one is given.
+/// Writes the `mend` command, which removes partitions. If `cut` is given, its sides follow, as in `mend n1 | n2 n3`.
 fn write_reconnect_command(f: &mut Formatter<'_>, cut: Option<&Command>) -> fmt::Result {
     f.write_str("mend")?;
     match cut {
