@@ -69,7 +69,7 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
             let is_secure = window.as_ref().is_some_and(|window| window.is_secure_context());
             cc.egui_ctx.add_plugin(FullUrlPlugin {
                 link_prefix: format!("{page}{}", if cards.is_some() { "?r=" } else { "#" }),
-                manual_copy_text: (!is_secure).then(|| BY_HAND.with(SharedManualCopyText::clone)),
+                clipboard_fallback_text: (!is_secure).then(|| BY_HAND.with(SharedManualCopyText::clone)),
             });
             started.replace(Some(cc.egui_ctx.clone()));
             // Read the raw fragment. eframe's copy is already decoded, so a `#` or `&` inside a text would cut it short.
