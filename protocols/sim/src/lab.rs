@@ -38,18 +38,18 @@ pub struct RunSetup {
     pub parameters: Parameters,
     /// The random seed, below 2^53.
     pub seed: u64,
-    /// How many random faults to inject.
+    /// How often to inject random faults.
     pub chaos: ChaosLevel,
     /// The run's duration. Random faults are healed at 80 % of it.
     pub end: Time,
-    /// The commands to apply, sorted by moment.
+    /// The commands to apply, sorted by their position in the run.
     pub commands: Arc<[TimedCommand]>,
 }
 
 /// The reason why [`Running::advance`] returned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
-    /// The requested moment was reached.
+    /// The run reached the position that the caller asked for.
     ReachedTargetTime,
     /// The limit on the number of events was reached.
     EventLimit,
@@ -60,7 +60,7 @@ pub enum StopReason {
     Stuck(Arc<str>),
 }
 
-/// The status of an invariant at a moment.
+/// Whether and when an invariant has been violated, or a coverage goal reached, so far in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InvariantStatus {
     /// The first violation of a guarantee: its event, time and description.
@@ -70,8 +70,8 @@ pub struct InvariantStatus {
 }
 
 impl InvariantStatus {
-    /// Whether the invariant holds so far. A guarantee holds until it is violated. A coverage goal gives `None` until it is
-    /// reached.
+    /// Whether the invariant holds so far. For a guarantee, returns `Some(false)` once it has been violated and `Some(true)`
+    /// until then. For a coverage goal, returns `Some(true)` once it has been reached and `None` until then.
     pub fn holds(&self, mode: InvariantMode) -> Option<bool> {
         match mode {
             InvariantMode::Always => Some(self.broken.is_none()),
@@ -95,7 +95,7 @@ pub trait Running: Send {
     fn fork(&self) -> Box<dyn Running>;
     /// The inputs that the run started with.
     fn setup(&self) -> &RunSetup;
-    /// The current moment.
+    /// The run's current position: the virtual time, and how many events at that instant have already happened.
     fn moment(&self) -> RunPosition;
     /// The number of events so far.
     fn events(&self) -> EventId;
@@ -110,9 +110,10 @@ pub trait Running: Send {
         max_events: u64,
         recorder: &mut TraceRecorder<'_>,
     ) -> StopReason;
-    /// Replaces the commands. Those at or before the present moment have run already and must be the same.
+    /// Replaces the run's scheduled commands. Those at or before the current position have already run, so they must be the same
+    /// in the new list.
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>);
-    /// The trace hash so far.
+    /// A running hash of the events simulated so far (the trace hash).
     fn digest(&self) -> u64;
     /// A hash of all actor states, disks and messages in flight. A replay must reproduce it.
     fn state_digest(&self) -> u64;
@@ -122,7 +123,8 @@ pub trait Running: Send {
     fn whiteboard(&self, _past: &TraceSoFar<'_>) -> Option<Whiteboard> {
         None
     }
-    /// Advances like [`Running::advance`] without writing a trace, and returns the rules that fired.
+    /// Advances like [`Running::advance`] without recording a trace. Returns a record of each time that an actor applied one of
+    /// the protocol's rules, as listed on the lab's [rule card](crate::rules).
     fn advance_reading_rules(&mut self, until: RunPosition, max_events: u64) -> Vec<RuleFiring> {
         self.advance(until, max_events, &mut TraceRecorder::discarding());
         Vec::new()
@@ -131,13 +133,14 @@ pub trait Running: Send {
     fn unsynced_writes(&self, _node: ActorId) -> u32 {
         0
     }
-    /// How two nodes' states relate, or `None` if the lab has no [comparison](Protocol::COMPARE) of its own.
+    /// Compares two nodes' states field by field, and returns each field's numeric ID with the result. The list is empty if
+    /// either node is down. Returns `None` if the lab does not define [`Protocol::COMPARE`].
     fn compare_nodes(&self, _first: ActorId, _second: ActorId) -> Option<Vec<(u64, FieldComparison)>> {
         None
     }
-    /// The status of each invariant, in the lab's order.
+    /// The status of each invariant so far, in the order of [`Lab::invariants`].
     fn standings(&self) -> &[InvariantStatus];
-    /// Resolves a role selector such as `@leader`.
+    /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`.
     fn who(&self, role: &str) -> Option<ActorId>;
     /// Checks all invariants from scratch, which is slow. Returns the ID and description of each current violation.
     fn scan(&self) -> Vec<(&'static str, String)>;
@@ -145,11 +148,12 @@ pub trait Running: Send {
     fn parameters(&self) -> &Parameters;
     /// The commands that random fault injection adds.
     fn chaos(&self) -> &[TimedCommand];
-    /// Describes a command's effect without applying it, as in `n1 will reach 1 of 5`.
+    /// Describes what a command would do, without applying it. For a partition, the text might be `n1 will reach 1 of 5`.
     fn preview(&self, command: &Command) -> String;
-    /// The moment to assign to a command that is issued now, so that it runs before the next event.
+    /// Returns the position in the run at which to schedule a command that the user issues now, so that it runs before the next
+    /// event.
     fn hand_moment(&mut self) -> RunPosition;
-    /// The approximate memory that a fork does not share with others, in bytes.
+    /// The approximate memory cost of one copy made by [`Running::fork`], in bytes. Data shared between copies is not counted.
     fn weight(&self) -> u64;
 }
 
@@ -157,11 +161,12 @@ pub trait Running: Send {
 pub trait Lab: Sync + Send {
     /// The lab's identity and description.
     fn about(&self) -> &'static LabDescription;
-    /// Display titles and aliases for its IDs.
+    /// The lookup table of display titles and aliases for the lab's IDs.
     fn names(&self) -> DisplayNames {
         DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.with_potholes(self.potholes())
     }
-    /// The text of its [rule card](crate::rules). Empty if it has none, and in the web app, which fetches cards on demand.
+    /// The lab's [rule card](crate::rules), a Markdown summary of the protocol's rules. It is empty if the lab has none, and in
+    /// the web app, which fetches cards on demand.
     fn card(&self) -> &'static str {
         ""
     }
@@ -169,15 +174,17 @@ pub trait Lab: Sync + Send {
     fn has_whiteboard(&self) -> bool {
         false
     }
-    /// Each actor's function under these parameters, such as broker or consumer, for display.
+    /// The lab's architecture with these parameters, for display: each actor's kind (such as broker or consumer), the groups of
+    /// actors, and which actors talk to each other.
     fn cast(&self, _parameters: &Parameters) -> Roster {
         Roster::default()
     }
-    /// The initial value of a plotted fact that reports only changes, and the actor that reports it.
+    /// The value that a chart shows for `quantity` at time zero, and the actor that it belongs to. This is needed for a quantity
+    /// that is reported only when it changes, such as the number of in-sync replicas. `None` if the lab gives no initial value.
     fn initial_value(&self, _quantity: PlottedQuantity, _parameters: &Parameters) -> Option<(ActorId, f64)> {
         None
     }
-    /// The lab's parameters, with the potholes last.
+    /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     fn parameters(&self) -> &'static [Parameter];
     /// The lab's planted bugs.
     fn potholes(&self) -> &'static [Pothole];
@@ -187,11 +194,12 @@ pub trait Lab: Sync + Send {
     fn once_mended(&self) -> &'static [&'static str] {
         &[]
     }
-    /// The IDs of the guarantees that are checked only if the lab's claims name them.
+    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if [`Lab::claims`] lists it
+    /// for the run's parameters.
     fn only_claimed(&self) -> &'static [&'static str] {
         &[]
     }
-    /// The commands that the lab adds to the kernel's.
+    /// The lab's own commands, such as `put`, in addition to the simulator's built-in ones, such as `crash`.
     fn verbs(&self) -> &'static [CommandSpec];
     /// The metrics that the lab computes from a run.
     fn measures(&self) -> &'static [MeasureSpec];
@@ -199,7 +207,8 @@ pub trait Lab: Sync + Send {
     fn claims(&self, parameters: &Parameters) -> Vec<GuaranteeClaim>;
     /// The faults that can be injected at random.
     fn faults(&self, parameters: &Parameters) -> Vec<FaultClass>;
-    /// Notes on settings that contradict each other or are overruled; see [`Protocol::setting_warnings`].
+    /// Returns a warning for each conflict in which settings contradict or override one another; see
+    /// [`Protocol::setting_warnings`].
     fn setting_warnings(&self, _parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
@@ -207,23 +216,27 @@ pub trait Lab: Sync + Send {
     fn write_quorums(&self, _parameters: &Parameters) -> Vec<Quorum> {
         Vec::new()
     }
-    /// Where a figure's reference curve comes from, if the lab declares it.
+    /// The origin of the data in the reference curve named `curve`, in the figure whose ID is `figure`. `None` if the lab does
+    /// not declare it.
     fn provenance(&self, _figure: &str, _curve: &str) -> Option<CurveDataSource> {
         None
     }
-    /// The data model that the history is checked against with these parameters.
+    /// The name of the data model, such as `kv` or `register`, that the clients' history is checked against with these
+    /// parameters.
     fn model(&self, _parameters: &Parameters) -> &'static str {
         self.about().model
     }
-    /// The default program, for a run that has no [`Parameters::code`]. `None` if the lab's nodes do not run a program.
+    /// The source of the program that nodes run unless the learner supplies one in [`Parameters::code`]. `None` if the lab's
+    /// nodes do not run a program.
     fn code(&self, _parameters: &Parameters) -> Option<&'static str> {
         None
     }
-    /// The API for users' programs, if the nodes run one: each call's syntax and description.
+    /// The functions that a learner's program can call, as `(syntax, description)` pairs. Empty if the lab's nodes do not run a
+    /// program.
     fn code_words(&self) -> &'static [(&'static str, &'static str)] {
         &[]
     }
-    /// Parses a program to validate it.
+    /// Checks that `text` is a valid program for the lab's nodes by parsing it.
     ///
     /// # Errors
     /// Returns the first error and its line.
@@ -236,9 +249,9 @@ pub trait Lab: Sync + Send {
     fn lies(&self) -> &'static [&'static str];
     /// The Byzantine behaviours that no guarantee tolerates with these parameters, even from a single node.
     fn lies_beyond(&self, parameters: &Parameters) -> &'static [&'static str];
-    /// The names of the timers that the `fire` command accepts.
+    /// The names of the timers that a user can make expire early with the `fire` command.
     fn timers(&self) -> &'static [&'static str];
-    /// The roles that selectors can name, such as `leader` for `@leader`.
+    /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
     fn roles(&self) -> &'static [&'static str];
     /// The number of nodes, spare nodes and clients.
     fn population(&self, parameters: &Parameters) -> ActorCounts;
@@ -246,12 +259,13 @@ pub trait Lab: Sync + Send {
     fn start(&self, setup: RunSetup) -> Box<dyn Running>;
     /// Computes the metrics in [`Lab::measures`], in that order.
     fn measure(&self, trace: &Trace, end: Time) -> Vec<f64>;
-    /// Assignments that make a run faster to simulate without changing its course, such as `signatures=tags`. Searches use
-    /// them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
+    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
     fn quick(&self) -> &'static [&'static str];
-    /// Assignments that stop clients from sending requests automatically, such as `load=off`.
+    /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     fn quiet(&self) -> &'static [&'static str];
-    /// Explains why a request has no meaning with these settings; see [`Protocol::unsupported_request`].
+    /// Returns the reason why the request `verb` with the arguments `words` is unsupported with these parameters, or `None` if it
+    /// is supported; see [`Protocol::unsupported_request`].
     fn unsupported_request(
         &self,
         _parameters: &Parameters,
@@ -264,13 +278,14 @@ pub trait Lab: Sync + Send {
     fn by_hand(&self, operation: &OperationRecord) -> Option<String>;
     /// The layout of nodes and clients in the cluster diagram.
     fn arrangement(&self, parameters: &Parameters) -> ClusterLayout;
-    /// The initial sites (regions).
+    /// The sites (regions or data centres) at the start of a run, with their members and the latencies between them.
     fn sites(&self, parameters: &Parameters) -> Sites;
     /// The lab's time-series charts, in addition to the standard ones for throughput and latency.
     fn plots(&self) -> &'static [Plot];
     /// The published figures and tables that the lab reproduces.
     fn figures(&self) -> &'static [Figure];
-    /// Validates a command: its nodes must exist, its parameter must be changeable and its verb must be known.
+    /// Validates a command: the nodes that it names must exist, a parameter that it sets must be changeable during a run, and a
+    /// lab-specific command must be one that the lab declares.
     ///
     /// # Errors
     /// Describes the problem and the valid alternatives.
@@ -290,7 +305,7 @@ pub trait Lab: Sync + Send {
 /// A list of labs, in menu order. Code that parses a saved run or a link looks up its lab in such a list.
 pub type LabList = [&'static dyn Lab];
 
-/// The [`Lab`] of the protocol `P`.
+/// An adapter that implements the type-erased [`Lab`] trait for the protocol `P`.
 pub struct ProtocolLab<P>(PhantomData<fn() -> P>);
 
 impl<P: Protocol> ProtocolLab<P> {

@@ -20,14 +20,15 @@ pub enum LatencyModel {
         /// The mean of the added delay.
         mean: Span,
     },
-    /// A heavy-tailed Pareto distribution: `scale · U^(-1/shape)`.
+    /// A heavy-tailed Pareto distribution: `scale · U^(-1/shape)`, where `U` is uniform between 0 and 1.
     Pareto {
         /// The minimum latency.
         scale: Span,
         /// The shape parameter, in thousandths.
         shape_milli: u32,
     },
-    /// A weighted mixture, with weights in basis points. The last component gets any remainder up to 10,000.
+    /// A random choice among several distributions, given as `(weight, distribution)` with weights in basis points. If the
+    /// weights add up to less than 10,000, the last distribution gets the remainder.
     Mixture(Arc<[(u32, LatencyModel)]>),
 }
 
@@ -77,11 +78,13 @@ fn clamp_to_one_hour(nanos: f64) -> u64 {
 pub struct LinkProfile {
     /// The distribution of one-way latencies.
     pub latency: LatencyModel,
-    /// The loss probability, in basis points. A stream retransmits a lost message instead, which adds twice the latency.
+    /// The probability that a message is lost, in basis points. If `stream` is set, the message is retransmitted instead, which
+    /// adds twice the latency.
     pub loss: u32,
-    /// The duplication probability, in basis points. Ignored on a stream.
+    /// The probability that a message is delivered twice, in basis points. Ignored if `stream` is set.
     pub duplicate: u32,
-    /// The probability of an extra delay of up to five latencies, in basis points. Ignored on a stream.
+    /// The probability, in basis points, that a message is delayed by up to five times its latency, so that later ones can
+    /// overtake it. Ignored if `stream` is set.
     pub reorder: u32,
     /// The bandwidth in bytes per second, or `None` for unlimited. Messages queue at the sender.
     pub bandwidth: Option<u64>,
@@ -95,7 +98,7 @@ impl LinkProfile {
         Self { latency, loss: 0, duplicate: 0, reorder: 0, bandwidth: None, stream: false }
     }
 
-    /// Whether latency is the link's only effect on messages.
+    /// Whether the link only delays messages: it has no loss, duplication, reordering, bandwidth limit or in-order delivery.
     #[inline]
     pub(crate) fn has_latency_only(&self) -> bool {
         (self.loss | self.duplicate | self.reorder) == 0 && self.bandwidth.is_none() && !self.stream
@@ -114,7 +117,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// A lossless network whose latency is uniform over this range.
+    /// Creates a lossless network in which every link's latency is drawn uniformly from the range `(min, max)`.
     pub fn with_uniform_latency(latency: (Span, Span)) -> Self {
         let profile = LinkProfile::lossless(LatencyModel::Uniform(latency.0, latency.1));
         Self::full_mesh(profile.clone(), profile)

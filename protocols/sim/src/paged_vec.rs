@@ -13,7 +13,7 @@ const ENTRIES_PER_PAGE: usize = 1024;
 /// A list stored in fixed-size pages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PagedVec<T> {
-    /// All pages but the last are full.
+    /// The entries, in pages of `ENTRIES_PER_PAGE`. All pages but the last are full.
     pages: Vec<Vec<T>>,
 }
 

@@ -28,7 +28,7 @@ pub enum ParameterKind {
         /// The longest valid duration.
         max: Span,
     },
-    /// One of these words.
+    /// One of a fixed list of options, given here by name.
     Choice(&'static [&'static str]),
 }
 
@@ -41,7 +41,7 @@ pub enum ParameterValue {
     Count(i64),
     /// A duration.
     Span(Span),
-    /// An index into the choice's list of words.
+    /// The index of the selected option in the list of [`ParameterKind::Choice`].
     Choice(u8),
 }
 
@@ -54,15 +54,17 @@ pub struct Parameter {
     pub kind: ParameterKind,
     /// The parameter's default value.
     pub default: ParameterValue,
-    /// The unit of a count. Empty if the unit is obvious.
+    /// The unit of an integer parameter, such as `kB/s`. Empty if the unit is obvious.
     pub unit: &'static str,
     /// A one-sentence description of the parameter for users.
     pub doc: &'static str,
-    /// Whether it may change during a run (`set PARAM=VALUE` as a command); others apply from the start.
+    /// Whether the command `set PARAM=VALUE` can change the parameter during a run. If not, its value is fixed when the run
+    /// starts.
     pub live: bool,
-    /// Whether it enables a planted bug.
+    /// Whether the parameter is a switch that enables a planted bug.
     pub pothole: bool,
-    /// Its defaults in earlier revisions of the lab, oldest first; see [`Parameter::with_earlier_defaults`].
+    /// The parameter's defaults in earlier revisions of the lab, oldest first, each with the revision that replaced it; see
+    /// [`Parameter::with_earlier_defaults`].
     pub earlier: &'static [(u32, ParameterValue)],
 }
 
@@ -156,8 +158,8 @@ impl Parameter {
         self
     }
 
-    /// Records earlier defaults, so that saved runs keep their meaning. `(2, off)` means that the default was off before
-    /// revision 2 of the lab.
+    /// Records the defaults that the parameter had in earlier revisions of the lab, so that saved runs keep their meaning. Each
+    /// pair is `(revision, old_default)`: `(2, off)` means that the default was off before revision 2.
     pub const fn with_earlier_defaults(mut self, earlier: &'static [(u32, ParameterValue)]) -> Self {
         self.earlier = earlier;
         self
@@ -233,7 +235,7 @@ pub enum ParameterError {
     Unknown {
         /// The unknown name.
         id: String,
-        /// A suggested correction.
+        /// A valid name with a similar spelling to suggest, if there is one.
         near: Option<String>,
         /// The valid names, separated by commas.
         known: String,
@@ -241,7 +243,7 @@ pub enum ParameterError {
     /// The value is invalid for this parameter.
     #[error("“{given}” is not a valid value for {id} (allowed: {range})")]
     Value {
-        /// The parameter.
+        /// The name of the parameter that was being set.
         id: String,
         /// The invalid value.
         given: String,
@@ -288,7 +290,8 @@ impl Parameters {
         }
     }
 
-    /// Also accepts a lab's aliases wherever a setting or a value is read from text.
+    /// Returns these parameters set up to accept the aliases in `names`, as well as IDs, wherever a parameter or a value is
+    /// parsed from text.
     pub fn with_names(self, names: DisplayNames) -> Self {
         Self { names, ..self }
     }
@@ -316,7 +319,7 @@ impl Parameters {
         })
     }
 
-    /// Reads a value of one of these settings. Unlike [`Parameter::parse_value`], this accepts aliases.
+    /// Parses `text` as a value of the parameter `spec`. Unlike [`Parameter::parse_value`], this accepts aliases.
     ///
     /// # Errors
     /// Says which values are valid.
@@ -328,7 +331,7 @@ impl Parameters {
         })
     }
 
-    /// The valid values of one of these settings. Unlike [`Parameter::describe_range`], this shows aliases.
+    /// Describes the valid values of the parameter `spec`. Unlike [`Parameter::describe_range`], this shows aliases.
     pub fn describe_range(&self, spec: &Parameter) -> String {
         let ParameterKind::Choice(words) = spec.kind else { return spec.describe_range() };
         words.iter().map(|word| self.names.choice_alias_or_id(spec.id, word)).collect::<Vec<_>>().join(", ")
@@ -405,7 +408,7 @@ impl Parameters {
         }
     }
 
-    /// Returns the selected word of a choice, or an empty string if there is no such choice.
+    /// Returns the name of the selected option of a choice parameter, or an empty string if there is no such parameter.
     pub fn get_choice(&self, id: &str) -> &'static str {
         match (self.find(id).map(|(_, p)| p.kind), self.get(id)) {
             (Ok(ParameterKind::Choice(options)), Some(ParameterValue::Choice(at))) => {

@@ -57,8 +57,8 @@ pub enum Event<P: Protocol> {
     Verb {
         /// The command's name.
         verb: std::sync::Arc<str>,
-        /// The arguments after the actor's name. If the command names a node, that name comes first, whichever actor
-        /// handles it.
+        /// The command's arguments after the actor's name. If the command is addressed to a node, as in `add n6`, that node's
+        /// name is included as the first argument, even if another actor handles the command.
         words: Vec<std::sync::Arc<str>>,
     },
 }
@@ -66,11 +66,11 @@ pub enum Event<P: Protocol> {
 /// What an actor learns about its earlier incarnations and its disk when it starts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RecoveryInfo {
-    /// The number of earlier starts: 0 on the first.
+    /// The number of times that the actor has started before, so 0 on its first start.
     pub starts: u32,
-    /// The write after the last surviving one is torn (its checksum is wrong) and must be ignored.
+    /// Whether the crash left a torn write (one with a wrong checksum) after the last intact one. The torn write must be ignored.
     pub torn: bool,
-    /// A durable record is corrupt, and the node has detected it.
+    /// Whether the node has detected a corrupt record in its durable state.
     pub corrupt: bool,
 }
 
@@ -85,22 +85,24 @@ impl RecoveryInfo {
 /// An actor's ID, its volatile state (`None` while it is down or switched off) and its durable state.
 pub type ActorSnapshot<'a, P> = (ActorId, Option<&'a <P as Protocol>::Actor>, &'a <P as Protocol>::Durable);
 
-/// A read-only, global view of a cluster, for displays, selectors and scans. Handlers never see it.
+/// A read-only view of all actors at once, used to draw the cluster, resolve selectors such as `@leader` and check invariants.
+/// Event handlers never see it.
 pub struct Cluster<'a, P: Protocol> {
     /// The simulation's time, unaffected by clock faults.
     pub now: Time,
     /// The current settings.
     pub settings: &'a P::Settings,
-    /// Every actor, with nodes before clients.
+    /// The ID, volatile state and durable state of every actor, with nodes before clients.
     pub actors: Vec<ActorSnapshot<'a, P>>,
-    /// The actors' clocks, in the same order.
+    /// Each actor's clock, in the same order as `actors`.
     pub clocks: Vec<(ActorId, Clock)>,
     /// The send queues of links with limited bandwidth: sender, receiver and bytes queued.
     pub backlog: Vec<(ActorId, ActorId, u64)>,
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// The actors of one kind that are up, with their states: `cluster.running(Actor::server)`.
+    /// Iterates over the actors that are up and for which `kind` returns a state, as `(ID, state)`. For example,
+    /// `cluster.running(Actor::server)` yields the running servers.
     pub fn running<T: 'a>(
         &self,
         kind: fn(&P::Actor) -> Option<&T>,
@@ -108,7 +110,7 @@ impl<'a, P: Protocol> Cluster<'a, P> {
         self.actors.iter().filter_map(move |(id, state, _)| Some((*id, kind((*state)?)?)))
     }
 
-    /// The state of an actor that is up.
+    /// Returns an actor's volatile state, or `None` if the actor is down or does not exist.
     pub fn actor_state(&self, id: ActorId) -> Option<&P::Actor> {
         self.actors.iter().find(|(actor, ..)| *actor == id).and_then(|(_, state, _)| *state)
     }
@@ -158,10 +160,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Display titles and aliases for the lab's IDs; see [`crate::names`].
     const NAMES: &'static [Name] = &[];
 
-    /// Where the reference curves of [`Protocol::figures`] come from.
+    /// The origin of the data in each reference curve. These are the curves in [`Protocol::figures`] that the lab's results are
+    /// compared with.
     const CURVE_SOURCES: &'static [CurveProvenance] = &[];
 
-    /// The text of the lab's rule card, from [`card!`](crate::card).
+    /// The lab's rule card: a Markdown summary of the protocol's rules, in the style of figure 2 of the Raft paper. Set it with
+    /// [`card!`](crate::card).
     const CARD: &'static str = "";
 
     /// The function that draws the lab's diagram of the current state, if the lab has one.
@@ -171,7 +175,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// search compares the fields of their [views](Protocol::view).
     const COMPARE: Option<crate::compare::NodeComparator<Self::Actor>> = None;
 
-    /// The lab's parameters, with the potholes last.
+    /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     fn parameters() -> &'static [Parameter] {
         Self::INFO.parameters
     }
@@ -187,11 +191,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn once_mended() -> &'static [&'static str] {
         Self::INFO.once_mended
     }
-    /// The IDs of the guarantees that are checked only if the lab's claims name them.
+    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if [`Protocol::claims`] lists
+    /// it for the run's parameters.
     fn only_claimed() -> &'static [&'static str] {
         Self::INFO.only_claimed
     }
-    /// The commands that the lab adds to the kernel's.
+    /// The lab's own commands, such as `put`, in addition to the simulator's built-in ones, such as `crash`.
     fn verbs() -> &'static [CommandSpec] {
         Self::INFO.verbs
     }
@@ -201,22 +206,26 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
     /// The guarantees that the lab offers with these parameters, and the faults that each tolerates.
     fn claims(parameters: &Parameters) -> Vec<GuaranteeClaim>;
-    /// The faults that can be injected at random. The claims must tolerate them when no pothole is enabled.
+    /// The kinds of fault that random fault injection may use. With no pothole enabled, the guarantees in [`Protocol::claims`]
+    /// must tolerate all of them.
     fn faults(parameters: &Parameters) -> Vec<FaultClass>;
-    /// Notes on settings that contradict each other or are overruled: one sentence per conflict, which names the settings'
-    /// IDs and says what the run does instead. Such settings are never refused, because released links may contain them.
+    /// Returns a warning for each conflict in which settings contradict or override one another. Each is one sentence that names
+    /// the settings' IDs and says what the run does instead. Such settings are never rejected, because links from earlier
+    /// releases may contain them.
     fn setting_warnings(_parameters: &Parameters) -> Vec<String> {
         Vec::new()
     }
-    /// The data model that the history is checked against with these parameters.
+    /// The name of the data model, such as `kv` or `register`, that the clients' history is checked against with these
+    /// parameters.
     fn model(_parameters: &Parameters) -> &'static str {
         Self::ABOUT.model
     }
-    /// The default program, for a run that has no [`Parameters::code`]. `None` if the lab's nodes do not run a program.
+    /// The source of the program that nodes run unless the learner supplies one in [`Parameters::code`]. `None` if the lab's
+    /// nodes do not run a program.
     fn code(_parameters: &Parameters) -> Option<&'static str> {
         None
     }
-    /// Parses a program to validate it.
+    /// Checks that `text` is a valid program for the lab's nodes by parsing it.
     ///
     /// # Errors
     /// Returns the first error and its line.
@@ -239,19 +248,21 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn lies_beyond(_parameters: &Parameters) -> &'static [&'static str] {
         &[]
     }
-    /// The names of the timers that the `fire` command accepts.
+    /// The names of the timers that a user can make expire early with the `fire` command.
     fn timers() -> &'static [&'static str] {
         Self::INFO.timers
     }
-    /// The timers that `fire` accepts besides [`Protocol::timers`], in a lab whose nodes run a program.
+    /// In a lab whose nodes run a program, the names of the timers that the program sets. The `fire` command accepts them in
+    /// addition to [`Protocol::timers`].
     fn program_timers(_parameters: &Parameters) -> Option<ProgramTimers> {
         None
     }
-    /// The timer to which an actor's program has given this name.
+    /// Returns the timer that the program running on `actor` calls `name`, if there is one. The `fire` command uses this to find
+    /// it.
     fn program_timer(_actor: &Self::Actor, _name: &str) -> Option<Self::Timer> {
         None
     }
-    /// The roles that selectors can name, such as `leader` for `@leader`.
+    /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
     fn roles() -> &'static [&'static str] {
         Self::INFO.roles
     }
@@ -260,8 +271,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn settings(parameters: &Parameters) -> Self::Settings;
     /// The number of nodes, spare nodes and clients.
     fn population(settings: &Self::Settings) -> ActorCounts;
-    /// The replica groups that commit writes by quorum. The window uses them to say that writes are blocked even when no
-    /// client is trying. Empty if the lab has no such groups.
+    /// The replica groups that commit writes by quorum, or an empty list if the lab has none. The UI uses them to report that
+    /// writes are blocked even when no client is trying to write.
     fn write_quorums(_settings: &Self::Settings) -> Vec<Quorum> {
         Vec::new()
     }
@@ -275,8 +286,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     fn sync_latency(_settings: &Self::Settings) -> (Span, Span) {
         (Span::ZERO, Span::ZERO)
     }
-    /// The inherent error of an actor's clocks, before any fault; none by default. `draw` depends only on the seed and the
-    /// actor.
+    /// The error that an actor's clocks have even without faults, which is none by default. `draw` is a random number generator
+    /// that depends only on the run's seed and the actor.
     fn crystal(_settings: &Self::Settings, _actor: ActorId, _draw: &mut KeyedRng) -> InherentClockError {
         InherentClockError::default()
     }
@@ -285,7 +296,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         10_000
     }
 
-    /// Heap memory that an actor and its disk occupy in the host, in bytes. Playback keeps fewer keyframes of large states.
+    /// The heap memory that the simulator uses for an actor's volatile and durable state, in bytes. The larger the states, the
+    /// fewer snapshots (keyframes) playback keeps.
     fn heap_bytes(_actor: Option<&Self::Actor>, _durable: &Self::Durable) -> u64 {
         0
     }
@@ -300,28 +312,30 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Handles one event at an actor.
     fn handle(actor: &mut Self::Actor, event: Event<Self>, context: &mut Context<'_, Self>);
 
-    /// Resolves a role selector such as `@leader`. If several actors claim the role, returns the one with the best claim.
+    /// Returns the actor that currently has this role, if any, in order to resolve a selector such as `@leader`. If several
+    /// actors claim the role, returns the one with the best claim.
     fn who(_role: &str, _cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         None
     }
 
-    /// The actor that handles a command addressed to `target`. By default it is `target`, but Raft sends `add n6` to the leader.
+    /// The actor that handles the command `verb` when it is addressed to `target`, or `None` if no actor can. By default it is
+    /// `target`, but Raft sends `add n6` to the leader.
     fn addressee(_verb: &str, target: ActorId, _cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         Some(target)
     }
 
-    /// Whether this command starts the spare node that it names, as `add n6` does.
+    /// Whether the command `verb` starts the spare node that it is addressed to, as `add n6` does.
     fn switches_on(_verb: &str) -> bool {
         false
     }
 
-    /// Assignments that make a run faster to simulate without changing its course, such as `signatures=tags`. Searches use
-    /// them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
+    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
     fn quick() -> &'static [&'static str] {
         Self::INFO.quick
     }
 
-    /// Assignments that stop clients from sending requests automatically, such as `load=off`.
+    /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     fn quiet() -> &'static [&'static str] {
         Self::INFO.quiet
     }
@@ -351,7 +365,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::check_verb(verb, words)
     }
 
-    /// Explains why a request that the lab accepts has no meaning with these settings, if it has none.
+    /// Returns the reason why the request `verb` with the arguments `words` is unsupported with these settings, even though it
+    /// passes validation. Returns `None` if it is supported.
     fn unsupported_request(
         _settings: &Self::Settings,
         _verb: &str,
@@ -360,24 +375,28 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         None
     }
 
-    /// Explains why a client cannot be given requests to send, if it cannot.
+    /// Returns the reason why the user cannot make `client` send requests, for example because it simulates a service. Returns
+    /// `None` if the user can.
     fn sends_no_requests(_settings: &Self::Settings, _client: ActorId) -> Option<String> {
         None
     }
 
-    /// Tampers with a message according to one of the [`Protocol::lies`]. Returns `None` if that behaviour does not apply
-    /// to it.
+    /// Returns the message as a node with the Byzantine behaviour `how` (one of [`Protocol::lies`]) would falsify it for the
+    /// recipient `to`, or `None` if the behaviour does not apply to it. `draw` is a random number for any choice that the
+    /// behaviour makes.
     fn bend(_message: &Self::Message, _how: &str, _to: ActorId, _draw: u64) -> Option<Self::Message> {
         None
     }
 
-    /// Whether a Byzantine node with this behaviour drops the message instead of sending it.
+    /// Whether a node with the Byzantine behaviour `how` drops this message instead of sending it to `to`. `draw` is a random
+    /// number for any choice that the behaviour makes.
     fn withholds(_message: &Self::Message, _how: &str, _to: ActorId, _draw: u64) -> bool {
         false
     }
 
-    /// The client that a message is from, if a Byzantine node with this behaviour may ignore it. The node censors the
-    /// clients that the command names, or else the first client.
+    /// If a node with the Byzantine behaviour `how` may censor this incoming message, returns the client that it originates from.
+    /// The node ignores the message only if that client is a target: one named by the command that made the node Byzantine, or
+    /// else the first client.
     fn overlooked(_message: &Self::Message, _how: &str) -> Option<ActorId> {
         None
     }
@@ -385,17 +404,19 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Fills in the protocol-specific parts of an actor's display, such as its role, term and inspector fields.
     fn view(actor: ActorId, state: Option<&Self::Actor>, durable: &Self::Durable, view: &mut ActorView);
 
-    /// The lab's tables below the cluster diagram, such as Raft's logs. The first one is shown by default.
+    /// Builds the state panels shown below the cluster diagram, such as the one with Raft's logs. The first is shown by default.
     fn strips(_cluster: &Cluster<'_, Self>) -> Vec<StatePanel> {
         Vec::new()
     }
 
-    /// Each actor's function, such as broker or consumer, for display.
+    /// The lab's architecture, for display: each actor's kind (such as broker or consumer), the groups of actors, and which
+    /// actors talk to each other.
     fn cast(_settings: &Self::Settings) -> Roster {
         Roster::default()
     }
 
-    /// The initial value of a plotted fact that reports only changes, and the actor that reports it.
+    /// The value that a chart shows for `quantity` at time zero, and the actor that it belongs to. This is needed for a quantity
+    /// that is reported only when it changes, such as the number of in-sync replicas. `None` if the lab gives no initial value.
     fn initial_value(_quantity: PlottedQuantity, _settings: &Self::Settings) -> Option<(ActorId, f64)> {
         None
     }
@@ -418,7 +439,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Computes the metrics in [`Protocol::measures`], in that order. A metric that is undefined for the run is NaN.
     fn measure(trace: &Trace, end: Time) -> Vec<f64>;
 
-    /// Checks all invariants from scratch. It is slow and independent of the monitor, which the tests compare with it.
+    /// Checks all invariants against the cluster's current state, and returns each violation as the invariant's index and a
+    /// description. This is slow, but independent of the incremental monitor, so tests use it to cross-check the monitor.
     fn scan(_cluster: &Cluster<'_, Self>) -> Vec<(usize, String)> {
         Vec::new()
     }

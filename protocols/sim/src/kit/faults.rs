@@ -42,7 +42,7 @@ impl ToleratedFaults {
         self
     }
 
-    /// Appends faults, such as the lab's own commands.
+    /// Adds `faults` to the end of the list, for example a [`FaultClass::Verb`] that runs one of the lab's own commands.
     pub fn with(mut self, faults: &[FaultClass]) -> Self {
         self.0.extend_from_slice(faults);
         self

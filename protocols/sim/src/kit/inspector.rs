@@ -1,4 +1,4 @@
-//! What a lab's `view.rs` needs to fill the inspector and the strips under the canvas: `use sim::kit::inspector::*;`.
+//! What a lab's `view.rs` needs to fill the inspector and the state panels below the cluster diagram: `use sim::kit::inspector::*;`.
 
 pub use crate::prelude::*;
 pub use crate::view::{
@@ -6,14 +6,15 @@ pub use crate::view::{
 };
 
 impl Role {
-    /// A role with a version, such as a term or a ballot. Use 0 if the protocol has none.
+    /// Creates a role. `rank` determines how it is drawn, and `label` is its name, such as `leader`. `version` is its term, view
+    /// or ballot, or 0 if the protocol has none.
     pub const fn new(rank: RoleCategory, label: &'static str, version: u64) -> Self {
         Self { rank, label, version }
     }
 }
 
 impl ActorView {
-    /// Adds a [field](ActorView::add_field) if there is a value for it.
+    /// Adds a row to the inspector, as [`ActorView::add_field`] does, unless `value` is `None`.
     pub fn add_field_if_some(
         &mut self,
         id: &'static str,
@@ -28,7 +29,7 @@ impl ActorView {
 }
 
 impl StatePanel {
-    /// A strip that shows a table with these column headings.
+    /// Creates a panel that shows a table with these column headings and rows.
     pub fn table(
         title: &'static str,
         legend: &'static str,
@@ -43,7 +44,7 @@ impl StatePanel {
         }
     }
 
-    /// A strip that shows a row of cells for each actor, such as its log.
+    /// Creates a panel that shows a row of cells for each actor, such as the entries of its log.
     pub fn cells(title: &'static str, legend: &'static str, rows: impl IntoIterator<Item = LogRow>) -> Self {
         Self { title, legend, body: StatePanelBody::Cells(rows.into_iter().collect()) }
     }
@@ -57,7 +58,8 @@ impl TableRow {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// Every node, with its state if it is up and of this kind, and with its disk: `cluster.nodes_with_disks(Actor::server)`.
+    /// Iterates over all nodes as `(ID, volatile state, durable state)`. `kind` selects one variant of the volatile state, as in
+    /// `cluster.nodes_with_disks(Actor::server)`. That state is `None` for a node that is down or of another variant.
     pub fn nodes_with_disks<T: 'a>(
         &self,
         kind: fn(&P::Actor) -> Option<&T>,

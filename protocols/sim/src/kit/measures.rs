@@ -96,7 +96,8 @@ impl Trace {
         self.facts_of_type().filter(|(.., fact)| test(fact)).count() as f64
     }
 
-    /// Collects the numbers that `value` finds in facts. [`sample_facts!`](crate::sample_facts) takes a pattern instead.
+    /// Applies `value` to each of the lab's facts and collects the numbers that it returns.
+    /// [`sample_facts!`](crate::sample_facts) takes a pattern instead of a function.
     pub fn sample_facts<F: Fact>(&self, value: fn(&F) -> Option<f64>) -> Samples {
         self.facts_of_type().filter_map(|(.., fact)| value(fact)).collect()
     }
@@ -123,7 +124,8 @@ impl Trace {
         self.events.iter().filter(|event| event.kind == EventKind::DiskSynced).count() as f64
     }
 
-    /// The longest period before `end` in which no operation that passes the test succeeded.
+    /// The longest period before `end` with no successful operation. Only operations for which `test` returns true are
+    /// considered.
     pub fn longest_outage(&self, end: Time, test: fn(&OperationRecord) -> bool) -> Span {
         let successes = self.story.operations.iter().filter(|operation| operation.is_ok() && test(operation));
         let mut times: Vec<Time> = successes.filter_map(|operation| operation.completed).collect();
@@ -161,7 +163,8 @@ impl OperationRecord {
         self.outcome == OperationOutcome::Ok
     }
 
-    /// The time from its invocation until the client got a response or gave up. `None` while it is open.
+    /// The time from the operation's invocation until the client got a response or gave up. `None` while the operation is in
+    /// progress.
     pub fn latency(&self) -> Option<Span> {
         Some(self.completed?.since(self.invoked))
     }
@@ -186,7 +189,7 @@ pub fn percent(part: f64, whole: f64) -> f64 {
     100.0 * part / whole
 }
 
-/// A series of observations.
+/// A list of numbers observed during a run, with summary statistics such as their mean and maximum.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Samples(Vec<f64>);
 
@@ -233,7 +236,8 @@ impl FromIterator<f64> for Samples {
     }
 }
 
-/// Times the intervals between pairs of facts, such as a participant's vote and its commit. A key identifies each pair.
+/// Measures the durations of intervals, such as from a participant's vote to its commit. A key matches each interval's end to its
+/// start, so several can be open at once.
 #[derive(Clone, Debug)]
 pub struct IntervalTracker<K> {
     start_times_of_open_intervals: SortedMap<K, Time>,
@@ -266,12 +270,12 @@ impl<K: Ord> IntervalTracker<K> {
             .chain(self.start_times_of_open_intervals.values().map(move |since| end.since(*since)))
     }
 
-    /// The longest interval in seconds, or NaN if there was none.
+    /// The length of the longest interval in seconds, or NaN if there was none. Intervals that are still open count until `end`.
     pub fn longest_seconds(&self, end: Time) -> f64 {
         self.durations(end).max().map_or(f64::NAN, Span::seconds)
     }
 
-    /// The total length of all intervals in seconds.
+    /// The total length of all intervals in seconds. Intervals that are still open count until `end`.
     pub fn total_seconds(&self, end: Time) -> f64 {
         Span(self.durations(end).map(|length| length.0).sum()).seconds()
     }

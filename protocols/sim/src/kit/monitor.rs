@@ -33,12 +33,14 @@ impl<T> DeadlineQueue<T> {
         self.0.is_none()
     }
 
-    /// Ends a suspension and replaces all deadlines with one for the whole `backlog`.
+    /// Resumes the queue with a single item, `backlog`, which is due at `deadline` and stands for all the work still outstanding.
+    /// Any items already queued are dropped.
     pub fn resume_with_backlog(&mut self, deadline: Time, backlog: T) {
         self.0 = Some([(deadline, backlog)].into());
     }
 
-    /// Adds a deadline. It is postponed if necessary, so that `item` is never due before the items ahead of it.
+    /// Queues `item` with its deadline, unless the queue is suspended. The deadline is postponed if necessary, so that `item` is
+    /// never due before the items ahead of it.
     pub fn push(&mut self, deadline: Time, item: T) {
         if let Some(queue) = &mut self.0 {
             let previous = queue.back().map_or(Time::ZERO, |(deadline, _)| *deadline);
@@ -46,7 +48,8 @@ impl<T> DeadlineQueue<T> {
         }
     }
 
-    /// The earliest deadline, for [`Monitor::due`](crate::Monitor::due).
+    /// The earliest deadline, or `None` if the queue is empty or suspended. A monitor can return it from
+    /// [`Monitor::due`](crate::Monitor::due).
     pub fn earliest_deadline(&self) -> Option<Time> {
         self.0.as_ref()?.front().map(|(deadline, _)| *deadline)
     }

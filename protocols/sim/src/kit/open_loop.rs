@@ -13,14 +13,18 @@ use crate::timeline_data::{OperationOutcome, Value};
 use rand::RngExt;
 use serde::Serialize;
 
-/// The lab's timers that an [`OpenLoopClient`] sets. The lab passes each one back to the method named below.
+/// The timers that an [`OpenLoopClient`] sets, expressed in the lab's timer type `T`. When one fires, the lab must call the
+/// matching method of the client.
 #[derive(Clone, Copy, Debug)]
 pub struct OpenLoopTimers<T> {
-    /// The next request arrives: call [`OpenLoopClient::schedule_arrival`], then [`OpenLoopClient::submit`].
+    /// The timer that fires when the next request is due. Handle it by calling [`OpenLoopClient::schedule_arrival`], then
+    /// [`OpenLoopClient::submit`].
     pub arrival: T,
-    /// The request with this number has timed out: call [`OpenLoopClient::send_attempt`].
+    /// Builds the timer that fires when an attempt times out, given the request's number. Handle it by calling
+    /// [`OpenLoopClient::send_attempt`].
     pub retry: fn(u64) -> T,
-    /// The request with this number has reached its deadline: call [`OpenLoopClient::give_up`].
+    /// Builds the timer that fires at a request's deadline, given the request's number. Handle it by calling
+    /// [`OpenLoopClient::give_up`].
     pub give_up: fn(u64) -> T,
 }
 
@@ -40,7 +44,7 @@ pub trait Request {
     /// The lab's protocol.
     type Protocol: Protocol;
 
-    /// The lab's timers for the client.
+    /// The lab's timers that the [`OpenLoopClient`] uses for arrivals, retries and deadlines.
     const TIMERS: OpenLoopTimers<<Self::Protocol as Protocol>::Timer>;
 
     /// Reads the arrival rate and timeouts from the lab's settings.
@@ -49,7 +53,8 @@ pub trait Request {
     /// Records the start of the operation in the history, with [`Context::invoke_operation`].
     fn invoke(&self, context: &mut Context<'_, Self::Protocol>) -> OperationId;
 
-    /// Sends one attempt, which is retried after `timeout`. The response must carry `number`.
+    /// Sends one attempt of this request. The client retries if no response arrives within `timeout`. `number` identifies the
+    /// request, and the response must carry it.
     fn send(&self, number: u64, timeout: Span, context: &mut Context<'_, Self::Protocol>);
 }
 
@@ -57,7 +62,7 @@ pub trait Request {
 struct PendingRequest<R> {
     request: R,
     operation: OperationId,
-    /// The timeout of the next attempt.
+    /// How long to wait for a response to the next attempt. It doubles after each attempt.
     next_attempt_timeout: Span,
 }
 
@@ -93,7 +98,8 @@ impl<R: Request> OpenLoopClient<R> {
         self.schedule_arrival(context);
     }
 
-    /// Sets the arrival timer to between 0.5 and 1.5 periods, if the client generates load.
+    /// Sets the timer for the next request to a random 0.5 to 1.5 times the mean interval, which a surge shortens. Does nothing
+    /// if the client generates no load.
     pub fn schedule_arrival(&self, context: &mut Context<'_, R::Protocol>) {
         if let Some(Span(period)) = R::load(context.settings()).mean_interval {
             let period = period / u64::from(self.surge_factor);
@@ -135,7 +141,8 @@ impl<R: Request> OpenLoopClient<R> {
         }
     }
 
-    /// Abandons request `number` with an unknown outcome. If it was still in progress, `fact` reports it.
+    /// Abandons request `number` with an unknown outcome, and reports the fact that `fact` builds from it. Does nothing if the
+    /// request has already finished.
     pub fn give_up(
         &mut self,
         number: u64,

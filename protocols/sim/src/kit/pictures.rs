@@ -33,12 +33,14 @@ impl Panel {
 }
 
 impl<'a> TraceSoFar<'a> {
-    /// The violation that the picture is about, or `None` if it is about the present.
+    /// The violation that the diagram should show: the run's first, if it happened recently. `None` if the diagram should show
+    /// the present state instead.
     pub fn shown_violation(&self) -> Option<Violation<'a>> {
         self.violation().filter(|violation| violation.at == self.focus_time())
     }
 
-    /// The facts in the `lookback` before the [focus](TraceSoFar::focus_time), newest first.
+    /// The facts reported during the `lookback` period up to the [time that the diagram shows](TraceSoFar::focus_time), newest
+    /// first, each with its time and actor.
     pub fn recent_facts<F: Fact>(
         &self,
         lookback: Span,

@@ -43,7 +43,7 @@ pub trait Host<C>: Protocol {
 #[derive(Clone, Debug, Serialize)]
 struct LogEntry<C> {
     term: u64,
-    /// `None` for the no-op with which a new leader commits the entries of earlier terms.
+    /// The entry's command, or `None` for the no-op that a new leader appends in order to commit the entries of earlier terms.
     command: Option<C>,
 }
 
@@ -54,7 +54,8 @@ pub struct Message<C> {
     body: MessageBody<C>,
 }
 
-/// Indexes start at 1, so an index is also the length of the log up to that entry.
+/// A Raft request or reply, without the term that every message carries. Log indexes start at 1, so an index is also the length
+/// of the log up to that entry.
 #[derive(Clone, Debug, Serialize)]
 enum MessageBody<C> {
     RequestVote { last_term: u64, last_index: u64 },
@@ -148,7 +149,7 @@ pub struct NotLeader {
 pub struct ReplicatedLog<C: Clone> {
     peers: Arc<[ActorId]>,
     durable: DurableState<C>,
-    /// Holds back every outgoing message until the writes before it are durable.
+    /// Tracks the disk writes that are not yet durable, so that each outgoing message can wait for the writes issued before it.
     writes_awaiting_sync: UnsyncedWrites,
     role: Role,
     commit_index: u64,
@@ -324,7 +325,8 @@ impl<C: Clone> ReplicatedLog<C> {
         MessageBody::AppendAccepted { match_index }
     }
 
-    /// Commits the highest index that a majority has stored, if its entry is from the current term (section 5.4.2).
+    /// Advances the commit index to the highest index that a majority has stored, if that entry is from the current term (Raft
+    /// paper, section 5.4.2).
     fn advance_commit_index(&mut self) {
         let Role::Leader { followers } = &self.role else { return };
         // The leader sends only durable entries, so it has stored whatever a follower has. Alone, it must wait for its disk.

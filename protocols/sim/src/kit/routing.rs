@@ -34,7 +34,7 @@ pub struct LeaderSearch {
     /// The node that the client last chose itself. Redirects do not move it, so retries reach every node even if some
     /// keep pointing to a dead leader.
     last_node_chosen_without_redirect: ActorId,
-    /// The number of redirects followed since then.
+    /// The number of redirects followed since the client last chose a node itself.
     redirect_count: u8,
 }
 
@@ -64,7 +64,7 @@ impl LeaderSearch {
         Some(leader)
     }
 
-    /// Whether the current target came from a redirect.
+    /// Whether the node that the client is now trying came from a redirect, rather than being its own choice.
     pub fn was_redirected(self) -> bool {
         self.redirect_count > 0
     }

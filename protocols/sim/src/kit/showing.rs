@@ -1,4 +1,4 @@
-//! Shortcuts for showing a node: its role, its stored state, strips of gauges or bars, and a picture's note on a problem.
+//! Shortcuts for displaying a node's role and durable state, panels of gauges or bars, and a diagram's note on a violation.
 
 use crate::ids::ActorId;
 use crate::protocol::{Cluster, Protocol};
@@ -14,7 +14,7 @@ impl Role {
 }
 
 impl ActorView {
-    /// Sets the actor's role, and the headline that says what it does.
+    /// Sets the actor's role and its headline, a one-line summary of its state such as "Leader of term 1".
     pub fn introduce(&mut self, role: Role, headline: &str) {
         self.role = Some(role);
         headline.clone_into(&mut self.headline);
@@ -22,12 +22,12 @@ impl ActorView {
 }
 
 impl StatePanel {
-    /// A strip that shows these gauges side by side.
+    /// Creates a panel that shows these gauges side by side.
     pub fn gauges(title: &'static str, legend: &'static str, gauges: impl Into<Vec<Gauge>>) -> Self {
         Self { title, legend, body: StatePanelBody::Gauges(gauges.into()) }
     }
 
-    /// A strip that shows a bar chart whose values are in `unit`.
+    /// Creates a panel that shows a bar chart whose values are in `unit`.
     pub fn bars(
         title: &'static str,
         legend: &'static str,
@@ -43,7 +43,7 @@ impl StatePanel {
 }
 
 impl Gauge {
-    /// A gauge that has no expected value.
+    /// Creates a gauge that has no expected value. `name` is its label, and `detail` is a breakdown of the value.
     pub fn new(name: &str, value: f64, unit: &'static str, detail: &str) -> Self {
         Self { name: name.into(), value, expected: None, unit, detail: detail.into() }
     }
@@ -56,7 +56,8 @@ impl Gauge {
 }
 
 impl Bar {
-    /// A bar that consists of these parts and has no limit. A click on it selects `actor`.
+    /// Creates a bar with no capacity limit from `parts`, its segments from the bottom up. `name` is its label and `detail` its
+    /// tooltip. A click on it selects `actor`.
     pub fn stacked(
         actor: Option<ActorId>,
         name: &str,
@@ -85,7 +86,7 @@ impl TableRow {
 }
 
 impl Panel {
-    /// Returns the panel with a note on what went wrong, if anything did.
+    /// Returns the panel with `problem` added as a note in the style of a violation, or unchanged if `problem` is `None`.
     #[must_use]
     pub fn with_violation_note(self, problem: Option<String>) -> Self {
         match problem {
@@ -96,8 +97,8 @@ impl Panel {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// A node's stored state: the copy that `in_memory` finds in the running node, or else the one on its disk. Returns `None`
-    /// if there is no such node.
+    /// Returns a node's durable state. If the node is up and `in_memory` finds a working copy in its volatile state, this is that
+    /// copy, and otherwise it is the one on disk. Returns `None` if there is no such node.
     pub fn memory_or_disk(
         &self,
         node: ActorId,

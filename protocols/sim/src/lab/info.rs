@@ -27,12 +27,13 @@ pub struct LabDescription {
     pub lesson: &'static str,
     /// The data model that the history is checked against, such as `kv` or `register`.
     pub model: &'static str,
-    /// The protocol's word for a role's version, such as `term`, `view` or `epoch`. Empty if roles have no versions.
+    /// The protocol's word for the number that orders its leaderships or roles, such as `term`, `view` or `epoch`. Empty if it
+    /// has no such number.
     pub version: &'static str,
 }
 
 impl LabDescription {
-    /// An empty description, for use with `..About::NONE`.
+    /// A description with every field empty. Use `..LabDescription::EMPTY` to fill in the fields that a lab leaves out.
     pub const EMPTY: LabDescription = LabDescription {
         id: "",
         title: "",
@@ -52,7 +53,7 @@ impl LabDescription {
 pub struct LabInfo {
     /// The lab's identity and description.
     pub about: LabDescription,
-    /// The lab's parameters, with the potholes last.
+    /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     pub parameters: &'static [Parameter],
     /// The potholes (planted bugs): the assignment that enables each one, and the guarantees that it breaks.
     pub potholes: &'static [Pothole],
@@ -60,9 +61,10 @@ pub struct LabInfo {
     pub invariants: &'static [Invariant],
     /// The IDs of the guarantees that apply only after all faults have healed.
     pub once_mended: &'static [&'static str],
-    /// The IDs of the guarantees that are checked only if the lab's claims name them.
+    /// The IDs of the guarantees that the lab offers only with some settings. Each is enforced only if
+    /// [`Protocol::claims`](crate::Protocol::claims) lists it for the run's parameters.
     pub only_claimed: &'static [&'static str],
-    /// The commands that the lab adds to the kernel's.
+    /// The lab's own commands, such as `put`, in addition to the simulator's built-in ones, such as `crash`.
     pub verbs: &'static [CommandSpec],
     /// The metrics that the lab computes from a run.
     pub measures: &'static [MeasureSpec],
@@ -72,23 +74,25 @@ pub struct LabInfo {
     pub figures: &'static [Figure],
     /// The technical terms that the lab displays, each with its definition.
     pub glossary: &'static [(&'static str, &'static str)],
-    /// The API for users' programs, if the nodes run one: each call's syntax and description.
+    /// The functions that a learner's program can call, as `(syntax, description)` pairs. Empty if the lab's nodes do not run a
+    /// program.
     pub code_words: &'static [(&'static str, &'static str)],
     /// The names of the lab's Byzantine behaviours (lies).
     pub lies: &'static [&'static str],
-    /// The names of the timers that the `fire` command accepts.
+    /// The names of the timers that a user can make expire early with the `fire` command.
     pub timers: &'static [&'static str],
-    /// The roles that selectors can name, such as `leader` for `@leader`.
+    /// The roles by which a command can refer to an actor, such as `leader` in `crash @leader`.
     pub roles: &'static [&'static str],
-    /// Assignments that make a run faster to simulate without changing its course, such as `signatures=tags`. Searches use
-    /// them.
+    /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it, such as
+    /// `signatures=tags` for a cheap stand-in for real signatures. The search for failures applies them.
     pub quick: &'static [&'static str],
-    /// Assignments that stop clients from sending requests automatically, such as `load=off`.
+    /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     pub quiet: &'static [&'static str],
 }
 
 impl LabInfo {
-    /// Metadata with only a description, for use as `LabInfo { verbs: VERBS, ..LabInfo::of(ABOUT) }`.
+    /// Creates metadata in which everything but the description is empty. Use it as a base: `LabInfo { verbs: VERBS,
+    /// ..LabInfo::from_description(ABOUT) }`.
     pub const fn from_description(about: LabDescription) -> Self {
         Self {
             about,
@@ -122,27 +126,29 @@ pub enum ClusterLayout {
     Columns(Vec<Vec<ActorId>>),
 }
 
-/// Whether an invariant must hold at every event, or be reached at least once by a sweep.
+/// Whether an invariant is a guarantee, which must hold at every event, or a coverage goal, which at least one run in a sweep of
+/// many seeds must reach.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvariantMode {
-    /// Must hold at every event.
+    /// A guarantee: a property that must hold at every event.
     Always,
-    /// Must be reached by some run of a sweep.
+    /// A coverage goal: a situation that at least one run in a sweep of many seeds must reach.
     Sometimes,
 }
 
-/// A named invariant.
+/// A property that a lab checks during a run: either a guarantee that must always hold, or a coverage goal that some run should
+/// reach.
 #[derive(Clone, Copy, Debug)]
 pub struct Invariant {
     /// The invariant's ID, such as `at most one leader a term`.
     pub name: &'static str,
-    /// Whether it is a guarantee or a coverage goal.
+    /// Whether the invariant must always hold (a guarantee) or be reached by some run (a coverage goal).
     pub mode: InvariantMode,
     /// The invariant's definition, and the source that states it.
     pub doc: &'static str,
 }
 
-/// A command that a lab adds to the kernel's.
+/// The declaration of a lab-specific command such as `put`, as opposed to a built-in one such as `crash`.
 #[derive(Clone, Copy, Debug)]
 pub struct CommandSpec {
     /// The command's name, such as `put`.
@@ -161,7 +167,7 @@ impl CommandSpec {
         Self { name, usage, doc, client: true }
     }
 
-    /// Declares an operator's command to a node.
+    /// Declares an administrative command that is addressed to a node, as opposed to a client request.
     pub const fn operator(name: &'static str, usage: &'static str, doc: &'static str) -> Self {
         Self { name, usage, doc, client: false }
     }
@@ -172,7 +178,7 @@ impl CommandSpec {
 pub struct MeasureSpec {
     /// The metric's ID, such as `leaderless`.
     pub id: &'static str,
-    /// The measure's unit, such as `s`.
+    /// The metric's unit, such as `s`.
     pub unit: &'static str,
     /// The description that users see.
     pub doc: &'static str,
@@ -219,23 +225,24 @@ pub enum FaultClass {
         /// The largest number of Byzantine nodes.
         limit: u16,
     },
-    /// A command, such as a membership change, in which `{node}` stands for a random node.
+    /// A command to inject as a fault, such as a membership change. In its text, `{node}` stands for a random node.
     Verb(&'static str),
 }
 
 /// A guarantee that a lab offers, and the faults that it tolerates.
 #[derive(Clone, Debug)]
 pub struct GuaranteeClaim {
-    /// The ID of a consistency check, such as `linearizable` or `liveness`, or of one of the lab's invariants, such as
+    /// The ID of a consistency check, such as `linearizable` or `progress` (liveness), or of one of the lab's invariants, such as
     /// `conservation`.
     pub guarantee: &'static str,
     /// The faults that the guarantee tolerates. Any other fault may violate it.
     pub stands: Vec<FaultClass>,
-    /// The guarantee's time bound. For `liveness`, it is the time to recover after healing. For `bounded-staleness`, it is
-    /// the longest that a value can still be read after it was overwritten. For `convergent`, it is the time from the last
-    /// write until all replicas agree.
+    /// The guarantee's time bound, if it has one. For liveness (`progress`), it is the time to recover after healing. For
+    /// `bounded-staleness`, it is the longest that a value can still be read after it was overwritten. For `convergent`, it is
+    /// the time from the last write until all replicas agree.
     pub within: Option<Span>,
-    /// For `liveness`: whether healing a majority of the nodes is enough.
+    /// For the liveness guarantee: whether clients must get responses as soon as a majority of the nodes has healed, rather than
+    /// all of them.
     pub partial_heal: bool,
 }
 
@@ -245,13 +252,13 @@ impl GuaranteeClaim {
         Self { guarantee, stands: tolerated_faults.to_vec(), within: None, partial_heal: false }
     }
 
-    /// A guarantee with a time bound; see the field [`within`](field@Claim::within).
+    /// Creates a guarantee with a time bound. See [`GuaranteeClaim::within`] for what the bound means for each guarantee.
     pub fn time_bounded(guarantee: &'static str, time_bound: Span, tolerated_faults: &[FaultClass]) -> Self {
         Self { within: Some(time_bound), ..Self::always(guarantee, tolerated_faults) }
     }
 
-    /// The guarantee that clients get responses within this time after all faults heal or, with `partial_heal`, after a
-    /// majority does.
+    /// Creates the guarantee that clients get responses within `recovery_time` after all faults heal. With `partial_heal`,
+    /// healing a majority of the nodes is enough.
     pub fn liveness(recovery_time: Span, partial_heal: bool, tolerated_faults: &[FaultClass]) -> Self {
         Self {
             guarantee: "progress",

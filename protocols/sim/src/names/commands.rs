@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{DisplayNames, NameKind, pattern};
 use crate::command::{self, ActorSelector, Command, LinkSelector, MessageSelector};
 
-/// Whether to translate aliases to IDs, or IDs to aliases.
+/// The form that names are translated into: their IDs, or the aliases that users see.
 #[derive(Clone, Copy)]
 enum IdOrAlias {
     Id,
@@ -18,7 +18,8 @@ impl DisplayNames {
         NameTranslator { names: self, output_form: IdOrAlias::Id }.translate_command(command);
     }
 
-    /// Writes a command for a user to read or type, with aliases: `partition n1 | n2`. Files and JSON use `to_string` instead.
+    /// Formats a command for a user to read or type, with aliases in place of IDs, as in `partition n1 | n2`. Files and JSON use
+    /// the command's `to_string` instead, which keeps the IDs.
     pub fn format_with_aliases(self, command: &Command) -> String {
         let mut command = command.clone();
         NameTranslator { names: self, output_form: IdOrAlias::Alias }.translate_command(&mut command);
@@ -27,14 +28,15 @@ impl DisplayNames {
         format!("{}{}", command::display_name_for_command(first), &text[first.len()..])
     }
 
-    /// Like [`DisplayNames::format_with_aliases`], for a command in text form, such as [`Mark::text`](crate::story::Mark::text).
+    /// Parses a command from `text` and formats it with aliases, as [`DisplayNames::format_with_aliases`] does. Text that is not
+    /// a valid command is returned unchanged.
     pub fn reformat_with_aliases(self, text: &str) -> String {
         command::parse_command(text)
             .map_or_else(|_| text.to_owned(), |command| self.format_with_aliases(&command))
     }
 
-    /// Returns the display name (the alias, if there is one) of a command's first word, such as
-    /// [`Mark::word`](crate::story::Mark::word).
+    /// Returns the name that users see for a command, given the command's first word: `partition` for `cut`, for example. A word
+    /// that has no alias is returned unchanged.
     pub fn display_command_word(self, word: &str) -> &str {
         command::display_name_for_command(self.alias_or_id(NameKind::LabCommand, word))
     }
@@ -44,13 +46,14 @@ impl DisplayNames {
         command::describe_with_names(self, command)
     }
 
-    /// Whether a verb's sentence mentions the word at this position, counting from 1.
+    /// Whether the sentence template of the lab command `verb` has a placeholder for the argument at `position`, counting from 1.
     pub(crate) fn command_description_mentions_argument(self, verb: &str, position: usize) -> bool {
         let sentence = self.get(NameKind::LabCommand, verb).and_then(|name| name.sentence_template());
         sentence.is_some_and(|sentence| sentence.contains(&format!("{{{position}}}")))
     }
 
-    /// Describes one use of a lab's verb, if the lab has a sentence that fits.
+    /// Describes the lab command `verb` as a sentence, by filling `actor` and `args` into its template. Returns `None` if the
+    /// command has no template that fits these arguments.
     pub(crate) fn lab_command_sentence(self, verb: &str, actor: &str, args: &[&str]) -> Option<String> {
         pattern::fill_command_template(
             self.get(NameKind::LabCommand, verb)?.sentence_template()?,

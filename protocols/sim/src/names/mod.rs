@@ -28,7 +28,8 @@ pub use name::{Name, NameKind};
 
 use crate::lab::pothole::Pothole;
 
-/// Looks up the titles and aliases of one lab. Names that every lab shares, such as `latency_min`, are included.
+/// A lookup table from one lab's IDs to their display titles and aliases. It also covers the IDs that all labs share, such as
+/// `latency_min`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DisplayNames {
     lab_names: &'static [Name],
@@ -36,7 +37,7 @@ pub struct DisplayNames {
 }
 
 impl DisplayNames {
-    /// Only the names that every lab shares.
+    /// A table with only the names that all labs share, such as `latency_min`.
     pub const WITHOUT_LAB_SPECIFIC_NAMES: DisplayNames = DisplayNames::new(&[]);
 
     /// Creates a lookup table from a lab's own entries, which take precedence over the shared ones.
@@ -98,13 +99,13 @@ impl DisplayNames {
         self.setting_choices(setting).find(|(id, _)| *id == value).map_or(value, |(_, name)| name.title)
     }
 
-    /// Like [`DisplayNames::alias_or_id`], for a value of a setting.
+    /// Returns the alias of the option `value` of `setting`, or `value` itself if it has none.
     pub fn choice_alias_or_id<'a>(self, setting: &str, value: &'a str) -> &'a str {
         let found = self.setting_choices(setting).find(|(id, _)| *id == value);
         found.and_then(|(_, name)| name.alias_word()).unwrap_or(value)
     }
 
-    /// Like [`DisplayNames::id_for_alias`], for a value of a setting.
+    /// Returns the ID of the option of `setting` whose alias is `word`. Any other word is returned unchanged.
     pub fn choice_id_for_alias<'a>(self, setting: &str, word: &'a str) -> &'a str {
         self.setting_choices(setting)
             .find(|(_, name)| name.alias_word() == Some(word))
@@ -130,7 +131,8 @@ impl DisplayNames {
         }
     }
 
-    /// The current wording of a text that a [`Name::reworded`] entry covers. Any other text is returned unchanged.
+    /// Translates `text` from its wording in an earlier release to the current one, if a [`Name::reworded`] entry matches it. Any
+    /// other text is returned unchanged.
     pub fn current_wording(self, text: &str) -> Cow<'_, str> {
         let reworded = self
             .entries_of_kind(NameKind::RewordedText)
@@ -138,7 +140,7 @@ impl DisplayNames {
         reworded.map_or(Cow::Borrowed(text), Cow::Owned)
     }
 
-    /// Returns `text` together with its rewordings in earlier releases and in this one.
+    /// Returns `text`, followed by each older or newer wording of it that a [`Name::reworded`] entry gives.
     pub fn wordings_across_releases(self, text: &str) -> Vec<String> {
         let others = self.entries_of_kind(NameKind::RewordedText).flat_map(|name| {
             [
@@ -149,7 +151,8 @@ impl DisplayNames {
         std::iter::once(text.to_owned()).chain(others.flatten()).collect()
     }
 
-    /// Whether a text in a goal matches a text in a run, in either the released or the current wording.
+    /// Whether `a` and `b` are equal, or are the old and the current wording of one [`Name::reworded`] text, in either order.
+    /// This lets a lesson's goal match a run in either wording.
     pub fn matches_released_or_current_wording(self, a: &str, b: &str) -> bool {
         let rewords = |from, to: &str| {
             self.entries_of_kind(NameKind::RewordedText)

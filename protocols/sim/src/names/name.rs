@@ -1,6 +1,6 @@
 //! One entry in a lab's table of names.
 
-/// What an ID identifies. Each kind has its own namespace.
+/// The kind of thing that an ID names, such as a setting or a timer. Each kind has its own namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum NameKind {
@@ -10,9 +10,9 @@ pub enum NameKind {
     Choice,
     /// An invariant: a guarantee (`always`) or a coverage goal (`sometimes`).
     Guarantee,
-    /// A measure.
+    /// A metric that is computed from a run, such as median latency.
     Measure,
-    /// A kind of fact.
+    /// A kind of fact, which is an event that an actor reports, such as "Lease expired".
     Fact,
     /// A field in the inspector.
     Field,
@@ -20,19 +20,21 @@ pub enum NameKind {
     Message,
     /// A role: the label of a [`Role`](crate::story::Role), or the word in a selector such as `@leader`.
     Role,
-    /// A view below the canvas, identified by [`StatePanel::title`](crate::view::StatePanel::title).
+    /// A state panel below the cluster diagram, identified by [`StatePanel::title`](crate::view::StatePanel::title).
     StatePanel,
-    /// A timer.
+    /// A timer that actors can set, such as the election timer.
     Timer,
-    /// A Byzantine behaviour.
+    /// A way in which a Byzantine node can misbehave, such as equivocation.
     ByzantineBehaviour,
     /// One of the lab's own commands.
     LabCommand,
-    /// A message text whose original wording is part of the trace hash, or can be matched by a lesson's goal.
+    /// A text that has been reworded since its release. The original wording is still needed, because it is part of the trace
+    /// hash or a lesson's goal can match it.
     RewordedText,
 }
 
-/// The title of an ID, with an optional alias and the details that its kind needs.
+/// An entry in a lab's table of display names. It maps one ID to the title that users read and, optionally, to an alias that they
+/// can type. Some kinds carry extra data, such as the name of a guarantee's violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Name {
     pub(super) kind: NameKind,
@@ -71,7 +73,8 @@ impl Name {
         Self::switch(id, title, "", "")
     }
 
-    /// An on/off setting, with a heading for each state: "Pre-vote", "Without pre-vote", "With pre-vote".
+    /// Gives an on/off setting its title, such as "Pre-vote", and a heading for each state, such as "Without pre-vote" and "With
+    /// pre-vote".
     pub const fn switch(
         id: &'static str,
         title: &'static str,
@@ -88,19 +91,20 @@ impl Name {
         }
     }
 
-    /// A pothole, with a heading for the correct code and one for the bug: "With fencing", "Without fencing". Its title is
-    /// [`Pothole::title`](crate::lab::Pothole::title).
+    /// Gives a pothole (a planted bug) a heading for when it is off, such as "With fencing", and one for when it is on, such as
+    /// "Without fencing". Its title comes from [`Pothole::title`](crate::lab::Pothole::title).
     pub const fn pothole(id: &'static str, off_heading: &'static str, on_heading: &'static str) -> Self {
         Self::switch(id, "", off_heading, on_heading)
     }
 
-    /// One value of a setting. `id` is `SETTING=VALUE`; an alias is only the new value.
+    /// Gives one option of a choice setting its title. `id` has the form `SETTING=VALUE`, such as `store=numbers`. An alias added
+    /// to this entry replaces only the value, so it has no `SETTING=` prefix.
     pub const fn choice(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Choice, id, title)
     }
 
-    /// An `always` invariant, with its standard name and the name of its violation: "Durability", "Lost write". Its definition
-    /// is [`Invariant::doc`](crate::lab::Invariant::doc).
+    /// Gives a guarantee (an `always` invariant) its title, such as "Durability", and a name for its violation, such as "Lost
+    /// write". The guarantee's definition is in [`Invariant::doc`](crate::lab::Invariant::doc).
     pub const fn guarantee(id: &'static str, title: &'static str, violation_name: &'static str) -> Self {
         let detail = KindSpecificNameData::Guarantee {
             violation_name,
@@ -110,7 +114,8 @@ impl Name {
         Self { detail, ..Self::new(NameKind::Guarantee, id, title) }
     }
 
-    /// Gives a coverage goal (a `sometimes` invariant) its title, which is a statement such as "A lease expires".
+    /// Gives a coverage goal its title, which is a statement such as "A lease expires". A coverage goal (a `sometimes` invariant)
+    /// is a situation that at least one run should reach.
     pub const fn goal(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Guarantee, id, title)
     }
@@ -130,17 +135,17 @@ impl Name {
         Self::new(NameKind::Field, id, title)
     }
 
-    /// A kind of message, as a singular noun that fits "the … from n1 is lost": "vote request".
+    /// Gives a kind of message its title, such as "vote request". It must be a singular noun that fits "the … from n1 is lost".
     pub const fn message(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Message, id, title)
     }
 
-    /// A role, as a noun that fits "n1 is a …" or "n1 is the …": "participant".
+    /// Gives a role its title, such as "participant", which must fit the phrase "n1 is a …" or "n1 is the …".
     pub const fn role(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Role, id, title)
     }
 
-    /// Names a strip (a view below the canvas) with the label of its tab, such as "Consumer group".
+    /// Gives a state panel (a view below the cluster diagram) the label of its tab, such as "Consumer group".
     pub const fn state_panel(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::StatePanel, id, title)
     }
@@ -155,7 +160,8 @@ impl Name {
         Self::new(NameKind::ByzantineBehaviour, id, title)
     }
 
-    /// One of the lab's commands, with a title for menus ("Write") and a sentence that describes one use of it.
+    /// Gives one of the lab's commands a title for menus, such as "Write", and a template for the sentence that describes a use
+    /// of it.
     ///
     /// In `sentence_template`, `{who}` is the actor and `{1}`, `{2}`, … are the words after it. `{rest}` is all the words after the
     /// highest numbered one. Alternatives are separated by ` | `, and the first whose words are all present is used:
@@ -167,8 +173,9 @@ impl Name {
         }
     }
 
-    /// A text whose released wording must keep working, because it is hashed or because goals can match it. Goals accept both
-    /// wordings. Each `{}` in `released` matches any text, which `current` repeats as `{}` in the same order, or as `{1}`, `{2}`.
+    /// Maps a text's wording in an earlier release to its current wording. Use it when the old wording must keep working, because
+    /// it is hashed or because lesson goals can match it; goals then accept both. Each `{}` in `released` captures any text,
+    /// which `current` inserts with `{}` in the same order, or by position with `{1}`, `{2}`.
     pub const fn reworded(released: &'static str, current: &'static str) -> Self {
         Self::new(NameKind::RewordedText, released, current)
     }
@@ -196,8 +203,8 @@ impl Name {
         }
     }
 
-    /// Declares that the monitor's sentences for this guarantee start with a short clause and a colon, such as "offset 16 was
-    /// never processed: …". Headlines then show that clause instead of the violation's name.
+    /// Declares that the description of each violation of this guarantee starts with a short clause and a colon, such as "offset
+    /// 16 was never processed: …". The run's headline then shows that clause instead of the violation's name.
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
@@ -215,8 +222,8 @@ impl Name {
         }
     }
 
-    /// Declares that a violation of this guarantee means that an acknowledged write was lost. Headlines report such a violation
-    /// before any other, and name the lost value if the monitor's sentence gives it in parentheses.
+    /// Declares that a violation of this guarantee means that an acknowledged write was lost. A run's headline reports such a
+    /// violation before any other, and names the lost value if the violation's description gives it in parentheses.
     ///
     /// # Panics
     /// At compile time, if this is not a guarantee.
@@ -244,7 +251,7 @@ impl Name {
         Self { detail: KindSpecificNameData::HigherIsBetter, ..self }
     }
 
-    /// Whether [`Name::higher_is_better`] applies.
+    /// Whether this is a metric for which higher values are better, as declared with [`Name::higher_is_better`].
     pub fn is_higher_value_better(&self) -> bool {
         self.detail == KindSpecificNameData::HigherIsBetter
     }
@@ -254,17 +261,18 @@ impl Name {
         self.kind
     }
 
-    /// The ID.
+    /// The permanent ID that this entry gives a title to, as it appears in links, lesson files and JSON.
     pub fn id(&self) -> &'static str {
         self.id
     }
 
-    /// The title. It is empty for a pothole; [`DisplayNames::title`](super::DisplayNames::title) covers that case.
+    /// The title that users read. It is empty for a pothole, whose title [`DisplayNames::title`](super::DisplayNames::title)
+    /// looks up instead.
     pub fn title(&self) -> &'static str {
         self.title
     }
 
-    /// The alias, if there is one.
+    /// The alternative to the ID that users see and may type, if there is one.
     pub fn alias_word(&self) -> Option<&'static str> {
         non_empty(self.alias)
     }
@@ -275,7 +283,8 @@ impl Name {
         non_empty(real_system_setting_name)
     }
 
-    /// The headings for a switch or pothole when it is off and when it is on.
+    /// The headings `(when off, when on)` of a switch or pothole, such as "Without pre-vote" and "With pre-vote". `None` for any
+    /// other entry.
     pub fn toggle_state_headings(&self) -> Option<(&'static str, &'static str)> {
         let KindSpecificNameData::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
             return None;
@@ -283,18 +292,20 @@ impl Name {
         non_empty(heading_when_off).zip(non_empty(heading_when_on))
     }
 
-    /// The name of a guarantee's violation.
+    /// What a violation of this guarantee is called, such as "Lost write". `None` if the entry is not a guarantee.
     pub fn violation_name(&self) -> Option<&'static str> {
         let KindSpecificNameData::Guarantee { violation_name, .. } = self.detail else { return None };
         Some(violation_name)
     }
 
-    /// Whether [`Name::with_headline_from_sentence`] applies.
+    /// Whether a run's headline for a violation of this guarantee is the first clause of the violation's description, as declared
+    /// with [`Name::with_headline_from_sentence`].
     pub fn derives_headline_from_sentence(&self) -> bool {
         matches!(self.detail, KindSpecificNameData::Guarantee { has_headline_in_sentence: true, .. })
     }
 
-    /// Whether [`Name::detects_lost_writes`] applies.
+    /// Whether violating this guarantee means that an acknowledged write was lost, as declared with
+    /// [`Name::detects_lost_writes`].
     pub fn is_lost_write_guarantee(&self) -> bool {
         matches!(self.detail, KindSpecificNameData::Guarantee { detects_lost_writes: true, .. })
     }

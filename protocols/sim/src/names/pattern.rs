@@ -1,6 +1,7 @@
 //! The two small template languages of [`Name::reworded`](super::Name::reworded) and [`Name::command`](super::Name::command).
 
-/// If `text` matches the pattern `pattern`, returns `replacement` with the matched parts filled in.
+/// If `text` matches `pattern`, in which each `{}` captures any text, returns `replacement` with the captures filled in.
+/// `replacement` refers to them in order with `{}`, or by position with `{1}`, `{2}`.
 pub(super) fn rewrite_if_matching(text: &str, pattern: &str, replacement: &str) -> Option<String> {
     let mut literals = pattern.split("{}");
     let mut rest = text.strip_prefix(literals.next()?)?;
@@ -24,7 +25,8 @@ pub(super) fn rewrite_if_matching(text: &str, pattern: &str, replacement: &str) 
     })
 }
 
-/// Describes one use of a verb. Returns `None` if no alternative fits its words.
+/// Fills `actor` and `args` into a command's sentence template; see [`Name::command`](super::Name::command) for the syntax.
+/// Returns `None` if every alternative in the template needs an argument that is missing.
 pub(super) fn fill_command_template(template: &str, actor: &str, args: &[&str]) -> Option<String> {
     template.split(" | ").find_map(|alternative| {
         let used = (1..=9).rfind(|number| alternative.contains(&format!("{{{number}}}"))).unwrap_or(0);

@@ -240,7 +240,8 @@ pub struct OccupiedEntry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     index: usize,
     key: K,
-    /// `LiteMap` lends a value mutably only by key, but this type's methods do not require `K: Ord`.
+    /// A pointer to [`SortedMap::get_mut`]. `LiteMap` gives mutable access to a value only by key, which requires `K: Ord`.
+    /// Storing the function spares this type's methods that bound.
     get_mut: for<'m> fn(&'m mut SortedMap<K, V>, &K) -> Option<&'m mut V>,
 }
 
@@ -248,7 +249,8 @@ pub struct OccupiedEntry<'a, K, V> {
 pub struct VacantEntry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
     key: K,
-    /// Stored for the same reason as [`OccupiedEntry`]'s function.
+    /// A pointer to the function that inserts into the map. Inserting requires `K: Ord`, and storing the function spares this
+    /// type's methods that bound.
     insert: fn(&mut SortedMap<K, V>, K, V) -> &mut V,
 }
 
