@@ -6,17 +6,17 @@ use crate::time::Time;
 /// Rows of cells under column headings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grid {
-    /// The label before the column headings: `offset`.
+    /// The label in the top left corner, which says what the column headings are, such as `offset`.
     pub corner_label: String,
     /// The column headings.
     pub column_headings: Vec<String>,
     /// The rows, from top to bottom.
     pub rows: Vec<GridRow>,
-    /// Labelled lines through all rows, each at the left edge of the column with this index: a high watermark. The index may
-    /// equal the number of columns.
+    /// Labelled vertical lines across all rows, such as a high watermark. Each is at the left edge of the column with the given
+    /// index, or after the last column if the index equals the number of columns.
     pub column_markers: Vec<(usize, DiagramItem)>,
-    /// For a log, the index of the column to keep in view: columns that do not fit are then left out. Without a focus, a grid
-    /// that is too wide scrolls.
+    /// The index of a column to keep in view, such as the end of a log. Columns that do not fit are then left out. If this is
+    /// `None`, a grid that is too wide scrolls instead.
     pub focused_column: Option<usize>,
 }
 
@@ -25,9 +25,10 @@ pub struct Grid {
 pub struct GridRow {
     /// The row's heading.
     pub heading: DiagramItem,
-    /// Its cells, by column. A row may be shorter than the grid.
+    /// The row's cells, by column, with `None` for an empty one. A row may have fewer cells than the grid has columns.
     pub cells: Vec<Option<DiagramItem>>,
-    /// Labelled pointers below the row, each at the left edge of the column with this index: a consumer's position.
+    /// Labelled pointers below the row, such as a consumer's position. Each points at the left edge of the column with the given
+    /// index.
     pub column_pointers: Vec<(usize, DiagramItem)>,
 }
 
@@ -49,7 +50,8 @@ pub struct Swimlanes {
     pub lanes: Vec<Lane>,
     /// Arrows between lanes.
     pub arrows: Vec<LaneArrow>,
-    /// Labelled lines through all lanes: a commit timestamp, the present.
+    /// Labelled vertical lines across all lanes, each at the given time. They can mark a commit timestamp or the present, for
+    /// example.
     pub time_markers: Vec<(Time, DiagramItem)>,
 }
 
@@ -60,7 +62,7 @@ impl Swimlanes {
     }
 }
 
-/// One lane of [`Lanes`].
+/// One participant's horizontal row in a [`Swimlanes`] timeline.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Lane {
     /// The lane's heading.
@@ -94,14 +96,15 @@ pub struct IntervalBar {
     pub item: DiagramItem,
 }
 
-/// An arrow in [`Lanes`].
+/// An arrow between two points of a [`Swimlanes`] timeline, such as a message from one participant to another.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LaneArrow {
-    /// The index of the lane where it starts, and when.
+    /// Where the arrow starts, as (lane index, time).
     pub from: (usize, Time),
-    /// The index of the lane where it ends, and when.
+    /// Where the arrow ends, as (lane index, time).
     pub to: (usize, Time),
-    /// Its label, which may be empty, and its style. [`ItemStyle::Down`](super::ItemStyle::Down) draws a lost message.
+    /// The arrow's label, which may be empty, and its style. The style [`ItemStyle::Down`](super::ItemStyle::Down) draws it as a
+    /// lost message.
     pub item: DiagramItem,
 }
 
@@ -110,9 +113,9 @@ pub struct LaneArrow {
 pub struct Graph {
     /// How the boxes are placed.
     pub layout: GraphLayout,
-    /// The boxes.
+    /// The graph's nodes, each drawn as a box. Edges refer to them by index.
     pub cards: Vec<GraphCard>,
-    /// The arrows.
+    /// The arrows between the graph's cards.
     pub edges: Vec<Edge>,
 }
 
@@ -126,27 +129,27 @@ impl Graph {
 /// How the boxes of a [`Graph`] are placed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum GraphLayout {
-    /// In order, wrapping like text.
+    /// Places the cards in order from left to right, starting a new row when one is full.
     #[default]
     WrappingFlow,
-    /// Each at its own [`GraphCard::column`] and [`GraphCard::row`]. A graph that is too wide scrolls.
+    /// Places each card at its [`GraphCard::column`] and [`GraphCard::row`]. A graph that is too wide scrolls.
     FixedGrid,
     /// Like `FixedGrid`, but the leftmost columns are left out if they do not fit, as suits a growing chain.
     GridKeepRightmost,
-    /// Clockwise around an ellipse, starting at the top.
+    /// Places the cards clockwise around an ellipse, starting at the top.
     Ring,
 }
 
 /// A box in a [`Graph`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GraphCard {
-    /// Its heading, whose style is also that of the box.
+    /// The card's heading. Its style also applies to the card's box.
     pub heading: DiagramItem,
     /// The lines below the heading.
     pub lines: Vec<DiagramItem>,
-    /// Its column, from 0, if the placement uses one.
+    /// The card's column, counting from 0. Only the grid variants of [`GraphLayout`] use it.
     pub column: u16,
-    /// Its row, from 0, if the placement uses one.
+    /// The card's row, counting from 0. Only the grid variants of [`GraphLayout`] use it.
     pub row: u16,
 }
 
@@ -166,15 +169,15 @@ impl GraphCard {
 /// An arrow in a [`Graph`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Edge {
-    /// The index of the card where it starts.
+    /// The index in [`Graph::cards`] of the card that the arrow starts from.
     pub from_card: usize,
-    /// The index of the card where it ends.
+    /// The index in [`Graph::cards`] of the card that the arrow points to.
     pub to_card: usize,
-    /// Its label, which may be empty, and its style.
+    /// The arrow's label, which may be empty, and its style.
     pub label: DiagramItem,
 }
 
-/// Curves on two axes.
+/// A chart that plots one or more data series against an x-axis and a y-axis.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Chart {
     /// The horizontal axis.
@@ -183,9 +186,10 @@ pub struct Chart {
     pub y_axis: Axis,
     /// The curves. Those with a label appear in the legend.
     pub series: Vec<Series>,
-    /// Labelled horizontal lines: a capacity, a limit.
+    /// Labelled horizontal lines, each at the given y value. They can mark a capacity or another limit.
     pub limit_lines: Vec<(f64, DiagramItem)>,
-    /// Labelled ranges of the horizontal axis: an outage, an open circuit breaker.
+    /// Labelled ranges of the x-axis, each as (start, end, label). They can mark an outage or an open circuit breaker, for
+    /// example.
     pub labelled_x_ranges: Vec<(f64, f64, DiagramItem)>,
 }
 
@@ -205,20 +209,20 @@ impl Chart {
 /// An axis of a [`Chart`].
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Axis {
-    /// What it measures, with the unit: `time (s)`.
+    /// What the axis measures, with the unit, such as `time (s)`.
     pub label: &'static str,
     /// The least and greatest values shown. By default the axis fits the data, and a linear vertical axis includes zero.
     pub range: Option<(f64, f64)>,
-    /// Whether it is logarithmic.
+    /// Whether the axis has a logarithmic scale.
     pub log: bool,
 }
 
 /// A curve in a [`Chart`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Series {
-    /// Its label and colour.
+    /// The series' name in the legend, and the style that sets its colour.
     pub label: DiagramItem,
-    /// How its points are drawn.
+    /// How the series is drawn, such as a line or separate dots.
     pub style: SeriesStyle,
     /// The curve's `(x, y)` points from left to right. A few hundred are enough.
     pub points: Vec<(f64, f64)>,
@@ -227,26 +231,26 @@ pub struct Series {
 /// How the points of a [`Series`] are drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SeriesStyle {
-    /// Joined by a line.
+    /// Joins the points with a solid line.
     Line,
-    /// Joined by a dashed line: a baseline, a prediction.
+    /// Joins the points with a dashed line. It suits a baseline or a prediction.
     Dashed,
-    /// As a staircase, in which each value lasts until the next.
+    /// Joins the points with steps, so that each value holds until the next point.
     Staircase,
-    /// As separate dots.
+    /// Draws each point as a separate dot.
     Dots,
 }
 
 /// A horizontal bar that shows an amount against a limit. All the meters of a panel share one scale.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MeterBar {
-    /// The heading before the bar.
+    /// The label to the left of the bar, which says what it measures.
     pub heading: DiagramItem,
-    /// Its segments from left to right, each with its amount.
+    /// The bar's segments from left to right, each as (amount, label and style).
     pub segments: Vec<(f64, DiagramItem)>,
-    /// The capacity, drawn as an outline that the segments fill or overflow.
+    /// The limit for the total of the segments, if there is one. It is drawn as an outline that they fill or overflow.
     pub capacity: Option<f64>,
-    /// The text after the bar: `58 of 60`.
+    /// The text to the right of the bar, which states the amount, such as `58 of 60`.
     pub value_label: DiagramItem,
 }
 

@@ -28,16 +28,16 @@ pub struct Whiteboard {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Panel {
-    /// What the diagram shows: `Partition p1`.
+    /// The heading that says what the diagram shows, such as `Partition p1`.
     pub title: String,
     /// Lines below the diagram: a key to its marks, or a callout about the current state. Long lines wrap.
     pub notes: Vec<DiagramItem>,
-    /// The diagram.
+    /// The diagram drawn below the title.
     pub diagram: Diagram,
 }
 
 impl Panel {
-    /// A panel without notes.
+    /// Creates a panel that shows `diagram` under `title`, with no notes below it yet.
     pub fn new(title: &str, diagram: Diagram) -> Self {
         Self { title: title.to_owned(), notes: Vec::new(), diagram }
     }
@@ -52,36 +52,38 @@ impl Panel {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Diagram {
-    /// Rows of cells with pointers between the columns: logs, versions of keys, a matrix of beliefs.
+    /// A table of cells with optional pointers between the columns. It suits logs, the versions of keys, or what each node
+    /// believes about the others.
     Grid(Grid),
-    /// Intervals, instants and arrows on a time axis: leases, locks, the phases of a protocol.
+    /// A timeline with intervals, instants and arrows. It suits leases, locks or the phases of a protocol.
     Lanes(Swimlanes),
-    /// Boxes joined by arrows: a block tree, a ring, a chain, a state machine, a document on each device.
+    /// Boxes joined by arrows. It suits a block tree, a ring, a chain, a state machine, or the copies of a document on several
+    /// devices.
     Graph(Graph),
-    /// Curves with limits: load, loss, throughput.
+    /// A chart of data series with optional limit lines. It suits load, loss or throughput.
     Chart(Chart),
-    /// Horizontal bars that fill up to a limit: connections, queues, balances.
+    /// Horizontal bars that fill up to a limit. They suit connection counts, queue lengths or balances.
     Meters(Vec<MeterBar>),
     /// A consistent-hashing ring.
     Ring(HashRingView),
 }
 
-/// How an item is drawn. A style never carries meaning on its own, so the item's text must say the same.
+/// How a diagram item is drawn. Do not rely on the style alone to convey meaning: the item's text must convey it too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ItemStyle {
-    /// Neutral and solid: committed, current, alive.
+    /// Drawn solid in a neutral colour, for something that is committed, current or alive.
     #[default]
     Plain,
-    /// Dimmed: old, finished, idle.
+    /// Drawn dimmed, for something that is old, finished or idle.
     Faint,
-    /// A dashed outline: uncommitted, planned, in flight.
+    /// Drawn with a dashed outline, for something that is uncommitted, planned or in flight.
     Pending,
-    /// In the leader's colour: the owner, the holder, the winning branch.
+    /// Drawn in the colour used for leaders. It also suits an owner, a lock holder or the winning branch.
     Leader,
     /// In the colour for a transitional state, such as locked, suspected, in doubt or migrating.
     InTransition,
-    /// Hatched: crashed, paused, expired, orphaned.
+    /// Drawn hatched, for something that is crashed, paused, expired or orphaned.
     Down,
     /// In the colour of a violation. Use it only for what is actually wrong, such as a lost write or a false belief.
     Violation,
@@ -90,7 +92,8 @@ pub enum ItemStyle {
 }
 
 impl ItemStyle {
-    /// Returns one of six distinct colours, chosen by a term, a version or an index.
+    /// Returns the style for one of six distinct colours, chosen by `number` modulo 6. Pass a term, a version or an index to give
+    /// each its own colour.
     pub const fn series_colour_for(number: u64) -> Self {
         Self::SeriesColour((number % 6) as u8)
     }
@@ -100,14 +103,14 @@ impl ItemStyle {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ClickAction {
-    /// Nothing, apart from showing its details.
+    /// A click does nothing beyond showing the item's tooltip.
     #[default]
     Nothing,
     /// Selects this actor.
     SelectActor(ActorId),
     /// Runs this command.
     RunCommand(String),
-    /// Asks for text, and runs this command with the text in place of `{}`. The item's detail is the prompt.
+    /// Asks the user for text, and runs this command with the text in place of `{}`. The item's tooltip is used as the prompt.
     PromptForCommand(String),
 }
 
@@ -115,11 +118,11 @@ pub enum ClickAction {
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct DiagramItem {
-    /// Its label. In a cell or a row heading, a line break starts a second, smaller line.
+    /// The item's label. In a cell or a row heading, a line break starts a second, smaller line.
     pub text: String,
     /// The item's colour and outline.
     pub style: ItemStyle,
-    /// A sentence for its tooltip and for screen readers. Empty if the label says everything.
+    /// A sentence about the item, for its tooltip and for screen readers. Empty if the label needs no explanation.
     pub tooltip: String,
     /// The action that a click on the item performs.
     pub click_action: ClickAction,

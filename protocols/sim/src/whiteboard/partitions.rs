@@ -50,18 +50,18 @@ impl TraceSoFar<'_> {
         }
     }
 
-    /// Returns the end time of the partition that blocked a message at `after`, or `limit` if it lasted until then.
-    fn partition_end_time(&self, after: Time, limit: Time) -> Time {
+    /// Returns when the partition that blocked a message at time `blocked_at` ended, or `limit` if it had not ended by then.
+    fn partition_end_time(&self, blocked_at: Time, limit: Time) -> Time {
         let marks = &self.trace().story.marks;
-        let later = marks[marks.partition_point(|mark| mark.at <= after)..].iter();
+        let later = marks[marks.partition_point(|mark| mark.at <= blocked_at)..].iter();
         let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.event_count());
         let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
         let started =
-            marks[..marks.partition_point(|mark| mark.at <= after)].iter().rfind(|mark| &*mark.word == "cut");
+            marks[..marks.partition_point(|mark| mark.at <= blocked_at)].iter().rfind(|mark| &*mark.word == "cut");
         let duration =
             started.and_then(|mark| Some(mark.at + mark.text.rsplit_once(" for ")?.1.parse::<Span>().ok()?));
-        duration.filter(|expiry| *expiry >= after).map_or(end, |expiry| expiry.min(end))
+        duration.filter(|expiry| *expiry >= blocked_at).map_or(end, |expiry| expiry.min(end))
     }
 }
 

@@ -13,9 +13,9 @@ use std::ops::Range;
 pub struct Violation<'a> {
     /// The ID of the guarantee or invariant.
     pub id: &'static str,
-    /// When it was detected.
+    /// The simulated time at which the violation was detected.
     pub at: Time,
-    /// The client operations that prove it. Empty for an invariant.
+    /// The client operations that prove the violation. Empty if what was violated is an invariant rather than a guarantee.
     pub operations: &'a [OperationId],
 }
 
@@ -32,9 +32,10 @@ pub struct TraceSoFar<'a> {
 }
 
 impl<'a> TraceSoFar<'a> {
-    /// The most records that one query reads.
+    /// The maximum number of trace records, such as facts or messages, that one query reads. If its period has more, the oldest
+    /// are skipped.
     pub const MAX_RECORDS_PER_QUERY: usize = 8_000;
-    /// How long a diagram keeps showing the time of a violation before it follows the run again.
+    /// How long after a violation a diagram keeps its time in view, before it returns to following the current time.
     const VIOLATION_FOCUS_DURATION: Span = Span::secs(10);
 
     /// Creates a view of the first `event_count` events of a trace, as seen at time `now`.
@@ -42,24 +43,27 @@ impl<'a> TraceSoFar<'a> {
         Self { trace, event_count, now, violation }
     }
 
-    /// The time shown.
+    /// The simulated time of the moment being displayed, where this view of the trace ends.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// The first violation so far.
+    /// Returns the run's first violation of a guarantee or invariant, or `None` if there is none up to the moment being
+    /// displayed.
     pub fn violation(&self) -> Option<Violation<'a>> {
         self.violation
     }
 
-    /// The time that the diagram should show: that of a recent violation, or else the present.
+    /// The time that a diagram should keep in view: when the violation was detected, if that was recent, and otherwise
+    /// [`TraceSoFar::now`].
     pub fn focus_time(&self) -> Time {
         let recent =
             self.violation.filter(|violation| self.now.since(violation.at) <= Self::VIOLATION_FOCUS_DURATION);
         recent.map_or(self.now, |violation| violation.at)
     }
 
-    /// A period of this length that ends shortly after [`TraceSoFar::focus_time`], or that starts at time zero early in a run.
+    /// Returns the (start, end) of a period of the given `length` for a timeline to show. It ends shortly after
+    /// [`TraceSoFar::focus_time`], unless it would then start before time zero, in which case it starts at zero.
     pub fn time_window(&self, length: Span) -> (Time, Time) {
         let to = (self.focus_time() + Span(length.0 / 10)).max(Time::ZERO + length);
         (Time(to.0 - length.0), to)
@@ -86,7 +90,8 @@ impl<'a> TraceSoFar<'a> {
         limit_to_newest_records(facts.partition_point_by_time(&|at| at < from)..end)
     }
 
-    /// The client operations that were invoked in a period, oldest first. Those that complete after the moment shown are open.
+    /// Returns the client operations invoked between `from` and `to`, oldest first. An operation that completes after the moment
+    /// being displayed is reported as still pending.
     pub fn operations(&self, (from, to): (Time, Time)) -> Vec<OperationRecord> {
         let all = &self.trace.story.operations;
         let end = all.partition_point(|it| it.invoked_by < self.event_count && it.invoked <= to);
@@ -113,8 +118,8 @@ impl<'a> TraceSoFar<'a> {
         operation
     }
 
-    /// The messages that were sent in a period, oldest first, each with the ID of its kind. Those that end after the moment shown
-    /// are in flight.
+    /// Returns the messages sent between `from` and `to`, oldest first, each with the ID of its message kind. A message that is
+    /// delivered or lost after the moment being displayed is reported as still in flight.
     pub fn messages(&self, (from, to): (Time, Time)) -> Vec<(MessageArrow, &'static str)> {
         let story = &self.trace.story;
         let end = story.arrows.partition_point(|arrow| arrow.sent_by < self.event_count && arrow.sent <= to);
@@ -160,12 +165,13 @@ impl<'a> TraceSoFar<'a> {
         lane
     }
 
-    /// The whole trace, for what the methods above do not offer. It may continue after [`TraceSoFar::event_count`].
+    /// Returns the whole trace, for queries that this type has no method for. It may include events after the moment being
+    /// displayed, which a diagram must ignore: those from [`TraceSoFar::event_count`] on.
     pub fn trace(&self) -> &'a Trace {
         self.trace
     }
 
-    /// How many events have happened.
+    /// The number of trace events up to the moment being displayed, which is also the ID of the first event after it.
     pub fn event_count(&self) -> EventId {
         self.event_count
     }

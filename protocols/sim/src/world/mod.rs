@@ -82,7 +82,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Returns a global view of all actors.
+    /// Returns a read-only view of the whole cluster: each actor's state, durable state and clock, and the settings.
     pub fn cluster(&self) -> Cluster<'_, P> {
         let actors = self.kernel.actor_indices().map(|slot| {
             let at = usize::from(slot);
@@ -102,7 +102,7 @@ impl<P: Protocol> World<P> {
         self.actors[usize::from(self.kernel.actor_index_of(id)?)].as_ref()
     }
 
-    /// The current settings.
+    /// The lab's current settings, including any changes made during the run.
     pub fn settings(&self) -> &P::Settings {
         &self.settings
     }
@@ -205,14 +205,15 @@ impl<P: Protocol> World<P> {
         self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
     }
 
-    /// Delivers a message to an actor's handler.
+    /// Removes the message with `message_handle` from the network, and passes it to the handler of the actor at `slot`. Does
+    /// nothing if that actor is not running.
     #[inline]
-    fn deliver_message(&mut self, slot: ActorIndex, flight: u32, recorder: &mut TraceRecorder<'_>) {
+    fn deliver_message(&mut self, slot: ActorIndex, message_handle: u32, recorder: &mut TraceRecorder<'_>) {
         if self.actors[usize::from(slot)].is_none() {
             return;
         }
-        let (id, sender, sent_by) = self.kernel.remove_delivered_message(flight);
-        let Some(message) = self.messages_and_disks.take_message(flight) else { return };
+        let (id, sender, sent_by) = self.kernel.remove_delivered_message(message_handle);
+        let Some(message) = self.messages_and_disks.take_message(message_handle) else { return };
         let from = self.kernel.actor_id(sender);
         let mut content = u64::from(from.raw());
         crate::digest::mix_into_hash(&mut content, &message);
@@ -229,7 +230,8 @@ impl<P: Protocol> World<P> {
         });
     }
 
-    /// Records an event and passes it to an actor's handler.
+    /// Records an actor's input, such as a message, a timer or a completed sync, as a trace event, and passes it to the actor's
+    /// handler.
     fn record_and_dispatch_actor_input(
         &mut self,
         slot: ActorIndex,
@@ -291,7 +293,8 @@ impl<P: Protocol> World<P> {
         self.run_handler(slot, event, recorder, |actor, context| P::handle(actor, input, context));
     }
 
-    /// Runs a handler for an already recorded event, then processes its facts, processing time and any abort.
+    /// Calls `handle` on the actor at `slot`, for an `event` that is already in the trace. It then passes the facts that the
+    /// handler reported to the monitor, and either accounts for its processing time or crashes the actor if it aborted.
     #[inline(always)]
     fn run_handler(
         &mut self,
@@ -373,7 +376,8 @@ impl<P: Protocol> World<P> {
         self.record_invariant_report(report, event, recorder);
     }
 
-    /// Records the first time that each invariant is reached or violated.
+    /// Records the violations and reached goals in a monitor's report as happening now, at `event`. Only the first occurrence of
+    /// each is kept.
     fn record_invariant_report(
         &mut self,
         report: MonitorReport,
@@ -425,7 +429,9 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Crashes a node. Its disk keeps `surviving_writes` unsynced writes, or a random prefix if `surviving_writes` is `None`.
+    /// Crashes an actor. Its disk keeps the first `surviving_writes` unsynced writes, or a random number of them if that is
+    /// `None`. If any write is lost, `torn` leaves a torn (partial) write on the disk; with `None`, that also happens half of the
+    /// time.
     fn crash_actor(
         &mut self,
         slot: ActorIndex,

@@ -121,7 +121,8 @@ fn describe_disk_faults(kernel: &Kernel, slot: ActorIndex) -> String {
     words.join(", ")
 }
 
-/// The messages in flight. `describe` returns the label and the details of the message with a handle.
+/// Returns a view of each message in flight, oldest first. `describe` maps a message's handle to its (label, details); a message
+/// for which it returns `None` is left out.
 fn in_flight_message_views(
     kernel: &Kernel,
     describe: &dyn Fn(u32) -> Option<(String, String)>,
@@ -239,7 +240,7 @@ fn partition_fault_view(kernel: &Kernel, cut: &Partition) -> ActiveFault {
     }
 }
 
-/// Returns the chip for a pending `drop next` command.
+/// Returns the entry in the UI's list of active faults for a `drop next` command that still has messages to drop.
 fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingDropCommand) -> ActiveFault {
     let end = |slot: Option<ActorIndex>| slot.map(|slot| kernel.actor_id(slot));
     let (from, to) = (end(drop.from), end(drop.to));
@@ -268,13 +269,13 @@ fn collect_active_faults_of_actor(
     kernel: &Kernel,
     names: DisplayNames,
     slot: ActorIndex,
-    chips: &mut Vec<ActiveFault>,
+    faults: &mut Vec<ActiveFault>,
 ) {
     let state = kernel.actor(slot);
     let id = state.id;
     let me = ActorSelector::Actor(id);
     let mut chip = |text: String, verb: &'static str, mend: Command| {
-        chips.push(ActiveFault { text, verb, mend, pothole: false, sides: vec![vec![id]], one_way: false });
+        faults.push(ActiveFault { text, verb, mend, pothole: false, sides: vec![vec![id]], one_way: false });
     };
     match state.status {
         ActorStatus::Down => chip(format!("{id} down"), "restart", Command::Restart(me.clone())),
@@ -348,8 +349,9 @@ fn describe_link_quality(quality: &LinkQualityOverrides) -> String {
     words
 }
 
-/// Adds chips for degraded and held links, grouping links that have the same quality.
-fn collect_active_link_faults(kernel: &Kernel, chips: &mut Vec<ActiveFault>) {
+/// Appends to `faults` the entries that the UI lists for degraded links and for links whose messages are held back. Links with
+/// the same quality settings are grouped.
+fn collect_active_link_faults(kernel: &Kernel, faults: &mut Vec<ActiveFault>) {
     let pairs = kernel.actor_indices().len() * (kernel.actor_indices().len().saturating_sub(1));
     let mut groups: SortedMap<String, Vec<(ActorIndex, ActorIndex)>> = SortedMap::new();
     for (from, to) in kernel.links.overridden_links() {
@@ -357,11 +359,11 @@ fn collect_active_link_faults(kernel: &Kernel, chips: &mut Vec<ActiveFault>) {
     }
     for (words, links) in groups {
         let ok = |links| Command::Link { links, quality: None, span: None };
-        add_faults_for_links(kernel, &words, &links, pairs, "fix", ok, chips);
+        add_faults_for_links(kernel, &words, &links, pairs, "fix", ok, faults);
     }
     let held = kernel.links.held_links();
     if !held.is_empty() {
-        add_faults_for_links(kernel, "held", &held, pairs, "release", Command::Release, chips);
+        add_faults_for_links(kernel, "held", &held, pairs, "release", Command::Release, faults);
     }
 }
 
@@ -372,10 +374,10 @@ fn add_faults_for_links(
     total_link_count: usize,
     verb: &'static str,
     mend: impl Fn(LinkSelector) -> Command,
-    chips: &mut Vec<ActiveFault>,
+    faults: &mut Vec<ActiveFault>,
 ) {
     let mut push = |text: String, mend: Command, sides: Vec<Vec<ActorId>>| {
-        chips.push(ActiveFault { text, verb, mend, pothole: false, sides, one_way: false });
+        faults.push(ActiveFault { text, verb, mend, pothole: false, sides, one_way: false });
     };
     if links.len() == total_link_count {
         push(format!("all links: {description}"), mend(LinkSelector::All), Vec::new());
@@ -397,8 +399,8 @@ fn add_faults_for_links(
     }
 }
 
-/// Removes each complete set of links between two sites, in one or both directions, from `links`. Returns a selector that
-/// names the sites, and their members, for each set.
+/// Finds each pair of sites for which `links` contains every link from one site to the other, in one or both directions, and
+/// removes those links. Returns, for each pair, a selector for the removed links and the members of the two sites.
 fn drain_complete_site_link_sets(
     kernel: &Kernel,
     links: &mut Vec<(ActorIndex, ActorIndex)>,

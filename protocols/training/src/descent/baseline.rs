@@ -3,8 +3,8 @@
 use super::{Model, Settings};
 use std::ops::RangeInclusive;
 
-/// How many steps before the first plotted step the single-machine loss curve starts training if it has no checkpoint
-/// to start from. The limit keeps drawing cheap in long runs.
+/// The maximum number of warm-up steps that the single-machine baseline trains before the first step in the loss chart, when it
+/// has no checkpoint to start from. The limit keeps drawing cheap in long runs.
 const MAX_STEPS_BEFORE_PLOT: u64 = 400;
 
 /// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train.

@@ -46,8 +46,9 @@ pub enum Fact {
     #[role(WORKER_ROLE)]
     #[minor]
     Joins { step: u64, generation: u32 },
-    /// A worker computed its gradient. `share` has a bit set for each sample of the batch that it used, and `seen` is the number
-    /// of updates in the weights that it used.
+    /// A worker computed its gradient for training step `step`. Bit i of `share` is set if it used sample i of the batch. `seen`
+    /// is how many updates its weights included, which is less than `step` if they were stale. `generation` identifies the set of
+    /// workers.
     #[says("{me} computes its gradient for step {} from {}{}", step + 1, describe_sample_count(share.count_ones()), describe_weight_staleness(*step, *seen))]
     #[values(step + 1, share.count_ones(), step - seen)]
     Computes { step: u64, generation: u32, share: u64, seen: u64 },

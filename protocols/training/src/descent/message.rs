@@ -28,8 +28,8 @@ pub enum ServerResponse {
 }
 
 impl ClientRequest {
-    /// Returns the text that stands for this value in facts. It must never change, because trace hashes include it and
-    /// goals match on it.
+    /// Returns the text that the trace's facts record for this request, such as `train 5`. It must never change, because trace
+    /// hashes include it and the lab's goals match on it.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
             Self::Train { steps } => format!("train {steps}"),
@@ -39,8 +39,8 @@ impl ClientRequest {
 }
 
 impl ServerResponse {
-    /// Returns the text that stands for this value in facts. It must never change, because trace hashes include it and
-    /// goals match on it.
+    /// Returns the text that the trace's facts record for this response. It must never change, because trace hashes include it
+    /// and the lab's goals match on it.
     pub(super) fn stable_trace_text(&self) -> String {
         match self {
             Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
@@ -94,7 +94,8 @@ pub enum Message {
     #[detail("request to resend the gradient chunk for step {}, hop {}", step + 1, hop + 1)]
     #[asks]
     Missing { generation: u32, step: u64, hop: u16 },
-    /// A worker's gradient, sent to the parameter server to be summed.
+    /// Sends a worker's gradient for training step `step` to the parameter server, which sums it with those of the other workers.
+    /// `generation` identifies the set of workers.
     #[says("push step {}", step + 1)]
     #[detail("one worker's gradient for step {}", step + 1)]
     #[bytes(wire_size_bytes(sum))]

@@ -92,7 +92,7 @@ pub enum Timer {
     /// The server checks which workers are alive.
     #[named("look")]
     CheckWorkerLiveness,
-    /// The server writes the next piece of a checkpoint.
+    /// Fires when the server should write the next part of the checkpoint in progress to disk.
     #[named("piece")]
     WriteNextCheckpointPart,
     #[named("think")]

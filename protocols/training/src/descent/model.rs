@@ -6,7 +6,8 @@
 use serde::Serialize;
 use std::collections::VecDeque;
 
-/// The number of weights: the base price, and one for each other feature.
+/// The number of weights in the model, which predicts the price of a flat: one for the base price, and one for each feature, such
+/// as a balcony.
 pub const WEIGHT_COUNT: usize = 8;
 /// The label of each weight, in order: the base price of a flat, then the features that raise or lower its price.
 pub const NAMES: [&str; WEIGHT_COUNT] =

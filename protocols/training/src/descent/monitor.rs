@@ -7,7 +7,8 @@ use super::{Actor, DistributedTraining, Fact, Invariant, Model, ServerResponse, 
 use sim::kit::monitor::keep_highest_keys;
 use sim::prelude::*;
 
-/// For how many recent training steps the monitor remembers which worker used which samples, to bound its memory.
+/// The number of recent training steps for which the monitor remembers which worker used which samples. The limit bounds its
+/// memory.
 const MAX_STEPS_WITH_SAMPLE_MASKS: usize = 16;
 
 /// Identifies one attempt at a training step, as (generation of workers, step). A later generation may redo a step.
@@ -21,7 +22,7 @@ pub struct Monitor {
     /// Gradient descent on one machine with gradients as stale as the workers', which checkpoints are also compared
     /// with. `None` if `staleness` is 0.
     stale_reference_trainer: Option<ReferenceTrainer>,
-    /// How many training steps the checkpoint that the server last saved or restarted from includes.
+    /// The number of training steps in the checkpoint that the server last saved or restarted from.
     newest_checkpoint_step: u64,
     /// Which samples each worker used in each recent attempt at a training step. Bit i stands for the batch's sample i.
     sample_masks_by_step: SortedMap<AttemptId, SortedMap<ActorId, u64>>,

@@ -21,7 +21,8 @@ struct GradientTransfer {
 pub(super) struct NetworkInterface {
     outgoing_transfers: VecDeque<GradientTransfer>,
     incoming_transfers: VecDeque<GradientTransfer>,
-    /// The number of the worker set (generation) that the node trains with. Gradients of any other bypass the queues.
+    /// The number of the set of workers (generation) that the node trains with. Gradients from any other generation are not
+    /// queued, so they have no transmission delay.
     membership_generation: u32,
     /// The number of workers that train together. A ring splits a gradient into this many chunks, so each chunk takes
     /// that fraction of the gradient's transmission time.

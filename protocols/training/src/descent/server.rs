@@ -264,7 +264,8 @@ impl ParameterServer {
         self.write_next_checkpoint_part(context);
     }
 
-    /// Writes the next piece of the checkpoint. After the last piece, notifies the workers and clients once it is durable.
+    /// Writes the next part of the checkpoint in progress to disk. After the last part, it notifies the workers and waiting
+    /// clients once the checkpoint is durable.
     fn write_next_checkpoint_part(&mut self, context: &mut Context<'_>) {
         let Some((model, piece)) = self.checkpoint_in_progress.take() else { return };
         let over = context.settings().potholes.overwrite_checkpoint;

@@ -142,7 +142,8 @@ impl Settings {
         Span(self.gradient_size * 1_000_000_000 / self.bandwidth.max(1))
     }
 
-    /// An upper bound on the time that one exchange of gradients spends in network interfaces.
+    /// An upper bound on the time spent transmitting gradients in one training step. It depends on the bandwidth, and excludes
+    /// latency.
     fn max_gradient_exchange_time(&self) -> Span {
         let is_ring = self.exchange == GradientExchange::RingAllReduce;
         self.gradient_transmission_time() * if is_ring { 2 } else { 2 * u64::from(self.workers) }

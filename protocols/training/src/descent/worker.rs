@@ -41,7 +41,8 @@ struct AwaitedMessages {
     /// The training step whose gradient sum is awaited, and the number of the next chunk transfer (ring hop) to receive
     /// in it. `None` if the worker has no gradient for the step that it must apply next.
     step_and_ring_hop: Option<(u64, u16)>,
-    /// How many training steps the checkpoint that the server has yet to acknowledge includes. `None` if there is none.
+    /// The number of training steps in the checkpoint that the worker has requested and the server has not yet acknowledged, or
+    /// `None` if there is no such checkpoint.
     unacked_checkpoint_step: Option<u64>,
 }
 

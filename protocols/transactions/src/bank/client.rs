@@ -40,7 +40,8 @@ pub trait Bank: Protocol {
     /// The default server for `client`, used when a request does not name one.
     fn server(settings: &Self::Settings, client: ActorId) -> ActorId;
 
-    /// Parses a request from a user command.
+    /// Parses a user command, given as its `verb` and arguments, into a request. Returns an error message for the user if it is
+    /// invalid.
     fn read(verb: &str, args: &[Arc<str>]) -> Result<AddressedRequest<Self::Ask>, String>;
     /// Picks a random operation for the generated workload.
     fn choose(settings: &Self::Settings, draw: &mut KeyedRng) -> Self::Ask;

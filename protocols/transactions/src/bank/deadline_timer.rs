@@ -3,7 +3,8 @@
 use sim::Context;
 use sim::prelude::*;
 
-/// The deadline that a timer is currently set to, on the node's monotonic clock.
+/// Lets one timer serve many deadlines. It remembers the deadline that the timer is set to, on the node's monotonic clock, so
+/// that the timer is reset only when that deadline changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct DeadlineTimer(Option<Time>);
 

@@ -19,7 +19,7 @@ use sim::prelude::*;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Neg, Sub};
 
-/// The maximum number of accounts, not counting the till.
+/// The maximum number of customer accounts, which excludes the shop's account ([`Account::SELLER`]).
 const MAX_ACCOUNTS: u8 = 24;
 
 /// Account names, by index. The last one is [`Account::SELLER`].
@@ -35,7 +35,7 @@ const NAMES: [&str; MAX_ACCOUNTS as usize + 1] = [
 pub struct Account(pub u8);
 
 impl Account {
-    /// The shop's account, which receives payments.
+    /// The account of the shop, named `till`, which receives customers' payments.
     pub const SELLER: Account = Account(MAX_ACCOUNTS);
 
     pub fn name(self) -> &'static str {
@@ -103,7 +103,7 @@ pub struct AccountPlacement {
     pub first: u16,
     /// The number of shards.
     pub shards: u16,
-    /// The number of accounts, not counting the till.
+    /// The number of customer accounts, which excludes the shop's account ([`Account::SELLER`]).
     pub accounts: u8,
     /// The initial balance of each account.
     pub opening: Coins,
@@ -127,7 +127,7 @@ impl AccountPlacement {
         branches.accounts().filter(move |account| branches.shard_of(*account) == shard)
     }
 
-    /// The shard that stores `account`. The till is on the last shard.
+    /// Returns the shard that stores `account`. The shop's account, [`Account::SELLER`], is on the last shard.
     pub fn shard_of(&self, account: Account) -> ActorId {
         match account {
             Account::SELLER => ActorId::node(self.first + self.shards.max(1) - 1),
@@ -161,12 +161,12 @@ pub fn parse_coins(text: &str) -> Result<Coins, String> {
     }
 }
 
-/// The sentence that reports a negative balance.
+/// Returns a sentence that reports that `account`, stored at participant `node`, has the negative balance `balance`.
 pub(crate) fn describe_overdraft(node: ActorId, account: Account, balance: Coins) -> String {
     format!("account “{account}” at participant {node} has a balance of {balance}")
 }
 
-/// The sentence that reports that the bank's money does not add up to `total`.
+/// Returns a sentence that reports that the money in accounts and in transit does not add up to the expected `total`.
 pub(crate) fn describe_wrong_total(in_accounts: Coins, in_transit: Coins, total: Coins) -> String {
     let found = in_accounts + in_transit;
     format!(

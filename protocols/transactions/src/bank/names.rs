@@ -2,7 +2,7 @@
 
 use sim::names::{DisplayNames, Name};
 
-/// The names that all four labs use.
+/// The display names shared by all four transaction labs: two-phase commit, sagas, Percolator and Spanner.
 pub(crate) const TRANSACTION_DISPLAY_NAMES: &[Name] = &[
     Name::setting("opening", "Initial balance").with_alias("initial_balance"),
     Name::guarantee("atomic", "Atomicity", "Partial transaction"),
@@ -15,7 +15,7 @@ pub(crate) const TRANSACTION_DISPLAY_NAMES: &[Name] = &[
     Name::message("reply", "response"),
 ];
 
-/// The names that two-phase commit and sagas use.
+/// The display names shared by the two labs that run the bank workload: two-phase commit and sagas.
 pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::setting("shards", "Participants"),
     Name::setting("accounts", "Accounts"),
@@ -36,10 +36,11 @@ pub(crate) const BANK_DISPLAY_NAMES: &[Name] = &[
     Name::reworded("nothing", "none"),
 ];
 
-/// The inspector's field for each account.
+/// The display names of the inspector's account fields: one per account, titled with the account's name.
 pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::NAMES);
 
-/// The display wording of responses and reasons that are part of the trace hash. The first match wins.
+/// Maps the fixed text that the trace records for a bank response or rejection reason to the wording that users see. The recorded
+/// text cannot change, because the trace hash includes it. The first matching entry is used.
 pub(crate) const RESPONSE_REWORDINGS: &[Name] = &[
     Name::reworded("{} in all: {}", "total {} ({})"),
     Name::reworded("no, not enough in {}", "rejected because account “{}” has insufficient funds"),
@@ -61,7 +62,8 @@ pub(crate) const RESPONSE_REWORDINGS: &[Name] = &[
     Name::reworded("there is no show {}", "there is no “{}” show"),
 ];
 
-/// Like [`RESPONSE_REWORDINGS`], for Percolator and Spanner.
+/// Maps the fixed text that Percolator and Spanner record for a failed transaction to the wording that users see. The recorded
+/// text cannot change, because the trace hash includes it.
 pub(crate) const HOUSEHOLD_REWORDINGS: &[Name] = &[
     Name::reworded(
         "no, there are only {} coins in both accounts together",
@@ -106,7 +108,8 @@ pub(crate) const HOUSEHOLD_REWORDINGS: &[Name] = &[
     ),
 ];
 
-/// Rewords a hashed response or reason, from any of the four labs, for display.
+/// Converts the fixed text that the trace records for a response or a failure reason, in any transaction lab, to the wording that
+/// users see.
 pub(crate) fn reword_response(text: &str) -> String {
     let household = DisplayNames::new(HOUSEHOLD_REWORDINGS).current_wording(text);
     if household == text {
@@ -116,16 +119,18 @@ pub(crate) fn reword_response(text: &str) -> String {
     }
 }
 
-/// Describes a transfer, however its accounts are separated: `rent -> food 20`, `rent food 20` or `rent→food 20`.
+/// The sentence template that describes a transfer command to the user. It has one alternative for each way to type the
+/// arguments: `rent -> food 20`, `rent food 20` and `rent→food 20`.
 pub(crate) const TRANSFER_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
     {who} transfers {3} from account “{1}” to account “{2}” | \
     {who} transfers {2} from one account to another ({1})";
 
-/// The label of a transfer on the timeline.
+/// Rewords the label of a transfer on the timeline: `rent→food 20` is shown as "move 20 from rent to food".
 pub(crate) const TRANSFER_LABEL_REWORDINGS: &[Name] =
     &[Name::reworded("{}→{} {}", "move {3} from {1} to {2}")];
 
-/// Expands the hashed shorthand of a request into a verb phrase: `ann -40` becomes "withdraw 40 from account “ann”".
+/// Expands the short form in which the trace records a request into a verb phrase for display: `ann -40` becomes "withdraw 40
+/// from account “ann”".
 pub(crate) fn expand_shorthand(request: &str) -> String {
     const REQUEST_REWORDINGS: DisplayNames = DisplayNames::new(&[
         Name::reworded("audit", "audit all accounts"),

@@ -18,8 +18,8 @@ pub enum BankResponse {
     #[says("{}", it.label())]
     #[detail("no, {}", it.detail())]
     Refused(RejectionReason),
-    /// The server has restarted and has no record of this request. The client may resend it to incarnation
-    /// `life`.
+    /// The server has restarted and has no record of this request. `life` is its new incarnation number (how many times it has
+    /// started), with which the client may resend the request.
     #[says("restarted")]
     #[detail("the server has restarted, so the client must resend the request")]
     Again { life: u32 },
@@ -54,14 +54,16 @@ pub enum RejectionReason {
     #[says("no such show")]
     #[detail("there is no show {it}")]
     NoShow(&'static str),
-    /// The deadline passed, and the completed steps were compensated.
+    /// A saga's deadline passed, so its completed steps were undone (compensated). A participant also gives this reason for a
+    /// step whose compensation arrived first.
     #[says("cancelled")]
     #[detail("it took too long")]
     Cancelled,
 }
 
 impl BankResponse {
-    /// The answer in words. `detail` is part of the trace hash, so its wording cannot change.
+    /// Describes the response for display. It rewords the text of `detail()`, which cannot change because the trace hash includes
+    /// it.
     pub(crate) fn describe(&self) -> String {
         super::names::reword_response(&self.detail())
     }

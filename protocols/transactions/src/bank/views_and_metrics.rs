@@ -35,7 +35,8 @@ pub fn node_logs<'a, P: Protocol>(
     })
 }
 
-/// A strip with the newest records of each log. `describe` returns a record's colour key and text.
+/// Builds the inspector's "Logs" panel, with one row of cells for the newest records of each log. `logs` yields (node, records,
+/// number of durable records). `describe` returns a number that selects a record's colour, and the record's text.
 pub fn log_strip<'a, R: Clone + 'a>(
     logs: impl Iterator<Item = (ActorId, &'a ChunkedVec<R>, u64)>,
     describe: impl Fn(&R) -> (u64, String),
@@ -56,7 +57,8 @@ pub fn log_strip<'a, R: Clone + 'a>(
     StatePanel::cells("Logs", legend, logs.map(row))
 }
 
-/// Returns statistics on the answered operations of a run, and the percentage of them that were rejected.
+/// Returns statistics on the operations that got a definite response in a run that ended at `end`, and the percentage of those
+/// operations that were rejected.
 pub fn stats_and_reject_percent(trace: &Trace, end: Time) -> (ResponseStats, f64) {
     let answers = ResponseStats::from_definite_responses(trace, end);
     let refused = percent(trace.count_outcomes(OperationOutcome::Failed), answers.success_count());

@@ -18,7 +18,8 @@ pub trait Fold: Clone + Serialize {
     fn written(&self) -> u64;
 }
 
-/// A log in memory, written through to the disk.
+/// A node's write-ahead log. It applies each record to an in-memory copy, writes it to disk, and tracks how many records are
+/// durable.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct WriteAheadLog<L> {
     log: L,
@@ -38,17 +39,18 @@ impl<L: Fold> WriteAheadLog<L> {
         &self.log
     }
 
-    /// The number of durable records.
+    /// The number of log records that have been synced to disk, and so survive a crash.
     pub fn durable_record_count(&self) -> u64 {
         self.durable_record_count
     }
 
-    /// The sync that makes all forced records durable, or `None` if they already are.
+    /// Returns the latest disk sync if it is still in progress, or `None` if all syncs have completed. Once it completes, every
+    /// record added with [`Self::append_and_sync`] is durable.
     pub fn pending_sync(&self) -> Option<SyncId> {
         self.pending_syncs.back().map(|(sync, _)| *sync)
     }
 
-    /// Appends a record without syncing. It becomes durable with the next forced write.
+    /// Appends a record without syncing the disk. It becomes durable with the sync of the next [`Self::append_and_sync`].
     pub fn append_unsynced<P: Protocol<Write = L::Record>>(
         &mut self,
         record: L::Record,
@@ -76,8 +78,8 @@ impl<L: Fold> WriteAheadLog<L> {
         }
     }
 
-    /// Sends a message once all forced records are durable, so that it never reveals state that a crash could
-    /// undo.
+    /// Sends a message once every sync started so far has completed, so that it never reveals state that a crash could undo. It
+    /// does not wait for records appended since the last sync started.
     pub fn send_when_durable<P: Protocol<Write = L::Record>>(
         &self,
         to: sim::ActorId,

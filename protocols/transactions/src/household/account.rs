@@ -69,7 +69,7 @@ impl fmt::Display for Account {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Display, sim::ToValue)]
 #[display("{what}{:+}", amount.0)]
 pub struct LedgerEntry {
-    /// The transaction's name, which is a purchase such as “milk”.
+    /// The name of the transaction that made this entry, such as “milk”.
     pub what: Arc<str>,
     /// The change to the balance, which is negative for a withdrawal.
     pub amount: Coins,
@@ -93,7 +93,8 @@ pub fn format_account(account: Account, entries: &[LedgerEntry]) -> String {
     format!("{account} = [{}]", format_entries(entries))
 }
 
-/// Why a withdrawal was declined. This text is part of the trace hash, and is reworded for display.
+/// Returns the response text for a withdrawal that was declined because the household has only `balance`. The trace hash includes
+/// this text, so it must not change; users see a reworded version.
 pub fn insufficient_funds_text(balance: Coins) -> String {
     format!("no, there are only {balance} coins in both accounts together")
 }

@@ -8,14 +8,16 @@ use sim::prelude::*;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
-/// Clients move on from a household whose balance is at most this, or that has `MAX_ENTRIES_PER_HOUSEHOLD` entries.
+/// The combined balance at or below which a household counts as out of money, so that clients move on to the next one.
 const EXHAUSTED_HOUSEHOLD_BALANCE: Coins = Coins(10);
+/// The number of ledger entries in a household's accounts at which clients move on to the next household.
 const MAX_ENTRIES_PER_HOUSEHOLD: usize = 12;
-/// A client that sees neither limit reached moves on after this many requests anyway. Every version of an
-/// account holds all of its entries, so the lists must stay short.
+/// The number of requests after which a client moves on to the next household, even if it has not seen the current one run out of
+/// money or reach `MAX_ENTRIES_PER_HOUSEHOLD`. Every version of an account holds all of its entries, so the lists must stay
+/// short.
 const MAX_REQUESTS_PER_HOUSEHOLD: u64 = 40;
 
-/// The workload mix, taken from a lab's settings.
+/// The parameters of the household workload, such as the share of read-only requests. They come from a lab's settings.
 #[derive(Clone, Copy, Debug)]
 pub struct WorkloadMix {
     pub clients: u16,
@@ -56,8 +58,8 @@ impl HouseholdWorkload {
         }
     }
 
-    /// Assigns a unique name to the client's next request, and moves to the next household if this one has
-    /// had too many.
+    /// Stores a unique name for the client's next request in `what`, and counts the request. Moves on to the next household after
+    /// more than `MAX_REQUESTS_PER_HOUSEHOLD` requests without a move.
     pub fn assign_next_request_name(&mut self, client: ActorId, mix: WorkloadMix) {
         let client_index = u64::from(client.number()) - 1;
         self.what = unique_value(self.request_count * u64::from(mix.clients.max(1)) + client_index);
@@ -68,49 +70,50 @@ impl HouseholdWorkload {
         }
     }
 
-    /// Records a successful transaction. Returns its history steps, including the values read, and the
+    /// Records a successful transaction. Returns its reads and writes for the history, including the values read, and the
     /// response text.
     pub fn record_success(
         &mut self,
-        order: &TransactionRequest,
+        request: &TransactionRequest,
         values_read: &[(Account, LedgerEntries)],
         mix: WorkloadMix,
     ) -> (Vec<Value>, String) {
         let left = values_read.iter().map(|(_, cell)| balance(cell, mix.opening)).sum();
         let entry_count = values_read.iter().map(|(_, cell)| cell.len()).sum();
-        self.skip_exhausted_household(order, left, entry_count, mix);
+        self.skip_exhausted_household(request, left, entry_count, mix);
         let found = values_read.iter().map(|(name, cell)| format!("{name} {}", balance(cell, mix.opening)));
-        let response = if order.is_read_only() { join_with(found, ", ") } else { "ok".to_owned() };
-        (order.to_history_ops(&self.what, Some(values_read)), response)
+        let response = if request.is_read_only() { join_with(found, ", ") } else { "ok".to_owned() };
+        (request.to_history_ops(&self.what, Some(values_read)), response)
     }
 
-    /// Records a transaction that was declined because the household has only `balance`. Returns the history
-    /// output and the response text. The output holds the reason and the reads behind it, which the checkers
-    /// verify like any other reads.
+    /// Records a transaction that was declined because the household has only `balance`. Returns the operation's output for the
+    /// history, and the response text. The output holds the reason and the values read, which the checkers verify like any other
+    /// reads.
     pub fn record_insufficient_funds(
         &mut self,
-        order: &TransactionRequest,
+        request: &TransactionRequest,
         balance: Coins,
         values_read: &[(Account, LedgerEntries)],
         mix: WorkloadMix,
     ) -> (Vec<Value>, String) {
-        self.skip_exhausted_household(order, balance, 0, mix);
+        self.skip_exhausted_household(request, balance, 0, mix);
         let response = insufficient_funds_text(balance);
-        ([response.to_value()].into_iter().chain(order.to_read_ops(values_read)).collect(), response)
+        ([response.to_value()].into_iter().chain(request.to_read_ops(values_read)).collect(), response)
     }
 
-    /// Moves past the order's household if it is in use and has run out of money or has too many entries.
+    /// Moves the client past the household of `request` if that household is in use and has run out of money or has too many
+    /// entries. `balance` and `entry_count` are totals over the accounts that the request read.
     fn skip_exhausted_household(
         &mut self,
-        order: &TransactionRequest,
+        request: &TransactionRequest,
         balance: Coins,
         entry_count: usize,
         mix: WorkloadMix,
     ) {
         let own = self.first_active_household..self.first_active_household + mix.households;
         // A read of only one account does not reveal the household's balance.
-        let is_spent = balance <= EXHAUSTED_HOUSEHOLD_BALANCE && order.looks.len() > 1;
-        let Some(pair) = order.looks.last().map(|account| account.household()) else { return };
+        let is_spent = balance <= EXHAUSTED_HOUSEHOLD_BALANCE && request.looks.len() > 1;
+        let Some(pair) = request.looks.last().map(|account| account.household()) else { return };
         if (is_spent || entry_count >= MAX_ENTRIES_PER_HOUSEHOLD) && own.contains(&pair) {
             (self.first_active_household, self.household_first_request) = (pair + 1, self.request_count);
         }
