@@ -6,18 +6,21 @@ use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
 use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 
-/// How far back from its focus a picture reads.
+/// How far before the displayed moment a whiteboard diagram looks for events in the trace.
 const MAX_DIAGRAM_LOOKBACK: Span = Span::secs(30);
-/// The maximum number of identical arrows between two lanes. A lost message is drawn only once.
+/// The maximum number of identical arrows that a sequence diagram draws between two actors. Identical lost messages get only one
+/// arrow.
 const MAX_REPEATED_ARROWS: usize = 4;
 
-/// The period that a picture reads. It ends shortly after a recent violation, or else at the present.
+/// The `(start, end)` of the part of the trace that a whiteboard diagram is drawn from. It ends shortly after a recent violation,
+/// or at the present if there is none.
 pub fn diagram_time_range(past: &TraceSoFar<'_>) -> (Time, Time) {
     let focus = past.focus_time();
     (Time(focus.0.saturating_sub(MAX_DIAGRAM_LOOKBACK.0)), past.now().min(focus + Span::secs(2)))
 }
 
-/// A time axis for this period, with room for labels on the right.
+/// Returns the `(start, end)` of a time axis that covers `from` to `to`, with a small margin on the left and room for labels on
+/// the right.
 pub fn padded_time_axis(from: Time, to: Time) -> (Time, Time) {
     let length = to.since(from).0.max(Span::millis(100).0);
     (Time(from.0.saturating_sub(length / 30)), from + Span(length + length / 5))
@@ -29,7 +32,8 @@ pub fn newest_timestamps<T: Ord>(timestamps: impl Iterator<Item = T>, count: usi
     distinct.split_off(distinct.len().saturating_sub(count))
 }
 
-/// Adds a note on what went wrong. Without a `diagnosis`, a recent violation gets a general note.
+/// Adds a note to `panel` that says what went wrong. The text is `diagnosis` if there is one, or else a generic sentence about a
+/// recent violation. With neither, no note is added.
 pub fn add_violation_note(panel: &mut Panel, diagnosis: Option<&str>, past: &TraceSoFar<'_>) {
     let general = past.shown_violation().map(|violation| match violation.id {
         "progress" => "Clients are getting no responses, although no fault is active.".to_owned(),
@@ -40,7 +44,8 @@ pub fn add_violation_note(panel: &mut Panel, diagnosis: Option<&str>, past: &Tra
     }
 }
 
-/// Builds a sequence diagram of one transaction or order from the facts about it.
+/// Builds a sequence diagram, with one lane per actor, of a single two-phase commit transaction or saga order from the events in
+/// the trace.
 pub struct SequenceDiagram<'a> {
     trace_so_far: &'a TraceSoFar<'a>,
     lanes: Swimlanes,
@@ -72,7 +77,8 @@ impl<'a> SequenceDiagram<'a> {
         self.lane_actors.iter().position(|other| *other == actor)
     }
 
-    /// Includes the messages that `actor` sent or received at this time in the diagram.
+    /// Records that `actor` took a step in the transaction at time `at`, so that the messages that it sent or received at that
+    /// time are drawn.
     pub fn record_actor_activity(&mut self, at: Time, actor: ActorId) {
         self.actor_activity_times.push((at, actor));
     }
@@ -99,8 +105,9 @@ impl<'a> SequenceDiagram<'a> {
         lane.add_bar(at, Time::MAX, DiagramItem::new(text, style));
     }
 
-    /// Adds crashes and messages, and fits the axis. An `is_open` transaction reaches up to the present. `arrow_label`
-    /// gives the text for a kind of message, or `None` to leave it out.
+    /// Finishes the diagram: adds crashes and message arrows, and fits the time axis to them. If `is_open` is set, the
+    /// transaction is still running, so the axis extends to the present. `arrow_label` maps a message kind to its label, or to
+    /// `None` to omit such messages.
     pub fn into_lane_diagram(
         mut self,
         is_open: bool,
@@ -143,7 +150,8 @@ impl<'a> SequenceDiagram<'a> {
         self.lanes
     }
 
-    /// Adds an arrow, unless it has been repeated too often. Lost messages go first, so that their labels find room.
+    /// Adds a message arrow, unless the limit on identical arrows has been reached. Arrows for lost messages are put first in the
+    /// list, so that their labels get space before the others.
     fn add_arrow(&mut self, arrow: LaneArrow) {
         let arrows = &mut self.lanes.arrows;
         let is_same =
@@ -155,8 +163,8 @@ impl<'a> SequenceDiagram<'a> {
         }
     }
 
-    /// Whether a message was sent or received in one of the moments. One that waited for a sync belongs to the moment that
-    /// requested the sync.
+    /// Whether `message` belongs in the diagram, because it was sent or delivered at a time when its sender or receiver took a
+    /// step in the transaction. A message that waited for a disk sync also counts as sent when the sync was requested.
     fn is_relevant_message(&self, message: &sim::timeline_data::MessageArrow) -> bool {
         let events = &self.trace_so_far.trace().events;
         let synced =

@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 
 use crate::{RequestOutcome, Workload, WorkloadRequest, response};
 
-/// The shape of a generated workload.
+/// Settings for a generated workload: how many keys it uses, how often it replaces them and how large its transactions are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct WorkloadOptions {
     /// The number of keys or logs in use at a time.
     pub keys: u32,
-    /// The approximate number of writes to a key before a new key replaces it. Only a
-    /// [`KafkaGenerator`](crate::KafkaGenerator) replaces logs.
+    /// The approximate number of writes to a key before clients move on to a new key. For Kafka logs, only a
+    /// [`KafkaGenerator`](crate::KafkaGenerator) applies this limit.
     pub writes: u32,
     /// The maximum number of micro-operations in a transaction.
     pub steps: u32,
@@ -68,13 +68,13 @@ pub struct WorkloadClient {
     total_client_count: u16,
     /// The number of unique values generated so far.
     generated_value_count: u64,
-    /// The last value seen for each key.
+    /// The value that this client last saw in each key, from which it builds compare-and-set requests.
     last_seen_value_by_key: BTreeMap<String, i64>,
     /// The next offset to poll in each log.
     next_poll_offset_by_log: BTreeMap<String, i64>,
     /// The highest polled offset of each log that is not committed yet.
     uncommitted_offset_by_log: BTreeMap<String, i64>,
-    /// Whether the client holds the lock, or may hold it after an unknown outcome.
+    /// In the lock workload, whether this client holds the lock or might hold it because a request's outcome is unknown.
     may_hold_lock: bool,
     /// Whether the final reads have started.
     has_started_final_reads: bool,
@@ -158,8 +158,9 @@ impl WorkloadClient {
         }
     }
 
-    /// Like [`WorkloadClient::next_request`], but one `lin-kv` request in 16 is a compare-and-set from 0. Half of those go to a key that
-    /// is not in use yet. With [`WorkloadClient::without_zero_writes`], a correct node rejects them all.
+    /// Like [`WorkloadClient::next_request`], but one `lin-kv` request in 16 is a compare-and-set that expects the value 0,
+    /// whatever the client has read. Half of those go to a key that is not in use yet. With
+    /// [`WorkloadClient::without_zero_writes`], no key ever holds 0, so a correct node rejects them all.
     pub fn next_request_or_blind_cas<R: Rng>(&mut self, rng: &mut R) -> WorkloadRequest {
         if self.workload != Workload::LinKv || rng.random_range(0..16) != 0 {
             return self.next_request(rng);
@@ -169,7 +170,8 @@ impl WorkloadClient {
         WorkloadRequest::cas(key.into(), 0.into(), self.next_unique_value().into())
     }
 
-    /// The next request of a client that only reads, or `None` if the workload has no [final reads](Workload::has_final_reads).
+    /// The next request for a client that only reads: a poll (preceded by a log assignment) for Kafka, and otherwise a read of
+    /// the whole state. Returns `None` if the workload has no [final reads](Workload::has_final_reads).
     pub fn next_read_only_request(&self) -> Option<WorkloadRequest> {
         match self.workload {
             Workload::Kafka if self.next_poll_offset_by_log.is_empty() => Some(self.assign_logs_request()),
@@ -224,7 +226,8 @@ impl WorkloadClient {
         self.handle_response_hashable(request, body).map_err(|error| crate::reword_error(&error))
     }
 
-    /// Like [`WorkloadClient::handle_response`], but the error's text is the same in every release, so it can be hashed.
+    /// Like [`WorkloadClient::handle_response`], but returns errors in a fixed wording that is the same in every release, so that
+    /// the text can be hashed.
     ///
     /// # Errors
     /// If the reply is malformed. Pass the text through [`reword_error`](crate::reword_error) before showing it.
@@ -299,7 +302,8 @@ impl WorkloadClient {
         value
     }
 
-    /// Returns the first key of the window that all clients are currently using.
+    /// The lowest of the consecutive keys that requests currently use. This range moves up as the client writes, at about the
+    /// same rate for all clients.
     fn first_key_in_active_window(&self) -> u64 {
         let WorkloadOptions { keys, writes, .. } = self.options;
         let keys = u64::from(keys.max(1));

@@ -68,8 +68,8 @@ pub enum DiskRecord {
     Promise(Ballot),
     /// Truncates the log to `from` records, appends `records` and marks the log as accepted in `ballot`.
     Append { ballot: Ballot, from: u64, records: Arc<[LogRecord]> },
-    /// Applies the log up to this many chosen records. Not forced, because the commit index can be learned
-    /// again.
+    /// Marks this many records at the start of the log as chosen, and applies them to the store. It need not be synced, because a
+    /// replica can learn the commit index again.
     Apply(u64),
 }
 
@@ -77,12 +77,12 @@ pub enum DiskRecord {
 pub struct DurableState {
     /// The highest ballot that the replica has promised. It rejects lower ballots.
     pub promised: Ballot,
-    /// The ballot in which the log was last accepted.
+    /// The ballot of the leader whose log this replica most recently accepted.
     pub accepted: Ballot,
     pub log: ChunkedVec<LogRecord>,
     /// The number of log records that have been applied to `store`.
     pub applied: u64,
-    /// The state produced by the applied records.
+    /// The account versions and prepared transactions that result from the log records applied so far.
     pub store: MultiVersionStore,
 }
 

@@ -48,7 +48,7 @@ pub struct CommitRequest {
     pub primary: Account,
     /// The participating groups, with the coordinator first.
     pub groups: Arc<[u16]>,
-    /// The presumed leader of the coordinator group.
+    /// The node that the client believes to lead the coordinator group. Participant groups send their votes to it.
     pub to: ActorId,
 }
 
@@ -64,13 +64,14 @@ pub enum Message {
     #[detail("commit transaction “{}” ({}) with {} as the coordinator", it.txn, format_writes(&it.books), it.to)]
     #[asks]
     Commit(CommitRequest),
-    /// A client releases its locks without writing, and asks whether it still held those granted in ballot
-    /// `held`.
+    /// A client ends a transaction without writing and releases its locks. The response says whether the transaction still held
+    /// the locks that were granted in ballot `held`.
     #[says("release locks")]
     #[detail("release the locks of transaction “{txn}”")]
     #[asks]
     Release { txn: TransactionAttempt, held: Ballot },
-    /// A snapshot read at timestamp `at`. Any replica may serve it.
+    /// A client asks to read `accounts` as of timestamp `at`. Any replica may serve this snapshot read. `number` is the attempt's
+    /// sequence number at the client.
     #[says("snapshot read")]
     #[detail("read {} at timestamp {at}", format_accounts(accounts))]
     #[asks]
@@ -112,15 +113,16 @@ pub enum Message {
     #[detail("rejected because the replica has promised ballot {promised}")]
     Outdated { promised: Ballot, accepted: Ballot },
 
-    /// Appends `records` after the first `from` records. `chosen` is the commit index, and `safe` is the safe
-    /// time once that many records are applied.
+    /// The leader of `ballot` asks a follower to append `records` after the first `from` records of its log. `chosen` is the
+    /// commit index, and `safe` is the safe time once that many records are applied. `sent` is the leader's `TT.now().earliest`
+    /// when sending, from which it counts its renewed lease.
     #[says("{}", records.last().map_or_else(|| "heartbeat".to_owned(), LogRecord::label))]
     #[detail("the leader sends {}; the commit index is {chosen} and the safe time is {safe}", format_records(records, *from))]
     #[asks]
     #[routine(records.is_empty())]
     Append { ballot: Ballot, from: u64, records: Arc<[LogRecord]>, chosen: u64, safe: Time, sent: Time },
-    /// Acknowledges `length` records and renews the lease vote. `sent` echoes the time of the leader's
-    /// request.
+    /// A follower acknowledges that its log holds `length` records, and renews the leader's lease. `sent` echoes the send time of
+    /// the leader's `Append`. `idle` marks a routine reply to a heartbeat that changed nothing.
     #[says("ack")]
     #[detail("acknowledges {} and extends the leader's lease", pluralize(*length, "log record"))]
     #[routine(*idle)]
@@ -145,7 +147,7 @@ fn describe_decision(txn: &TransactionAttempt, at: Option<Time>) -> String {
     }
 }
 
-/// Formats records as `record 3 (commit milk)`.
+/// Formats log records as a list such as `record 3 (commit milk)`. `from` is the number of records that precede them in the log.
 fn format_records(records: &[LogRecord], from: u64) -> String {
     let numbered = (from + 1..).zip(records).map(|(index, it)| format!("record {index} ({})", it.label()));
     join_or(numbered, ", ", "no new records")
@@ -167,7 +169,7 @@ fn format_values(values: &AccountValues) -> String {
     join_with(values.iter().map(|(account, cell)| format_account(*account, cell)), "; ")
 }
 
-/// Formats writes as `ann -60`.
+/// Formats writes as a comma-separated list of accounts and signed amounts, such as `ann -60, bob +60`.
 fn format_writes(books: &BalanceChanges) -> String {
     let writes = books.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
     join_or(writes, ", ", "no writes in this group")

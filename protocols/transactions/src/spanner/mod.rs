@@ -97,7 +97,7 @@ pub enum Timer {
     /// The election timeout: a replica has not heard from a leader.
     #[named("stand")]
     ElectionTimeout,
-    /// The leader's heartbeat.
+    /// Fires when the leader is due to send its next heartbeat, which renews its lease.
     #[named("beat")]
     Heartbeat,
     /// A commit wait has ended, or a queued read's timestamp has been reached.

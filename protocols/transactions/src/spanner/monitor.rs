@@ -8,8 +8,8 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// The maximum number of transactions, and of accounts, that the monitor tracks. Older ones are no longer in
-/// use.
+/// The maximum number of transactions, and separately of accounts, that the monitor tracks. Beyond that it drops the oldest,
+/// which the workload no longer uses.
 const MAX_TRACKED_ENTRIES: usize = 1_024;
 
 /// The timestamps at which an account has been written and read.

@@ -3,7 +3,7 @@
 use super::{ReadMode, Settings};
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each combination of settings that conflict, as a sentence that says how the run is affected.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { lease, doubt, heartbeat, looks, ago, potholes, .. } = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));

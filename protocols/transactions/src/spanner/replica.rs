@@ -202,8 +202,9 @@ impl Replica {
         }
     }
 
-    /// Starts an election. The candidate makes no promise of its own until it has won, because a replica that
-    /// was partitioned would otherwise return with a promise that forces it to reject its leader.
+    /// Starts an election. `held_ballot` is the ballot that this replica already leads, if any. A candidate does not promise its
+    /// own ballot until it has won. Otherwise, a replica that was partitioned would return with a high promise that forces it to
+    /// reject the current leader.
     fn start_election(&mut self, held_ballot: Option<Ballot>, context: &mut Context<'_>) {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &self.core.disk);
         self.highest_round_seen = self.highest_round_seen.max(disk.promised.round) + 1;

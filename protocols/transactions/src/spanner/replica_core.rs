@@ -10,7 +10,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct PendingRead {
     pub client: ActorId,
-    /// The client's number for this attempt.
+    /// The sequence number that the client gave this read attempt.
     pub number: u64,
     /// The timestamp of the snapshot to read.
     pub at: Time,
@@ -23,7 +23,8 @@ pub struct ReplicaCore {
     /// The durable state, including writes that are not yet synced.
     pub disk: DurableState,
     pub unsynced: UnsyncedWrites,
-    /// The highest timestamp that this replica has assigned or declared safe. Any later assignment is higher.
+    /// The highest timestamp that this replica has assigned to a transaction or declared safe to read at. Every timestamp that it
+    /// assigns afterwards is higher.
     pub last: Time,
     /// The safe time (section 4.1.3): every write with a timestamp up to this one has been applied here.
     pub safe: Time,
@@ -35,7 +36,8 @@ impl ReplicaCore {
         Self { disk: disk.clone(), ..Self::default() }
     }
 
-    /// Applies a write and starts a sync for it.
+    /// Applies `write` to the in-memory copy of the durable state, writes it to disk and starts a sync, without waiting for the
+    /// sync.
     pub fn persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
         self.disk.apply(&write);
         self.unsynced.write_and_sync(write, context);
@@ -112,8 +114,8 @@ impl ReplicaCore {
         }
     }
 
-    /// How long until `TT.now().latest` reaches the earliest future timestamp of a queued read, if there is
-    /// one.
+    /// How long until the next queued read stops being in the future, that is, until `TT.now().latest` reaches its timestamp.
+    /// Returns `None` if no queued read has a future timestamp.
     pub fn time_until_read_servable(&self, context: &Context<'_>) -> Option<sim::Span> {
         let latest = truetime_now(context).latest;
         let ahead = self.pending_reads.iter().map(|reader| reader.at).filter(|at| *at > latest);

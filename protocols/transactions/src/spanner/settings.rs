@@ -147,7 +147,7 @@ impl Settings {
         InherentClockError { skew: i64::try_from(skew).unwrap_or_default(), drift: 0 }
     }
 
-    /// The longest that a node needs to handle all of the requests that can arrive at once.
+    /// An upper bound on the time that a node needs to process all of the requests that can arrive at once.
     fn max_queueing_delay(&self) -> Span {
         self.work * (8 + 4 * u64::from(self.clients + self.groups + self.replicas))
     }
@@ -163,22 +163,22 @@ impl Settings {
         self.max_round_trip() * 5 + self.doubt * 4 + self.heartbeat
     }
 
-    /// How long a group may take to get a serving leader after all faults have healed. The old lease must
-    /// expire, and a candidate may be told to wait.
+    /// An upper bound on the time for a group to elect a leader that serves requests, after all faults have healed. It allows for
+    /// the old lease to expire, and for voters to make a candidate wait until it has.
     fn max_election_time(&self) -> Span {
         self.lease + self.doubt * 4 + self.heartbeat * 8 + self.max_round_trip() * 4
     }
 
-    /// How long a client may wait for a response after all faults have healed. This covers a sync that began
-    /// while the disk was 100 times slower, an election, the timeout of abandoned locks, and a turn for every
-    /// other client.
+    /// An upper bound on how long a client waits for a response after all faults have healed. It allows for a sync that began
+    /// while the disk was 100 times slower, an election, the timeout of abandoned locks, and every other client holding the locks
+    /// once.
     pub fn recovery_time_bound(&self) -> Span {
         let turns = self.max_lock_duration() * (u64::from(self.clients) + 1);
         self.sync_max * 100 + self.max_election_time() + self.patience + turns + self.timeout * 2
     }
 
-    /// Whether the timeouts allow progress: a lease outlasts the messages that renew it, and clients wait
-    /// long enough.
+    /// Whether the configured timeouts are long enough to guarantee progress. For example, a lease must outlast the messages that
+    /// renew it, and clients must not give up before the cluster can recover.
     pub fn timeouts_allow_progress(&self) -> bool {
         self.give_up >= self.recovery_time_bound()
             && self.lease >= self.doubt * 4 + self.heartbeat * 3 + self.max_round_trip() * 2

@@ -12,7 +12,7 @@ pub struct Version {
     pub txn: TransactionAttempt,
     /// The commit timestamp.
     pub at: Time,
-    /// The account's entries in this version.
+    /// The account's value in this version: all of its ledger entries, oldest first.
     pub cell: LedgerEntries,
 }
 

@@ -41,8 +41,9 @@ pub enum TransactionPhase {
     WaitingForLocks,
     /// Holding its locks while the client reads.
     HoldingLocks,
-    /// The client has asked to commit, and this group is the coordinator and waits for the others to prepare.
-    /// The commit timestamp will be later than `after`.
+    /// The client has asked to commit, and this group, as coordinator, is waiting for the other groups to prepare. `books` holds
+    /// this group's writes, and `groups` lists all of the groups, coordinator first. The commit timestamp will be later than
+    /// `after`.
     Decides { books: BalanceChanges, groups: Arc<[u16]>, after: Time },
     /// The prepare record, with prepare timestamp `at`, has been appended to the log.
     Prepares { at: Time },
@@ -302,7 +303,8 @@ impl TransactionManager {
 
     // --- after each event ---
 
-    /// Advances every transaction and the safe time. Returns how long until the next commit wait ends.
+    /// Moves each open transaction to its next phase where possible, grants locks, sends the votes that are due and advances the
+    /// safe time. Returns the time until the next commit wait ends, or `None` if no transaction is waiting.
     pub fn advance_all(
         &mut self,
         term: BallotAndLease,
@@ -411,9 +413,9 @@ impl TransactionManager {
         }
     }
 
-    /// Advances the safe time (section 4.1.3), staying within the lease and below the earliest timestamp at
-    /// which a pending transaction may commit. It advances even when the group is idle, and all later
-    /// timestamps are higher (section 4.2.4).
+    /// Advances the safe time (section 4.1.3 of the Spanner paper), staying within the lease and below the earliest timestamp at
+    /// which a pending transaction may commit. The safe time advances even when the group is idle, and every timestamp assigned
+    /// afterwards is higher (section 4.2.4).
     fn advance_safe_time(&self, term: BallotAndLease, base: &mut ReplicaCore, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let prepared = base.disk.store.prepared.values().map(|part| part.at);

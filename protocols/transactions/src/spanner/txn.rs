@@ -17,7 +17,7 @@ pub struct TransactionAttempt {
     pub client: ActorId,
     /// The attempt's sequence number at its client.
     pub number: u64,
-    /// The transaction's name, which is a purchase such as “milk”.
+    /// The transaction's display name. Transactions are named after purchases, such as “milk”.
     pub what: Arc<str>,
 }
 
@@ -41,7 +41,8 @@ impl LockSet {
 /// A transaction's writes in one group: the amount to add to each account.
 pub type BalanceChanges = Arc<[(Account, Coins)]>;
 
-/// A prepared part of a transaction, which the group will commit or abort as the coordinator decides.
+/// What a participant group stores about a transaction that it has prepared, so that it can commit or abort it as the coordinator
+/// decides.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct PreparedParticipantState {
     /// The locks that the transaction holds in this group.

@@ -16,7 +16,7 @@ use sim::kit::inspector::*;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
 use std::sync::Arc;
 
-/// The maximum number of accounts shown per replica. The newest are kept.
+/// The maximum number of accounts listed in a replica's state view. If there are more, the newest are shown.
 const MAX_SHOWN_ACCOUNTS: usize = 8;
 const MAX_SHOWN_TRANSACTIONS: usize = 8;
 
@@ -80,7 +80,8 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Spanner>) -> Vec<StatePanel> {
     vec![clocks_panel(cluster), transactions_panel(cluster), accounts_panel(cluster)]
 }
 
-/// A strip with each node's TrueTime interval and its timestamps in commit wait, relative to true time.
+/// Builds a chart with one row per running replica, which shows its TrueTime interval and the timestamps of its transactions in
+/// commit wait, as offsets from true time.
 fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
     let row = |(actor, replica): (ActorId, &Replica)| {
         let (_, wall) = cluster.monotonic_and_wall_time(actor)?;

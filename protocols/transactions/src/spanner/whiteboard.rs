@@ -14,7 +14,8 @@ use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Vi
 const SHOWN_TRANSACTION_COUNT: usize = 3;
 /// How many versions of an account are shown.
 const SHOWN_VERSION_COUNT: usize = 4;
-/// A transaction that ended this long before the newest one began would make the time axis too coarse.
+/// The longest that a transaction may have ended before the newest one began and still be shown on the timeline. Older ones would
+/// stretch the time axis too far.
 const MAX_SHOWN_IDLE_GAP: Span = Span::millis(1_500);
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
@@ -57,7 +58,7 @@ fn read_timestamp(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) ->
     })
 }
 
-/// A commit by a coordinating leader.
+/// The timing of one transaction's commit at the leader of its coordinator group, for drawing on the timeline.
 struct LeaderCommit {
     leader: ActorId,
     timestamp: Time,
@@ -68,7 +69,8 @@ struct LeaderCommit {
 }
 
 impl LeaderCommit {
-    /// The bar from the choice of the timestamp to the acknowledgement.
+    /// The label and style of the timeline bar for commit wait, which runs from when the leader chose the commit timestamp until
+    /// it acknowledged the commit.
     fn commit_wait_bar(&self, settings: &Settings, past: &TraceSoFar<'_>) -> DiagramItem {
         if past.violation().is_some() && self.acknowledged_at.is_some_and(|at| at < self.timestamp) {
             return DiagramItem::new("acknowledged before its timestamp", Violation);
@@ -78,7 +80,8 @@ impl LeaderCommit {
     }
 }
 
-/// The last attempt to commit a transaction.
+/// The most recent attempt in `facts` to commit `transaction`, or `None` if it is read-only or no leader has chosen a commit
+/// timestamp for it.
 fn last_commit(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Option<LeaderCommit> {
     let (name, mut commit) = (transaction.purchase_name()?, None);
     for &(time, leader, fact) in facts {
@@ -94,7 +97,8 @@ fn last_commit(transaction: &ClientTransaction, facts: &RecordedFacts<'_>) -> Op
     commit
 }
 
-/// The leader of a group with the highest ballot.
+/// The running replica that leads Paxos group `group`, with its ID. If several believe that they lead, returns the one with the
+/// highest ballot.
 fn group_leader<'a>(cluster: &'a Cluster<'_, Spanner>, group: u16) -> Option<(ActorId, &'a Replica)> {
     let groups = cluster.settings.group_layout();
     let members = cluster.running(Actor::replica).filter(|(node, _)| groups.group_of_node(*node) == group);
@@ -102,7 +106,8 @@ fn group_leader<'a>(cluster: &'a Cluster<'_, Spanner>, group: u16) -> Option<(Ac
     leaders.max_by_key(|(_, replica)| replica.core().disk.accepted)
 }
 
-/// A lane for each client and each group. Timestamps are drawn where true time reaches them.
+/// Builds the timeline of the selected transactions, with one lane for each client and each Paxos group. Read and commit
+/// timestamps are marked at their positions on the true-time axis.
 fn timeline_panel(
     cluster: &Cluster<'_, Spanner>,
     past: &TraceSoFar<'_>,
@@ -155,7 +160,8 @@ fn timeline_panel(
     Panel::new(&title, Diagram::Lanes(lanes))
 }
 
-/// A client's request, with what a read returned.
+/// The label and style of the timeline bar for a client's transaction. A completed read is labelled with the balances that it
+/// returned.
 fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) -> DiagramItem {
     let operation = &transaction.operation;
     let balances = transaction.format_balances_read(cluster.settings.opening);
@@ -173,8 +179,9 @@ fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) 
     DiagramItem::new(&text, style)
 }
 
-/// The newest versions of transactions that began by `until`, the locks and the safe times. `read` is a client and its read
-/// timestamp, and `violating_timestamp` the timestamp of a version that broke a rule.
+/// Builds a grid of the newest versions of `accounts`, with their locks and safe times. It leaves out versions from transactions
+/// that began after `until`. `read` is a client and the timestamp of its snapshot, to be marked. The version at
+/// `violating_timestamp` is highlighted as a violation.
 fn versions_panel(
     cluster: &Cluster<'_, Spanner>,
     accounts: &[Account],
@@ -222,7 +229,8 @@ fn versions_panel(
         .with_note(commit_wait, Faint)
 }
 
-/// The transaction that holds a lock on an account at a leader.
+/// The grid cell that names a transaction holding a lock on `account`, or `None` if the account is unlocked or `replica` is not a
+/// leader.
 fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> {
     let prepared = replica.core().disk.store.prepared.iter().map(|(txn, it)| (txn, &it.claim, "prepared"));
     let open = replica.as_leader()?.transaction_manager().open_transactions();
@@ -232,7 +240,8 @@ fn lock_holder_cell(replica: &Replica, account: Account) -> Option<DiagramItem> 
     Some(DiagramItem::new(&format!("{state}\n“{txn}”"), InTransition))
 }
 
-/// The timestamps that explain a stale read, as a sentence that follows another.
+/// If the last transaction in `shown` read at a timestamp before the first one's commit timestamp, returns a sentence that gives
+/// both. The sentence starts with a space, so that it can be appended to another.
 fn explain_stale_read(facts: &RecordedFacts<'_>, shown: &[ClientTransaction]) -> Option<String> {
     let [writer, .., reader] = shown else { return None };
     let (written, read) = (last_commit(writer, facts)?.timestamp, read_timestamp(reader, facts)?);
@@ -273,7 +282,8 @@ fn find_duplicate_write(facts: &RecordedFacts<'_>) -> Option<(Account, Time, Str
     })
 }
 
-/// Describes the last time that a client's read had to wait for safe time.
+/// A sentence about the most recent read by client `reader` that had to wait for a replica's safe time, or `None` if none had to
+/// wait.
 fn describe_stalled_read(facts: &RecordedFacts<'_>, reader: ActorId) -> Option<String> {
     facts.iter().rev().find_map(|(_, node, fact)| match fact {
         Fact::Later { client, at, safe } if *client == reader => {

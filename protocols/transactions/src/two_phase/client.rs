@@ -75,7 +75,7 @@ impl Bank for TwoPhaseCommit {
     }
 }
 
-/// The command that would issue the same operation.
+/// The user command, such as `audit c1`, that would issue the recorded `operation` again, or `None` if there is no such command.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let client = operation.client;
     match (operation.function, &operation.input[..]) {

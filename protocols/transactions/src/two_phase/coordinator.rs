@@ -16,12 +16,12 @@ use crate::collections::keys_where;
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The coordinator's record of one participant's part of a transaction and its progress.
+/// The coordinator's record of one participant in a transaction: its operation, whether it has executed it and how it voted.
 #[derive(Clone, Debug, Serialize)]
 pub struct ParticipantProgress {
     pub part: ParticipantOperation,
-    /// Identifies the execution that PREPARE will refer to. Set when the participant first reports that it
-    /// has executed its part.
+    /// The ID of the participant's execution, which PREPARE will echo. It is `None` until the participant first reports that it
+    /// has executed its operation.
     pub ticket: Option<u64>,
     /// The participant's vote, once it has arrived.
     pub vote: Option<Vote>,
@@ -30,7 +30,7 @@ pub struct ParticipantProgress {
 /// The phase of a transaction at its coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum TransactionPhase {
-    /// The participants are executing their parts.
+    /// The participants are acquiring their locks and executing their operations.
     Executing,
     /// PREPARE has been sent, and votes are being collected.
     Voting,
@@ -47,7 +47,7 @@ pub struct OpenTransaction {
     pub client: ActorId,
     /// The client's request number.
     pub number: u64,
-    /// Each participant's part. Empty for a commit that was recovered from the log.
+    /// Each participant's operation and progress. Empty for a committed transaction that was recovered from the log.
     pub shares: SortedMap<ActorId, ParticipantProgress>,
     pub phase: TransactionPhase,
     /// When the coordinator stops waiting for execution results or votes, on its monotonic clock.
@@ -213,8 +213,8 @@ impl Coordinator {
         self.begin(from, number, order, context);
     }
 
-    /// Assigns a transaction ID and sends each participant its part. Nothing is logged, because a forgotten
-    /// transaction is presumed aborted.
+    /// Starts a transaction for request `number` from `client`: assigns its ID and sends each participant the operation to
+    /// execute. Nothing is logged, because a transaction that is forgotten in a crash is presumed aborted.
     fn begin(&mut self, client: ActorId, number: u64, order: BankRequest, context: &mut Context<'_>) {
         self.begun_transaction_count += 1;
         let (coordinator, life) = (self.id, self.incarnation());
@@ -238,8 +238,8 @@ impl Coordinator {
         self.arm_decision_timer(context);
     }
 
-    /// The low-water mark: all of this coordinator's transactions with a smaller ID have finished at every
-    /// participant.
+    /// The ID of this coordinator's oldest open transaction, or `next`, the ID about to be used, if none is open. All of its
+    /// transactions with a smaller ID have finished at every participant.
     fn low_water_mark(&self, next: TransactionId) -> TransactionId {
         self.open_transactions.keys().next().copied().map_or(next, |oldest| oldest.min(next))
     }

@@ -9,20 +9,21 @@ use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// Coordinators are drawn as leaders. The version is always 0, because no coordinator supersedes another.
+/// The role that the UI shows for a coordinator, which is drawn as a leader. The role's version is always 0, because no
+/// coordinator supersedes another.
 pub(super) const COORDINATOR_ROLE: Role = Role::new(RoleCategory::Leader, "coordinator", 0);
 pub(super) const PARTICIPANT_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0);
 
 /// Why a participant aborted its part of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum AbortCause {
-    /// This coordinator or participant sent ABORT.
+    /// The participant received ABORT from the given node, which is the coordinator or another participant.
     AbortReceivedFrom(ActorId),
-    /// This in-doubt participant inquired before the local participant had voted.
+    /// The given peer, which is in doubt, asked for the outcome before this participant had voted.
     InquiryFromPeer(ActorId),
     /// No PREPARE arrived before the idle timeout.
     PrepareTimedOut,
-    /// PREPARE referred to an execution that was lost and has since been repeated.
+    /// The participant lost its work on the transaction and started it again, but PREPARE referred to the lost execution.
     ExecutionLost,
     /// The participant timed out while in doubt (the `abort_in_doubt` bug).
     TimedOutInDoubt,
@@ -106,8 +107,8 @@ pub enum Fact {
     #[says("coordinator {me} presumes that transaction {id} aborted and tells participant {shard}")]
     #[matters]
     Presumed { id: TransactionId, shard: ActorId },
-    /// A participant answered a peer's inquiry. If `over` is set, the transaction has finished everywhere and
-    /// its outcome is no longer stored here.
+    /// A participant answered an inquiry from its peer `shard`, with COMMIT if `commit` is true and otherwise ABORT. If `over` is
+    /// set, the transaction has finished at every participant and its outcome is no longer stored here.
     #[says("participant {me} tells participant {shard} that {}", describe_peer_answer(*id, *commit, *over))]
     #[values(id, shard, outcome_name(*commit))]
     #[matters]
@@ -172,7 +173,8 @@ fn describe_peer_answer(id: TransactionId, commit: bool, is_finished: bool) -> S
     }
 }
 
-/// Formats a participant's changes as `rent 100 → 80`.
+/// Formats balance changes as a comma-separated list. Each shows the account and its old and new balance, such as `rent 100 →
+/// 80`.
 pub(super) fn format_changes(changes: &[BalanceChange]) -> String {
     join_with(changes.iter().map(|c| format!("{} {} → {}", c.account, c.before, c.after)), ", ")
 }

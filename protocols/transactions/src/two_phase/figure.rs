@@ -8,7 +8,8 @@ use sim::kit::Experiment;
 use sim::trace::EventKind;
 use sim::{ActorId, Span, bars};
 
-/// The rows of the cost table: a kind of transaction, and the commands that produce it.
+/// The cases in the figure on the cost of two-phase commit, as `(label, commands)`. The commands run one transaction of that
+/// kind.
 const COMMIT_COST_CASES: &[(&str, &[&str])] = &[
     ("committed update", &["1ms transfer c1 rent→food 20"]),
     ("read-only", &["1ms audit c1"]),
@@ -18,7 +19,7 @@ const COMMIT_COST_CASES: &[(&str, &[&str])] = &[
 const COMMIT_COST_CASE_LABELS: &[&str] =
     &[COMMIT_COST_CASES[0].0, COMMIT_COST_CASES[1].0, COMMIT_COST_CASES[2].0];
 
-const NAMES: &[&str] = &[
+const COST_CURVE_NAMES: &[&str] = &[
     "coordinator: records",
     "of these forced",
     "messages to the shard",
@@ -30,14 +31,15 @@ const NAMES: &[&str] = &[
 const COORDINATOR_NODE: ActorId = ActorId::node(1);
 const PARTICIPANT_NODE: ActorId = ActorId::node(3);
 
-/// The costs that follow from the paper's rules, in the order of [`COMMIT_COST_CASES`].
+/// The expected counts of log records, forced writes and messages, derived from the presumed-abort rules in the R* paper (Mohan
+/// et al., 1986). Each curve has one value per entry of [`COMMIT_COST_CASES`].
 const PUBLISHED_COMMIT_COSTS: &[ReferenceCurve] = &[
-    bars!(NAMES[0] => 2.0, 0.0, 1.0),
-    bars!(NAMES[1] => 1.0, 0.0, 0.0),
-    bars!(NAMES[2] => 2.0, 1.0, 2.0),
-    bars!(NAMES[3] => 2.0, 0.0, 2.0),
-    bars!(NAMES[4] => 2.0, 0.0, 1.0),
-    bars!(NAMES[5] => 2.0, 1.0, 1.0),
+    bars!(COST_CURVE_NAMES[0] => 2.0, 0.0, 1.0),
+    bars!(COST_CURVE_NAMES[1] => 1.0, 0.0, 0.0),
+    bars!(COST_CURVE_NAMES[2] => 2.0, 1.0, 2.0),
+    bars!(COST_CURVE_NAMES[3] => 2.0, 0.0, 2.0),
+    bars!(COST_CURVE_NAMES[4] => 2.0, 0.0, 1.0),
+    bars!(COST_CURVE_NAMES[5] => 2.0, 1.0, 1.0),
 ];
 
 const fn outage_curve_setup(
@@ -59,7 +61,7 @@ sim::figures! {
         x: Axis::categories("transaction", COMMIT_COST_CASE_LABELS),
         y: Axis::linear("count", ""),
         published: PUBLISHED_COMMIT_COSTS,
-        ours: FigureMethod::Computed { names: NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
+        ours: FigureMethod::Computed { names: COST_CURVE_NAMES, parts: COMMIT_COST_CASES.len() as u32, part: commit_cost_points },
         tolerance: "equal",
     }
 
@@ -87,8 +89,8 @@ sim::figures! {
     }
 }
 
-/// Runs one transaction with fixed latencies and counts its log records and messages. Returns `(curve, case,
-/// count)` points.
+/// Runs the transaction at index `case` of [`COMMIT_COST_CASES`] with fixed latencies, and counts its log records, forced writes
+/// and messages. Returns one `(index into COST_CURVE_NAMES, case, count)` point per count.
 fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
     let (_, commands) = COMMIT_COST_CASES[case as usize % COMMIT_COST_CASES.len()];
     let setup = Experiment::new(&super::LAB)
@@ -135,7 +137,7 @@ mod tests {
             for (curve, x, ours) in commit_cost_points(case) {
                 let published =
                     PUBLISHED_COMMIT_COSTS[curve].points.iter().find(|(at, _)| *at == x).map(|(_, y)| *y);
-                assert_eq!(Some(ours), published, "{}: {}", COMMIT_COST_CASES[case as usize].0, NAMES[curve]);
+                assert_eq!(Some(ours), published, "{}: {}", COMMIT_COST_CASES[case as usize].0, COST_CURVE_NAMES[curve]);
             }
         }
     }

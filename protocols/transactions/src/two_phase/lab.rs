@@ -69,7 +69,8 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![client_ids(settings.clients), settings.coordinators().collect(), shards])
 }
 
-/// Participants talk to each other only for cooperative termination.
+/// Describes each node's role (coordinator or participant) and which actors exchange messages. Participants talk to each other
+/// only if cooperative termination is enabled.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let coordinators: Vec<ActorId> = settings.coordinators().collect();
     let participants: Vec<ActorId> = settings.account_placement().shards().collect();

@@ -14,7 +14,7 @@ use super::{TransactionId, WaitDiePriority};
 use crate::bank::Account;
 use sim::prelude::*;
 
-/// A lock mode.
+/// Whether a lock is shared (for reading) or exclusive (for writing).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum LockMode {
     /// A read lock, compatible with other read locks.
@@ -52,7 +52,7 @@ pub struct Lock {
 pub enum AcquireResult {
     /// The lock was granted.
     Granted,
-    /// The request is queued behind this transaction, and possibly others.
+    /// The request must wait. It is queued behind the given transaction, and possibly behind others.
     Waits(TransactionId),
     /// The requester must abort, because it is younger than this conflicting transaction (wait-die).
     Dies(TransactionId),

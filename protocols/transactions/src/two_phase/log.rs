@@ -38,7 +38,8 @@ pub enum LogRecord {
     /// Every writer has acknowledged the commit, so the coordinator may forget the transaction. Not forced.
     #[display("end {it}")]
     End(TransactionId),
-    /// A participant is able to commit, even after a crash. Forced before it votes yes.
+    /// A participant has prepared a transaction, so it can commit it even after a crash. The record is synced to disk before the
+    /// participant votes yes.
     #[display("prepare {id}")]
     Prepare {
         id: TransactionId,

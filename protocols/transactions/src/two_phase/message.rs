@@ -7,7 +7,7 @@ use crate::bank::{Account, AccountPlacement, Coins};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A client operation.
+/// An operation that a client asks the bank to run as one transaction: a transfer or an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum BankRequest {
     #[says("{from}→{to} {amount}")]
@@ -20,9 +20,9 @@ pub enum BankRequest {
 
 impl BankRequest {
     /// An account that the operation refers to but that does not exist, if there is one.
-    pub fn unknown_account(self, branches: &AccountPlacement) -> Option<Account> {
+    pub fn unknown_account(self, placement: &AccountPlacement) -> Option<Account> {
         let BankRequest::Transfer { from, to, .. } = self else { return None };
-        [from, to].into_iter().find(|account| !branches.has_account(*account))
+        [from, to].into_iter().find(|account| !placement.has_account(*account))
     }
 }
 
@@ -58,14 +58,14 @@ pub enum Message {
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", answer.describe())]
     Reply { number: u64, answer: BankResponse },
-    /// Asks a participant to lock its accounts and execute its part. `age` is the wait-die priority. All of
-    /// this coordinator's transactions before `settled` have finished everywhere.
+    /// Asks a participant to lock its accounts and execute the operation `part`. `age` is the wait-die priority. All of this
+    /// coordinator's transactions with an ID below `settled` have finished at every participant.
     #[says("{}", part.label())]
     #[detail("asks the participant to {part} as part of transaction {id}")]
     #[asks]
     Work { id: TransactionId, age: WaitDiePriority, part: ParticipantOperation, settled: TransactionId },
-    /// The participant has executed its part and holds the locks. `ticket` identifies this execution: if the
-    /// participant loses the work and repeats it, the ticket changes.
+    /// The participant has executed its operation and holds the locks. `ticket` is a random ID for this execution, which changes
+    /// if the participant loses the work and repeats it.
     #[says("executed")]
     #[detail(
         "executed transaction {id} ({})",
@@ -73,12 +73,12 @@ pub enum Message {
     )]
     #[bytes(48 + 12 * u32::try_from(balances.len()).unwrap_or(0))]
     Worked { id: TransactionId, ticket: u64, balances: Arc<[(Account, Coins)]> },
-    /// The participant cannot execute its part, and holds no locks for it.
+    /// The participant cannot execute its operation for transaction `id`, and holds no locks for the transaction.
     #[says("{}", rejection_label(*reason))]
     #[detail("cannot execute transaction {id} because {}", reason.describe())]
     Refused { id: TransactionId, reason: RejectionReason },
-    /// Asks the participant to vote on the execution identified by `ticket`. `writers` lists the participants
-    /// that write.
+    /// Asks a participant to vote on transaction `id`. `ticket` is the execution ID that the participant reported in `Worked`,
+    /// and `writers` lists the participants that write.
     #[says("PREPARE")]
     #[detail("prepare to commit transaction {id}")]
     #[asks]
@@ -87,7 +87,7 @@ pub enum Message {
     #[says("vote {vote}")]
     #[detail("vote {vote} on transaction {id}")]
     Voted { id: TransactionId, vote: Vote },
-    /// Announces the decision.
+    /// Tells a participant the outcome of transaction `id`: COMMIT if `commit` is true, and otherwise ABORT.
     #[named(outcome_name(*commit))]
     #[says("{}", if *commit { "COMMIT" } else { "ABORT" })]
     #[detail("{} transaction {id}", outcome_name(*commit))]

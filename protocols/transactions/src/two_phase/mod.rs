@@ -86,7 +86,7 @@ pub enum Actor {
 }
 
 impl Actor {
-    /// A node's log, and how many of its records are durable.
+    /// A node's log and the number of its records that are durable, or `None` for a client.
     pub fn log_and_durable_count(&self) -> Option<(&TransactionLog, u64)> {
         let disk = match self {
             Actor::Coordinator(coordinator) => coordinator.write_ahead_log(),
@@ -99,7 +99,8 @@ impl Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// A coordinator's timeout for execution results or votes.
+    /// Fires when a coordinator has waited too long for a transaction's execution results or votes, so that it aborts the
+    /// transaction.
     #[shown]
     #[named("decide")]
     DecisionTimeout,
@@ -110,7 +111,7 @@ pub enum Timer {
     #[shown]
     #[named("ask")]
     InquireOutcome,
-    /// A participant aborts a transaction for which no PREPARE has arrived.
+    /// Fires when a participant has waited too long for a transaction's PREPARE, so that it aborts the transaction.
     #[named("idle")]
     PrepareTimeout,
     #[named("think")]

@@ -29,7 +29,8 @@ enum ParticipantState {
 }
 
 impl ParticipantState {
-    /// Says how the shard gave the transaction up, if it did.
+    /// The verb for a violation message: "aborted" if the participant aborted the transaction, or "lost" if it lost its yes vote
+    /// in a crash. Returns `None` in any other state.
     fn describe_failure(self) -> Option<&'static str> {
         match self {
             Aborted => Some("aborted"),
@@ -55,14 +56,14 @@ impl TrackedParticipant {
 #[derive(Clone, Debug)]
 struct TrackedTransaction {
     client: ActorId,
-    /// The length of the monitor's `committed_balance_deltas` when the transaction began.
+    /// How many transactions had committed when this one began, which is an index into the monitor's `committed_balance_deltas`.
     commit_count_at_begin: u64,
     /// Whether the commit decision is durable or some participant has committed.
     is_committed: bool,
     /// Whether audits must see the transaction from now on, because it is committed or was acknowledged to
     /// the client.
     is_visible_to_audits: bool,
-    /// Whether its coordinator has aborted it or lost it in a crash.
+    /// Whether the transaction can never commit, for example because its coordinator has aborted it or lost it in a crash.
     is_abandoned: bool,
     /// Whether the client received an acknowledgement.
     is_acknowledged: bool,
@@ -78,7 +79,7 @@ struct LatestTransaction {
     aborted_by: Option<(ActorId, &'static str)>,
 }
 
-/// How often deadlines are checked while no fact arrives.
+/// How often the monitor checks whether a participant has been in doubt for too long, while no fault is active.
 const DEADLINE_CHECK_INTERVAL: Span = Span::millis(250);
 
 #[derive(Clone, Debug, Default)]
@@ -87,11 +88,11 @@ pub struct Monitor {
     /// How long a participant may stay in doubt after all faults have healed.
     max_time_in_doubt: Span,
     health: ClusterHealth,
-    /// When deadlines were last checked.
+    /// When the monitor last checked whether a participant has been in doubt for too long.
     deadlines_checked_at: Time,
     transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
     /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
-    forgotten: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
+    forgotten_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
     latest_by_session: SortedMap<(ActorId, ActorId), LatestTransaction>,
     /// Each account's balance according to the commit decisions alone.
@@ -177,7 +178,7 @@ impl Monitor {
         self.make_visible_to_audits(id);
         if let Some(tracked) = self.tracked_mut(id) {
             tracked.is_acknowledged = true;
-        } else if let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten).iter_mut().find(|it| it.0 == id)
+        } else if let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten_transactions).iter_mut().find(|it| it.0 == id)
         {
             tracked.is_acknowledged = true;
         }
@@ -233,7 +234,8 @@ impl Monitor {
         self.make_visible_to_audits(id);
     }
 
-    /// Applies a transaction, once, to the balances that audits are compared with.
+    /// Adds a transaction's changes to `decided_balances`, against which audits are checked. Does nothing if they have already
+    /// been added.
     fn make_visible_to_audits(&mut self, id: TransactionId) {
         let Some(tracked) = self.tracked_mut(id).filter(|it| !it.is_visible_to_audits) else { return };
         tracked.is_visible_to_audits = true;
@@ -321,20 +323,21 @@ impl Monitor {
         if self.transactions.get(&id).is_some_and(over)
             && let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id)
         {
-            push_bounded(Arc::make_mut(&mut self.forgotten), (id, tracked), MAX_FORGOTTEN_TRANSACTIONS);
+            push_bounded(Arc::make_mut(&mut self.forgotten_transactions), (id, tracked), MAX_FORGOTTEN_TRANSACTIONS);
         }
     }
 
     /// Resumes tracking a finished transaction that a node has mentioned again.
     fn resume_tracking_transaction(&mut self, id: TransactionId) {
-        if let Some(at) = self.forgotten.iter().position(|(ended, _)| *ended == id)
-            && let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten).remove(at)
+        if let Some(at) = self.forgotten_transactions.iter().position(|(ended, _)| *ended == id)
+            && let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten_transactions).remove(at)
         {
             Arc::make_mut(&mut self.transactions).insert(id, tracked);
         }
     }
 
-    /// Checks that the balances an audit read all held at one point since the audit began.
+    /// Checks that audit `id` read a consistent snapshot: the accounts must have had all of these `balances` at the same time, at
+    /// some point since the audit began.
     fn check_audit(&mut self, id: TransactionId, balances: &[(Account, Coins)], report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id) else { return };
         let mut then = self.decided_balances.clone();

@@ -3,7 +3,7 @@
 use super::Settings;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each combination of settings that conflict, as a sentence that says how the run is affected.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { ask, shards, accounts, .. } = Settings::of(parameters);
     let requested = Settings::read(parameters).ask;

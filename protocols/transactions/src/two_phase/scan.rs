@@ -7,8 +7,8 @@ use crate::bank::views_and_metrics::node_logs;
 use crate::bank::{Coins, describe_overdraft};
 use sim::prelude::*;
 
-/// Returns the money in accounts and the money in transit. A prepared transaction counts as in transit if
-/// `is_committed` returns true for it.
+/// Returns `(in accounts, in transit)`: the sum of all committed balances, and the net change that participants have prepared but
+/// not yet applied. The latter counts only transactions for which `is_committed` returns true.
 pub(super) fn money_totals(
     cluster: &Cluster<'_, TwoPhaseCommit>,
     is_committed: impl Fn(&TransactionId) -> bool,

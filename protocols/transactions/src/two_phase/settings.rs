@@ -167,7 +167,7 @@ impl Settings {
         settings
     }
 
-    /// The placement of accounts. The coordinators are the first nodes, and the participants follow.
+    /// Describes which participant stores each account. Participants have the node numbers that follow those of the coordinators.
     pub fn account_placement(&self) -> AccountPlacement {
         let Self { coordinators, shards, accounts, opening, .. } = *self;
         AccountPlacement { first: coordinators + 1, shards, accounts, opening }
@@ -181,8 +181,8 @@ impl Settings {
         actor.is_node() && actor.number() <= self.coordinators
     }
 
-    /// An upper bound on an exchange of a few messages and syncs without faults, when each node first has
-    /// work queued for every client. It allows for a sync that began while the disk was 100 times slower.
+    /// An upper bound on the time for four message delays and four disk syncs without faults, including time spent queued behind
+    /// requests from every client. It also allows for one sync that began while a fault made the disk 100 times slower.
     pub fn max_message_exchange_time(&self) -> Span {
         let busy = self.work * (4 * u64::from(self.clients) + 4);
         self.latency_max * 4 + self.sync_max * 4 + busy + Span::millis(500).max(self.sync_max * 100)

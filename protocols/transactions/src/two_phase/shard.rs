@@ -37,30 +37,32 @@ pub enum ParticipantStage {
     InDoubt,
 }
 
-/// A participant's state for its part of one transaction.
+/// A participant's in-memory state for one active transaction.
 #[derive(Clone, Debug, Serialize)]
 pub struct ParticipantTransaction {
     /// The transaction's wait-die priority.
     pub age: WaitDiePriority,
-    /// What this participant has to execute.
+    /// The operation that this participant executes for the transaction.
     pub part: ParticipantOperation,
     pub stage: ParticipantStage,
-    /// A random ID for this execution of the part.
+    /// A random ID for this execution of the operation. PREPARE echoes it, so that the participant can detect that an earlier
+    /// execution was lost.
     execution_id: u64,
     /// The updates to apply on commit.
     pub changes: Arc<[BalanceChange]>,
     /// The participants that write, as listed in PREPARE.
-    writer_shards: Shards,
+    writer_shards: ShardIds,
     /// The coordinator's low-water mark: all of its earlier transactions have finished.
     low_water_mark: TransactionId,
-    /// The task's position in this participant's arrival order.
+    /// The transaction's position in the order of arrival at this participant. Unless wait-die is used, waiting transactions get
+    /// their locks in this order.
     arrival_index: u64,
-    /// When to abort the task (before the vote) or inquire about it (after), on the monotonic clock.
+    /// The monotonic time at which to abort the transaction if it has not voted, or to ask for its outcome if it is in doubt.
     next_deadline: Time,
 }
 
 impl ParticipantTransaction {
-    /// A task that has just arrived and holds no locks yet.
+    /// Creates the state for a transaction that has just arrived and holds no locks yet.
     fn new(age: WaitDiePriority, part: ParticipantOperation, low_water_mark: TransactionId) -> Self {
         Self {
             age,
@@ -75,7 +77,7 @@ impl ParticipantTransaction {
         }
     }
 
-    /// Whether the participant may still abort the task without a decision.
+    /// Whether the participant may still abort the transaction unilaterally, which it can until it starts to prepare it.
     fn can_abort(&self) -> bool {
         matches!(self.stage, WaitingForLock | Executed)
     }
@@ -85,7 +87,7 @@ impl ParticipantTransaction {
     }
 }
 
-type Shards = Arc<[ActorId]>;
+type ShardIds = Arc<[ActorId]>;
 type TransactionTest = fn(&ParticipantTransaction) -> bool;
 
 #[derive(Clone, Debug, Serialize)]
@@ -121,7 +123,7 @@ impl Shard {
         shard
     }
 
-    /// A participant with this log, and no tasks or locks.
+    /// Creates a participant with a copy of `log`, and no active transactions or locks.
     pub(super) fn from_log(id: ActorId, placement: AccountPlacement, log: &TransactionLog) -> Self {
         Self {
             id,
@@ -248,7 +250,8 @@ impl Shard {
         self.try_lock_and_execute(id, context);
     }
 
-    /// Acquires the task's remaining locks, and executes it once it holds them all.
+    /// Tries to acquire the locks that transaction `id` still needs, and executes its operation once it holds them all. On a
+    /// conflict, the transaction waits or, under wait-die, may be refused.
     fn try_lock_and_execute(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
         let mode = if task.part.is_write() { LockMode::Exclusive } else { LockMode::Shared };
@@ -274,7 +277,7 @@ impl Shard {
         self.execute_operation(id, context);
     }
 
-    /// Executes a task that holds all of its locks, or rejects it if funds are insufficient.
+    /// Executes the operation of transaction `id`, which must hold all of its locks, or refuses it if funds are insufficient.
     fn execute_operation(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get(&id) else { return };
         let mut changes: Vec<BalanceChange> = Vec::new();
@@ -317,7 +320,7 @@ impl Shard {
         context.send(id.coordinator, Message::Refused { id, reason });
     }
 
-    /// Removes a task and releases its locks, which lets waiting tasks proceed.
+    /// Removes a transaction and releases its locks, which lets waiting transactions proceed.
     fn drop_transaction(&mut self, id: TransactionId, context: &mut Context<'_>) {
         self.transactions.remove(&id);
         self.release_locks(id, context);
@@ -340,7 +343,7 @@ impl Shard {
 
     // --- the vote ---
 
-    fn on_prepare(&mut self, id: TransactionId, ticket: u64, writers: Shards, context: &mut Context<'_>) {
+    fn on_prepare(&mut self, id: TransactionId, ticket: u64, writers: ShardIds, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else {
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", || format!("votes no because it has no record of transaction {id}"));
@@ -399,7 +402,8 @@ impl Shard {
         task.stage = Preparing(sync);
     }
 
-    /// Marks a task as in doubt after its yes vote. From now on, only the decision can end it.
+    /// Marks a transaction as in doubt after this participant's yes vote. From then on, the participant must wait for the
+    /// decision and cannot abort on its own.
     fn enter_in_doubt(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         task.stage = InDoubt;
@@ -464,7 +468,8 @@ impl Shard {
 
     // --- termination protocol ---
 
-    /// Inquires about the in-doubt transactions that are due, or about all of them if `ignores_due_time` is set.
+    /// Asks for the outcome of each in-doubt transaction whose next inquiry is due, or of every in-doubt transaction if
+    /// `ignores_due_time` is set. It asks the coordinator and, with cooperative termination, the other writing participants.
     fn inquire_about_outcomes(&mut self, ignores_due_time: bool, context: &mut Context<'_>) {
         let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
         let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
@@ -528,7 +533,8 @@ impl Shard {
 
     // --- timers and reporting ---
 
-    /// When the next inquiry or abort is due, for each task that `is_included` accepts.
+    /// The ID and next deadline of each transaction for which `is_included` returns true. At its deadline, a transaction is
+    /// aborted if it has not voted, or its outcome is requested if it is in doubt.
     fn deadlines(&self, is_included: TransactionTest) -> impl Iterator<Item = (TransactionId, Time)> {
         let included = self.transactions.iter().filter(move |(_, task)| is_included(task));
         included.map(|(id, task)| (*id, task.next_deadline))

@@ -17,7 +17,7 @@ pub struct TransactionId {
     pub coordinator: ActorId,
     /// The coordinator's incarnation, starting at 1.
     pub life: u32,
-    /// The sequence number within that incarnation, starting at 1.
+    /// The transaction's sequence number within its coordinator's incarnation, starting at 1.
     pub number: u32,
 }
 
@@ -48,12 +48,13 @@ pub struct WaitDiePriority {
     pub id: TransactionId,
 }
 
-/// One participant's part of a transaction.
+/// The operation that one participant executes on its own accounts for a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum ParticipantOperation {
     /// Reads all of the participant's accounts.
     ReadAllAccounts,
-    /// Debits `take`, credits `give`, or both.
+    /// Debits `amount` from the account `take` and credits it to the account `give`. Either is `None` if another participant
+    /// stores that account.
     Move { take: Option<Account>, give: Option<Account>, amount: Coins },
 }
 
@@ -62,10 +63,10 @@ impl ParticipantOperation {
         matches!(self, Move { .. })
     }
 
-    /// The accounts that the part touches, in index order, which is the order in which all transactions lock
-    /// them.
-    pub fn accounts(self, shard: ActorId, branches: &AccountPlacement) -> Vec<Account> {
-        let Move { take, give, .. } = self else { return branches.accounts_on(shard).collect() };
+    /// The accounts on `shard` that this operation reads or writes, sorted by index. All transactions lock accounts in this
+    /// order.
+    pub fn accounts(self, shard: ActorId, placement: &AccountPlacement) -> Vec<Account> {
+        let Move { take, give, .. } = self else { return placement.accounts_on(shard).collect() };
         let mut accounts: Vec<Account> = take.into_iter().chain(give).collect();
         accounts.sort_unstable();
         accounts
@@ -98,15 +99,15 @@ impl fmt::Display for ParticipantOperation {
     }
 }
 
-/// Splits an operation into each participant's part.
+/// Splits a client request into the operation that each participant must execute, keyed by participant.
 pub fn split_by_shard(
-    order: BankRequest,
-    branches: &AccountPlacement,
+    request: BankRequest,
+    placement: &AccountPlacement,
 ) -> SortedMap<ActorId, ParticipantOperation> {
-    let BankRequest::Transfer { from, to, amount } = order else {
-        return branches.shards().map(|shard| (shard, ReadAllAccounts)).collect();
+    let BankRequest::Transfer { from, to, amount } = request else {
+        return placement.shards().map(|shard| (shard, ReadAllAccounts)).collect();
     };
-    let (one, other) = (branches.shard_of(from), branches.shard_of(to));
+    let (one, other) = (placement.shard_of(from), placement.shard_of(to));
     let part = |take, give| Move { take, give, amount };
     match one == other {
         true => [(one, part(Some(from), Some(to)))].into(),

@@ -17,7 +17,7 @@ struct Anomaly {
     id: TransactionId,
     /// The node at which the anomaly occurred.
     node: ActorId,
-    /// When the node restarted without its vote, or overwrote a commit.
+    /// When the anomaly occurred, or `None` if it is a wrongful abort, for which no single instant is highlighted.
     occurred_at: Option<Time>,
     description: String,
 }
@@ -43,7 +43,8 @@ pub(super) fn draw(cluster: &Cluster<'_, TwoPhaseCommit>, past: &TraceSoFar<'_>)
     Whiteboard { panels: vec![phases, accounts_panel(cluster, &logs)] }
 }
 
-/// The newest transaction. Under load, one that has reached its vote is preferred, because most of its diagram is there.
+/// The ID of the transaction that began last. If `is_under_load` is set, a recent transaction that already has a yes vote is
+/// preferred, because its sequence diagram is more complete.
 fn newest_transaction(facts: &RecordedFacts<'_>, is_under_load: bool) -> Option<TransactionId> {
     let newest_first = || facts.iter().rev().map(|(.., fact)| *fact);
     let voted = newest_first().take(100).find(|fact| is_under_load && matches!(fact, Fact::Prepared { .. }));
@@ -59,7 +60,8 @@ struct YesVote<'a> {
     prepared_since: Time,
 }
 
-/// The first transaction in these facts that was split, lost or overwritten, or that saw a wrong total.
+/// Searches `facts` for a transaction that went wrong. A participant that wrongly aborted after voting yes takes precedence.
+/// Otherwise, returns the earliest lost prepare record, lost update, or audit that read a wrong total.
 fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<Anomaly> {
     let total = settings.account_placement().total_money();
     let tells_early = settings.potholes.tell_before_logging;
@@ -105,7 +107,9 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
     aborts.iter().find_map(|&(id, node, why)| find_partial_commit(id, node, why, &commits)).or(first)
 }
 
-/// Records a commit in `last_changes`, the last change of each account, and describes any earlier commit that it overwrote.
+/// Records the `changes` committed by transaction `id` in `last_changes`, which holds the latest committed change to each
+/// account. Returns a description of a lost update if a change started from a balance other than the one that the previous commit
+/// wrote.
 fn track_lost_update(
     id: TransactionId,
     changes: &[BalanceChange],
@@ -126,7 +130,9 @@ fn track_lost_update(
     text
 }
 
-/// What is wrong with a participant's abort after its yes vote, if anything.
+/// Checks an abort of transaction `id` by participant `node` after its yes vote. Returns an anomaly if another node committed the
+/// transaction, or if the participant aborted on its own after a timeout. `commits` lists the `(transaction, node)` pairs that
+/// committed or decided to commit.
 fn find_partial_commit(
     id: TransactionId,
     node: ActorId,
@@ -190,7 +196,9 @@ fn sequence_panel(
     Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(open && anomaly.is_none(), arrow_label)))
 }
 
-/// Adds each node's states in a transaction. Returns whether the coordinator has decided or forgotten it.
+/// Adds to `sequence` the states that each node went through in transaction `id`, highlighting `anomaly`. Returns true if the
+/// coordinator is no longer deciding: it has aborted, made its commit durable, finished an audit or lost the transaction in a
+/// crash.
 fn add_node_states(
     sequence: &mut SequenceDiagram<'_>,
     facts: &RecordedFacts<'_>,
