@@ -4,7 +4,7 @@ use sim::names::Name;
 
 const PLACEHOLDER_NAME: Name = Name::reworded("", "");
 
-/// The number of entries in all of the parts.
+/// The total number of entries in `tables`.
 pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {
     match tables {
         [] => 0,
@@ -12,7 +12,7 @@ pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {
     }
 }
 
-/// Concatenates the parts. `N` must be their [`total_name_count`].
+/// Concatenates `tables` into one array. `N` must equal their [`total_name_count`].
 pub(crate) const fn concat_name_tables<const N: usize>(mut tables: &[&[Name]]) -> [Name; N] {
     let mut all = [PLACEHOLDER_NAME; N];
     let mut filled = 0;
@@ -28,7 +28,7 @@ pub(crate) const fn concat_name_tables<const N: usize>(mut tables: &[&[Name]]) -
     all
 }
 
-/// Inspector fields whose IDs are already their titles, such as the names of accounts.
+/// Builds the display names for inspector fields whose title is simply their ID, such as the account field "ann".
 pub(crate) const fn field_names_from_ids<const N: usize>(ids: [&'static str; N]) -> [Name; N] {
     let mut all = [PLACEHOLDER_NAME; N];
     let mut index = 0;

@@ -19,7 +19,8 @@ pub struct ClientTransaction {
     writes: Vec<(Account, Value)>,
     /// The accounts that the transaction reads.
     pub read_set: Vec<Account>,
-    /// Whether what the transaction read is part of an anomaly.
+    /// Whether this transaction's reads are evidence of an isolation anomaly, such as write skew. The diagram highlights such
+    /// reads.
     pub is_part_of_anomaly: bool,
 }
 
@@ -30,7 +31,8 @@ fn parse_ledger_entry(entry: &Value) -> Option<(&str, Coins)> {
     Some((name, Coins(amount.parse().ok()?)))
 }
 
-/// The account of a step with this function, and the value that the step read or appended.
+/// Parses one history operation, such as `["r", "ann", entries]`, into its account and the value read or appended, if present.
+/// Returns `None` unless the operation's function is `function_name` (`r` or `append`).
 fn parse_step<'a>(step: &'a Value, function_name: &str) -> Option<(Account, Option<&'a Value>)> {
     let Value::List(parts) = step else { return None };
     let [Value::Text(function), Value::Text(account), rest @ ..] = &parts[..] else { return None };
@@ -54,7 +56,8 @@ impl ClientTransaction {
         Self { operation, reads, writes, read_set, is_part_of_anomaly: false }
     }
 
-    /// The purchase that the transaction is named after. A read-only transaction's name is not in the history.
+    /// The transaction's name, a purchase such as “milk”, taken from the ledger entry that it writes. Returns `None` for a
+    /// read-only transaction, whose name the history does not record.
     pub fn purchase_name(&self) -> Option<&str> {
         parse_ledger_entry(&self.writes.first()?.1).map(|(name, _)| name)
     }
@@ -64,7 +67,8 @@ impl ClientTransaction {
         self.operation.completed.unwrap_or(Time::MAX)
     }
 
-    /// The balances that the transaction read, each formatted as `ann 100`.
+    /// The balances that the transaction read, each formatted as account name and balance, such as `ann 100`. `opening` is each
+    /// account's initial balance.
     pub fn format_balances_read(&self, opening: Coins) -> Vec<String> {
         let booked = |entries: &[Value]| entries.iter().filter_map(parse_ledger_entry).map(|it| it.1).sum();
         self.reads
@@ -73,7 +77,9 @@ impl ClientTransaction {
             .collect()
     }
 
-    /// An account in which this transaction saw the write of `other` if `has_seen_write` is true, or missed it if `has_seen_write` is false.
+    /// Finds an account that `other` wrote and this transaction read, such that the read included that write (if `has_seen_write`
+    /// is true) or lacked it (if false). Returns `None` if there is no such account, or if `other` failed or is this same
+    /// transaction.
     fn visibility_witness(&self, other: &Self, has_seen_write: bool) -> Option<Account> {
         let is_meant = |(account, entry): &&(Account, Value)| {
             let mut reads = self.reads.iter();
@@ -84,8 +90,8 @@ impl ClientTransaction {
         other.writes.iter().find(is_meant).map(|(account, _)| *account).filter(|_| applies)
     }
 
-    /// A copy that says whether it is part of an anomaly.
-    fn marked(&self, is_part_of_anomaly: bool) -> Self {
+    /// Returns a copy of this transaction with its `is_part_of_anomaly` flag set to the given value.
+    fn with_anomaly_flag(&self, is_part_of_anomaly: bool) -> Self {
         Self { is_part_of_anomaly, ..self.clone() }
     }
 
@@ -96,7 +102,7 @@ impl ClientTransaction {
     }
 }
 
-/// The transactions that a picture shows.
+/// The transactions selected for a whiteboard diagram, and any isolation anomaly among them.
 pub struct ShownTransactions {
     /// The transactions to draw, oldest first.
     pub transactions: Vec<ClientTransaction>,
@@ -105,8 +111,9 @@ pub struct ShownTransactions {
 }
 
 impl ShownTransactions {
-    /// The transactions behind a violation, or else the newest `count` in one household. That is the household of `suspect`, if
-    /// there is one.
+    /// Selects the transactions to draw. After a recent violation, these are the ones that demonstrate it, if they can be
+    /// identified. Otherwise they are the newest `count` in the household of the account `suspect`, or in that of the newest
+    /// transaction if `suspect` is `None`.
     pub fn select(past: &TraceSoFar<'_>, suspect: Option<Account>, count: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
         let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
@@ -128,7 +135,7 @@ impl ShownTransactions {
         let (anomaly, mut transactions) = match found {
             Some((text, [one, other])) => (Some(text), transactions_in_anomaly(one, other, &transactions)),
             None if is_proven => {
-                (describe_dependency_cycle(&proof), proof.iter().map(|it| it.marked(true)).collect())
+                (describe_dependency_cycle(&proof), proof.iter().map(|it| it.with_anomaly_flag(true)).collect())
             }
             None => (None, newest_with_a_write(transactions, count)),
         };
@@ -137,7 +144,8 @@ impl ShownTransactions {
         Self { transactions, anomaly }
     }
 
-    /// The accounts of the households that the transactions use, or of the first household.
+    /// Both accounts of each household that these transactions read, for at most two households. If there are none, returns the
+    /// accounts of household 0.
     pub fn household_accounts(&self) -> Vec<Account> {
         let mut accounts = Vec::new();
         for account in self.transactions.iter().flat_map(|transaction| &transaction.read_set) {
@@ -149,7 +157,8 @@ impl ShownTransactions {
     }
 }
 
-/// The last `count` transactions, at least one. If all are read-only, the latest earlier write replaces the oldest.
+/// Returns the last `count` transactions of `all`, where `count` must be at least 1. If they are all read-only, the oldest is
+/// replaced by the latest earlier transaction that writes, if there is one.
 fn newest_with_a_write(mut all: Vec<ClientTransaction>, count: usize) -> Vec<ClientTransaction> {
     let mut newest = all.split_off(all.len().saturating_sub(count));
     let write = all.into_iter().rfind(|transaction| !transaction.writes.is_empty());
@@ -160,7 +169,8 @@ fn newest_with_a_write(mut all: Vec<ClientTransaction>, count: usize) -> Vec<Cli
     newest
 }
 
-/// A transaction, the one whose write it missed, and any later write among `recent` that it did see.
+/// The transactions to draw for an anomaly: `reader`, then `missed`, whose write `reader` did not see. If `reader` did see the
+/// write of a transaction in `recent` that began after `missed` completed, the first such transaction follows.
 fn transactions_in_anomaly(
     reader: &ClientTransaction,
     missed: &ClientTransaction,
@@ -170,10 +180,11 @@ fn transactions_in_anomaly(
         && missed.completed_at() > reader.operation.invoked;
     let is_later = |it: &ClientTransaction| it.operation.invoked > missed.completed_at();
     let seen = recent.iter().find(|it| is_later(it) && reader.visibility_witness(it, true).is_some());
-    [reader.marked(true), missed.marked(is_mutual)].into_iter().chain(seen.cloned()).collect()
+    [reader.with_anomaly_flag(true), missed.with_anomaly_flag(is_mutual)].into_iter().chain(seen.cloned()).collect()
 }
 
-/// The anomaly in which `reading` missed a write of `writing`, if the two are enough to show it.
+/// Names and explains the anomaly (read skew, stale read, lost update or write skew) in which `reading` missed a write by
+/// `writing`. Returns `None` if these two transactions alone show no anomaly.
 fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransaction) -> Option<String> {
     let account = reading.visibility_witness(writing, false)?;
     let both_committed = reading.operation.is_ok() && writing.operation.is_ok();
@@ -201,7 +212,9 @@ fn describe_pairwise_anomaly(reading: &ClientTransaction, writing: &ClientTransa
     }
 }
 
-/// Describes a cycle of dependencies that needs more than two transactions.
+/// Explains why no serial order fits the checker's counterexample `proof`, by listing up to four cases of one transaction seeing
+/// or missing another's write. Used when no two transactions show the anomaly on their own. Returns `None` if there are no such
+/// cases.
 fn describe_dependency_cycle(proof: &[ClientTransaction]) -> Option<String> {
     let mut edges = Vec::new();
     for (one, other) in proof.iter().flat_map(|one| proof.iter().map(move |other| (one, other))) {

@@ -23,17 +23,19 @@ pub(crate) const HOUSEHOLD_DISPLAY_NAMES: &[Name] = &[
     Name::reworded("{} (unchanged)", "{1} or {1}?"),
 ];
 
-/// The labels of operations on the timeline.
+/// Patterns that expand a request's shorthand into its label on the timeline. For example, "ann -20" becomes "withdraw 20 from
+/// ann".
 pub(crate) const OPERATION_LABELS: &[Name] = &[
     crate::bank::names::TRANSFER_LABEL_REWORDINGS[0],
     Name::reworded("{} -{}", "withdraw {2} from {1}"),
     Name::reworded("{} +{}", "deposit {2} into {1}"),
 ];
 
-/// Turns the hashed shorthand of a request into its label on the timeline.
+/// Expands a request's shorthand, such as "ann -20", into its label on the timeline, "withdraw 20 from ann". The shorthand itself
+/// is part of the trace hash.
 pub(crate) fn operation_label(request: &str) -> String {
     DisplayNames::new(OPERATION_LABELS).current_wording(request).into_owned()
 }
 
-/// The inspector's field for each account.
+/// The display names of the inspector's per-account fields. Each field is titled with the account's name, such as "ann".
 pub(crate) const ACCOUNT_FIELD_NAMES: &[Name] = &crate::names::field_names_from_ids(super::account::NAMES);

@@ -45,7 +45,7 @@ impl TransactionRequest {
         Self::new(&[from, to], vec![(from, -amount), (to, amount)])
     }
 
-    /// Whether the transaction is read-only.
+    /// Whether the transaction writes no account.
     pub fn is_read_only(&self) -> bool {
         self.books.is_empty()
     }
@@ -74,7 +74,8 @@ impl TransactionRequest {
         short.map(|(there, _)| there).min()
     }
 
-    /// Parses the arguments of a command.
+    /// Parses a user command into a transaction. `verb` is `read`, `add` (deposit) or `pay` (transfer), and anything else is
+    /// treated as a withdrawal. `args` holds the accounts and any amount, such as `ann 20`.
     ///
     /// # Errors
     ///
@@ -131,7 +132,8 @@ impl TransactionRequest {
         self.to_read_ops(values_read.unwrap_or_default()).chain(books).collect()
     }
 
-    /// The transaction's read steps, with the results found in `values_read`.
+    /// One history operation, `["r", account, entries]`, for each account in the read set. The entries come from `values_read`,
+    /// and are omitted for an account that is not in it.
     pub fn to_read_ops(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> {
         self.looks.iter().map(|account| {
             let found = values_read.iter().find(|(of, _)| of == account).map(|(_, cell)| cell.to_value());

@@ -6,7 +6,7 @@ use sim::prelude::*;
 use sim::view::{Emphasis, StatePanel, TableEntry, TableRow};
 use std::sync::Arc;
 
-/// The maximum number of households shown.
+/// The maximum number of households (pairs of accounts) in the Accounts table.
 const MAX_SHOWN_HOUSEHOLDS: usize = 3;
 
 /// The display state of an account: its entries and its lock, if any.
@@ -16,7 +16,8 @@ pub struct ShownAccount {
     pub lock: Option<ShownLock>,
 }
 
-/// A lock on an account, as displayed. `what` names the transaction that holds it.
+/// A lock on an account, as the Accounts table shows it. `what` is the name of the transaction that holds it, and `detail` is the
+/// tooltip.
 #[derive(Clone, Debug)]
 pub struct ShownLock {
     pub what: Arc<str>,
@@ -25,8 +26,8 @@ pub struct ShownLock {
     pub detail: String,
 }
 
-/// A table of the newest households, newest first, with both accounts and their total. `shard_of` locates an
-/// account.
+/// Builds the Accounts table for the newest households, newest first: a row for each of a household's two accounts, then their
+/// total. `shard_of` gives the node that stores an account, and `opening` is each account's initial balance.
 pub fn accounts_strip(
     shown: &SortedMap<Account, ShownAccount>,
     shard_of: impl Fn(Account) -> ActorId,

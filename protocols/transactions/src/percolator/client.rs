@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 type Request = bank::AddressedRequest<TransactionRequest>;
 
-/// A client's state.
+/// The state of a Percolator client, which generates transactions on household accounts and sends them to workers.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct HouseholdClient {
     workload: HouseholdWorkload,

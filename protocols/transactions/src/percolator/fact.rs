@@ -32,8 +32,8 @@ pub enum Fact {
     #[says("transaction “{what}” waits to read account “{account}”, which transaction “{holder}” has locked")]
     #[matters]
     Waits { what: Arc<str>, account: Account, holder: Arc<str> },
-    /// The `ignore_locks` bug: a shard read past a lock, and may have missed a write that belongs in the
-    /// snapshot.
+    /// The injected `ignore_locks` bug took effect: a shard served a read of `account` although transaction `holder` had locked
+    /// it. The read may have missed a write that belongs in its snapshot.
     #[says(
         "shard {me} ignores the lock of transaction “{holder}” and returns the previous version of \
          account “{account}”"

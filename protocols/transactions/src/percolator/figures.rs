@@ -4,9 +4,10 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 use sim::prelude::*;
 
-const NAMES: &[&str] = &["one after the other", "all at once"];
+const CURVE_NAMES: &[&str] = &["one after the other", "all at once"];
 const COMMIT_MODE_OVERRIDES: [&str; 2] = ["pace=one-by-one", "pace=together"];
-/// The largest number of accounts written by one transaction in the figure.
+/// The largest number of accounts that one transaction writes in the "Round trips per commit" figure, and so the end of its
+/// x-axis.
 const MAX_ACCOUNTS_WRITTEN: u32 = 6;
 
 sim::figures! {
@@ -16,24 +17,24 @@ sim::figures! {
     /// TiDB does, needs only 4. The transaction's reads are not counted.
     "trips": "Round trips per commit" {
         source: "Peng and Dabek, OSDI 2010, figure 6",
-        provenance[NAMES[0]]: DerivedFromPublishedFormula,
-        provenance[NAMES[1]]: OwnMeasurement,
+        provenance[CURVE_NAMES[0]]: DerivedFromPublishedFormula,
+        provenance[CURVE_NAMES[1]]: OwnMeasurement,
         x: Axis::linear("accounts written", ""),
         y: Axis::linear("round trips", ""),
         published: &[
             ReferenceCurve {
-                name: NAMES[0],
+                name: CURVE_NAMES[0],
                 points: &[(1.0, 4.0), (2.0, 6.0), (3.0, 8.0), (4.0, 10.0), (5.0, 12.0), (6.0, 14.0)],
             },
-            ReferenceCurve { name: NAMES[1], points: &[(1.0, 4.0), (6.0, 4.0)] },
+            ReferenceCurve { name: CURVE_NAMES[1], points: &[(1.0, 4.0), (6.0, 4.0)] },
         ],
-        ours: FigureMethod::Computed { names: NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: round_trip_curve_points },
+        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * MAX_ACCOUNTS_WRITTEN, part: round_trip_curve_points },
         tolerance: "equal",
     }
 }
 
-/// Counts the round trips of one withdrawal, in a run where only messages take time. `part_index` selects the
-/// commit mode and the number of accounts.
+/// Measures one point of the "Round trips per commit" figure by simulating a withdrawal in which only messages take time.
+/// `part_index` encodes the commit mode and the number of accounts written, as `mode * MAX_ACCOUNTS_WRITTEN + accounts - 1`.
 fn round_trip_curve_points(part_index: u32) -> Vec<CurvePoint> {
     let curve = (part_index / MAX_ACCOUNTS_WRITTEN) as usize % COMMIT_MODE_OVERRIDES.len();
     let accounts = part_index % MAX_ACCOUNTS_WRITTEN + 1;
@@ -60,7 +61,7 @@ mod tests {
                 panic!("no answer in part {part}")
             };
             let published = if curve == 0 { 2.0 * accounts + 2.0 } else { 4.0 };
-            assert!((ours - published).abs() < 1e-6, "{}, {accounts} accounts: {ours}", NAMES[curve]);
+            assert!((ours - published).abs() < 1e-6, "{}, {accounts} accounts: {ours}", CURVE_NAMES[curve]);
             let drawn = FIGURES[0].published[curve].points.iter().find(|(at, _)| *at == accounts);
             assert!(drawn.is_none_or(|(_, theirs)| *theirs == published));
         }

@@ -71,7 +71,8 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![client_ids(settings.clients), nodes.workers().collect(), stores])
 }
 
-/// Workers talk to every other actor. Shards and the oracle only respond to workers.
+/// Describes the cluster's nodes for display: the oracle, the workers and the shards. Workers connect to the clients, the oracle
+/// and the shards.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let nodes = settings.node_layout();
     let (workers, shards): (Vec<_>, Vec<_>) = (nodes.workers().collect(), nodes.shards().collect());

@@ -21,7 +21,8 @@ pub enum WorkerResponse {
     #[says("conflict")]
     #[detail("no, it was tried as often as it may be, and the last time {why}")]
     Beaten { why: AbortReason },
-    /// The request was addressed to an earlier incarnation of the worker, which may have executed it.
+    /// The request was addressed to an earlier incarnation of the worker, which may have executed it, so its outcome is unknown.
+    /// `life` is the worker's current incarnation number.
     #[says("outcome unknown")]
     #[detail("the worker has restarted and cannot tell whether it already executed the request")]
     New { life: u32 },
@@ -49,7 +50,8 @@ pub enum AbortReason {
 }
 
 impl AbortReason {
-    /// The reason as a clause. The `Display` text is part of the trace hash, so its wording cannot change.
+    /// The abort reason worded for users, as a clause that can follow "because". It rewords the `Display` text, which cannot
+    /// change because it is part of the trace hash.
     pub(super) fn describe(self) -> String {
         crate::bank::names::reword_response(&self.to_string())
     }
@@ -79,13 +81,13 @@ pub enum Message {
     #[says("{}", answer.label())]
     #[detail("response to request {number}: {}", crate::bank::names::reword_response(&answer.detail()))]
     Reply { number: u64, answer: WorkerResponse },
-    /// Sent once to every client when a worker restarts. A client that misses it finds out from the response
-    /// to its next write.
+    /// Announces a worker's restart, once, to every client. `life` is the worker's new incarnation number. A client that misses
+    /// the announcement learns of the restart from the response to its next write.
     #[says("restarted")]
     #[detail("the worker has restarted and has no memory of earlier requests")]
     Back { life: u32 },
 
-    /// Requests a start timestamp.
+    /// Asks the oracle for a start timestamp for the transaction attempt whose ID is `ticket`.
     #[says("get timestamp")]
     #[detail("requests a start timestamp")]
     #[asks]
@@ -112,7 +114,8 @@ pub enum Message {
     Read { ticket: u64, start: Timestamp, account: Account },
     #[says("{}", format_account(*account, cell))]
     Found { ticket: u64, account: Account, cell: LedgerEntries },
-    /// The account is locked by a transaction that may still commit before the reader's snapshot.
+    /// Responds to a read that is blocked because `account` is locked by a transaction that may still commit before the reader's
+    /// snapshot. That transaction has the name `what`, the start timestamp `by` and its primary lock on `primary`.
     #[says("locked")]
     #[detail(
         "account “{account}” is locked by transaction “{what}” (start timestamp {by}, primary lock on \
@@ -120,7 +123,8 @@ pub enum Message {
     )]
     Busy { ticket: u64, account: Account, what: Arc<str>, by: Timestamp, primary: Account },
 
-    /// A prewrite: stores the new value and locks the account.
+    /// A prewrite: locks `account` for the transaction that began at `start`, and stores `cell` as the account's uncommitted new
+    /// value.
     #[says("prewrite {account}")]
     #[detail("prewrite {} at timestamp {start}, with the primary lock on account “{primary}”", format_account(*account, cell))]
     #[asks]
@@ -142,7 +146,8 @@ pub enum Message {
     )]
     Committed { ticket: u64, account: Account, done: bool },
 
-    /// Asks the primary's shard for the status of the transaction that has locked `account`.
+    /// Asks the shard of the `primary` account for the status of the transaction that has locked `account`. That transaction has
+    /// the name `what` and the start timestamp `of`.
     #[says("check status")]
     #[detail(
         "asks for the status of transaction “{what}” (start timestamp {of}), which has locked account \
@@ -153,7 +158,8 @@ pub enum Message {
     #[says("{}", if matches!(fate, TransactionStatus::Committed(_)) { "committed".to_owned() } else { fate.to_string() })]
     #[detail("transaction “{what}” is {fate}")]
     Told { ticket: u64, account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
-    /// Rolls the lock on `account` forward or back, according to `fate`.
+    /// Resolves the lock on `account` held by the transaction with start timestamp `of`: commits it or rolls it back, according
+    /// to the status in `fate`.
     #[says("{}", if matches!(fate, TransactionStatus::Committed(_)) { "roll forward" } else { "roll back" })]
     #[detail("resolve the lock on account “{account}”, because transaction “{what}” is {fate}")]
     #[asks]

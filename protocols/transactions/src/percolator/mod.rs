@@ -95,7 +95,7 @@ pub enum Actor {
 }
 
 impl Actor {
-    /// A shard's rows in memory.
+    /// The shard's in-memory account rows, or `None` if this actor is not a shard.
     fn store(&self) -> Option<&DurableState> {
         self.shard().map(Shard::store)
     }

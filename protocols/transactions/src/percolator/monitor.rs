@@ -10,8 +10,8 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 use std::sync::Arc;
 
-/// The maximum number of transactions, and of accounts, that the monitor tracks. Older ones are no longer in
-/// use.
+/// The maximum number of transactions that the monitor tracks, and also the maximum number of accounts. Beyond that it forgets
+/// the oldest, which are no longer in use.
 const MAX_TRACKED_ENTRIES: usize = 1_024;
 
 /// An account's committed balance and lock at its shard.

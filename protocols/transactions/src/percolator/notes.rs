@@ -3,7 +3,8 @@
 use super::{Isolation, ReadMode, Settings};
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that has no effect because of another one. Each warning is a sentence that names both
+/// settings.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { potholes, isolation, looks, stale_for, .. } = Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));

@@ -20,15 +20,17 @@ const MAX_REMEMBERED_COMMITS: usize = 256;
 /// A transaction that the oracle has allowed to commit.
 #[derive(Clone, Debug, Serialize)]
 struct CertifiedCommit {
-    /// The worker that requested the commit, and its ticket.
+    /// The worker that requested the commit, and its ID for the transaction attempt. Together they identify a resent request.
     worker_and_ticket: (ActorId, u64),
     transaction_name: Arc<str>,
     commit_timestamp: Timestamp,
     read_set: Arc<[Account]>,
     write_set: Arc<[Account]>,
-    /// Whether it has an outgoing read-write conflict: it missed a write that committed after it began.
+    /// Whether this transaction has an outgoing read-write conflict: it read an account that another transaction wrote and
+    /// committed after this one began.
     has_outgoing_conflict: bool,
-    /// Whether it has an incoming read-write conflict: a concurrent transaction missed its write.
+    /// Whether this transaction has an incoming read-write conflict: a concurrent transaction read an account without seeing this
+    /// one's write to it.
     has_incoming_conflict: bool,
 }
 
@@ -98,7 +100,9 @@ impl TimestampOracle {
         at
     }
 
-    /// Certifies a transaction. Returns its commit timestamp, or the reason that it must abort.
+    /// Decides whether a transaction may commit: under serializable isolation, its read-write conflicts with concurrent commits
+    /// must not risk a cycle. Returns its commit timestamp, or the reason that it must abort. `requester` is the worker and its
+    /// attempt ID, which identify a resent request.
     fn certify_commit(
         &mut self,
         requester: (ActorId, u64),

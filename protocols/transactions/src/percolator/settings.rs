@@ -202,8 +202,9 @@ impl Settings {
         self.work * (4 + 8 * u64::from(self.clients))
     }
 
-    /// The longest that one attempt takes without faults: five round trips from the worker, or seven in
-    /// sequential mode.
+    /// The longest that one attempt at a transaction takes without faults. It is five round trips from the worker (start
+    /// timestamp, read, prewrite, commit timestamp, commit), or seven in sequential mode, which prewrites and commits two
+    /// accounts one at a time.
     fn max_attempt_duration(&self) -> Span {
         let accounts = if self.pace == CommitMode::Sequential { 2 } else { 1 };
         (self.latency_max * 2 + self.sync_max + self.max_queueing_delay()) * (3 + 2 * accounts)

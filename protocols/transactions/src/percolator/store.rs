@@ -15,20 +15,20 @@ pub struct Lock {
     pub start: Timestamp,
     /// The account that holds the transaction's primary lock.
     pub primary: Account,
-    /// The account's entries if the transaction commits.
+    /// The ledger entries that the account will hold if the transaction commits.
     pub cell: LedgerEntries,
 }
 
 /// A committed version: a write record, and the data that it makes visible from timestamp `at`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Version {
-    /// The transaction's name, which is a purchase such as “milk”.
+    /// The name of the transaction that wrote this version. Transactions are named after purchases, such as “milk”.
     pub what: Arc<str>,
     /// The start timestamp of the transaction that wrote this version.
     pub start: Timestamp,
     /// The commit timestamp.
     pub at: Timestamp,
-    /// The account's entries in this version.
+    /// The ledger entries that the account holds in this version.
     pub cell: LedgerEntries,
 }
 
@@ -69,7 +69,8 @@ pub enum DiskRecord {
     /// Replaces a lock with a write record. The fields are the account, the start timestamp and the commit
     /// timestamp.
     Commit(Account, Timestamp, Timestamp),
-    /// Removes the transaction's lock, and leaves a rollback record if `remember` is set.
+    /// Removes the lock on `account` held by the transaction that began at `start`. If `remember` is set, it also leaves a
+    /// rollback record, which rejects that transaction's late prewrites.
     RollBack {
         account: Account,
         start: Timestamp,

@@ -15,7 +15,7 @@ use crate::household::{self, Account, LedgerEntries, balance, format_entries};
 use sim::kit::inspector::*;
 use std::sync::Arc;
 
-/// The maximum number of accounts shown per shard. The newest are kept.
+/// The maximum number of accounts that the inspector lists for a shard. It lists the highest-numbered ones.
 const MAX_SHOWN_ACCOUNTS: usize = 8;
 const MAX_SHOWN_TRANSACTIONS: usize = 6;
 
@@ -64,8 +64,8 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
     view.add_field("open", "open transactions", worker.open_transactions().len(), "begins");
 }
 
-/// Fills in a shard's account fields: balances, or the entries on disk if the shard is down (`opening` is
-/// `None`).
+/// Adds a shard's locks and accounts to the inspector `view`. Each account shows its balance, computed from the initial balance
+/// `opening`. For a shard that is down, `opening` is `None` and the ledger entries on disk are shown instead.
 fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorView) {
     let rows = || store.rows().rev().take(MAX_SHOWN_ACCOUNTS);
     let locks = rows().filter_map(|(account, row)| Some((account, row.lock.as_ref()?)));
@@ -105,7 +105,8 @@ fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
     household::view::accounts_strip(&shown, |account| nodes.shard_of(account), opening)
 }
 
-/// Whether `reader` read an account without seeing a write that `writer` had made or was about to make.
+/// Whether `reader` read an account without seeing the write of `writer` to it. Only a committed `writer` that started before the
+/// reader's commit timestamp (or its start timestamp, if it has none) counts.
 fn missed_write(reader: &FinishedTransaction, writer: &FinishedTransaction) -> bool {
     let is_missing =
         |account| reader.seen.get(account).is_some_and(|cell| cell.iter().all(|it| it.what != writer.what));

@@ -9,21 +9,23 @@ use crate::whiteboard_helpers::{add_violation_note, diagram_time_range, newest_t
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 
-/// How many transactions are shown in a healthy run.
+/// How many transactions the whiteboard shows when there is no violation to explain.
 const SHOWN_TRANSACTION_COUNT: usize = 3;
-/// The maximum number of timestamps that get a column.
+/// The maximum number of columns in the whiteboard's timestamp grid. Only the newest timestamps get one.
 const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
-/// On a narrow screen, a grid with up to this many columns scrolls. A wider grid drops its oldest columns.
+/// The most columns that the timestamp grid can have and still scroll on a narrow screen. With more, it omits the oldest columns
+/// that do not fit.
 const MAX_COLUMNS_BEFORE_CLIPPING: usize = 7;
 
 type Facts<'a> = [(Time, ActorId, &'a Fact)];
 
-/// A row whose cells are placed by timestamp. Timestamp 0 stands for everything before the transactions shown.
+/// A row of the whiteboard's timestamp grid, for one account or one transaction. Each cell goes in the column of its timestamp,
+/// and timestamp 0 is the "earlier" column, which precedes the transactions shown.
 #[derive(Default)]
 struct TimestampRow {
     heading: DiagramItem,
     cells: Vec<(Timestamp, DiagramItem)>,
-    /// The timestamps between which a transaction ran.
+    /// The start and commit timestamps of the row's transaction. It is `None` for an account's row, or if no commit was recorded.
     start_and_commit: Option<(Timestamp, Timestamp)>,
 }
 
@@ -68,7 +70,8 @@ fn account_row<'a>(cluster: &'a Cluster<'_, Percolator>, account: Account) -> Op
     cluster.memory_or_disk(cluster.settings.node_layout().shard_of(account), Actor::store)?.row(account)
 }
 
-/// An account's versions and rollback records in a range of timestamps, and its lock.
+/// Builds an account's row in the timestamp grid: its versions and rollback records between `from` and `to`, and its lock. If
+/// `split` is a partial commit that was rolled back on this account, that rollback is highlighted as a violation.
 fn versions_row(
     cluster: &Cluster<'_, Percolator>,
     account: Account,
@@ -107,7 +110,8 @@ fn versions_row(
     TimestampRow { heading, cells, start_and_commit: None }
 }
 
-/// A transaction's attempts: where each took its snapshot, and where the last one committed.
+/// Builds a transaction's row in the timestamp grid, with a cell at each attempt's start timestamp and one at the commit
+/// timestamp. `opening` is each account's initial balance.
 fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: Coins) -> TimestampRow {
     let operation = &transaction.operation;
     let (mut name, mut asked) = (transaction.purchase_name(), None);
@@ -203,7 +207,8 @@ fn find_partial_commit(facts: &Facts<'_>, start: Timestamp, name: &str) -> Optio
     Some(PartialCommit { start, rolled_back_account: rolled_back, description })
 }
 
-/// Describes a restart after which the oracle issued timestamps a second time.
+/// Returns a sentence that reports the problem if `facts` show that the oracle restarted at or below a timestamp that it had
+/// already issued.
 fn describe_reissued_timestamps(facts: &Facts<'_>) -> Option<String> {
     let mut highest = Timestamp(0);
     for (.., fact) in facts {
@@ -220,7 +225,8 @@ fn describe_reissued_timestamps(facts: &Facts<'_>) -> Option<String> {
     None
 }
 
-/// Describes a household whose combined balance is negative. A household with a lock may be in the middle of a transfer.
+/// Returns a sentence that reports the overdraft if the accounts in `household` have a negative combined balance. Returns `None`
+/// if any of them is locked, because a transfer may be only half applied.
 fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) -> Option<String> {
     let opening = cluster.settings.opening;
     let mut sum = Coins(0);

@@ -28,7 +28,7 @@ pub enum TransactionPhase {
     AwaitingStartTimestamp,
     /// Reading the accounts at the start timestamp.
     Reading,
-    /// Prewriting the accounts.
+    /// Locking each account in the write set and storing its new value, which is the first phase of the two-phase commit.
     Prewriting,
     /// Waiting for a commit timestamp.
     AwaitingCommitTimestamp,
@@ -52,7 +52,8 @@ pub struct OpenTransaction {
     pub start: Timestamp,
     /// The values read so far.
     values_read: SortedMap<Account, LedgerEntries>,
-    /// The household's balance, if funds were insufficient. The transaction is then treated as read-only.
+    /// The household's combined balance if the transaction was declined for insufficient funds, and otherwise `None`. A declined
+    /// transaction is treated as read-only.
     pub lacks: Option<Coins>,
     pub phase: TransactionPhase,
     /// The accounts that have not yet responded in this phase.
@@ -72,8 +73,8 @@ impl OpenTransaction {
         self.order.books.iter().map(|(account, _)| *account).filter(|_| self.lacks.is_none())
     }
 
-    /// What the worker does once it has read everything, as a clause. `reports_reads` is whether the oracle tracks
-    /// read-only transactions.
+    /// Describes what the worker does after the read phase (prewrite, decline or finish), as a phrase without a subject.
+    /// `reports_reads` is whether a transaction that writes nothing still reports its reads to the oracle.
     fn describe_next_step(&self, reports_reads: bool) -> String {
         let what = &self.what;
         let oracle = if reports_reads { "and reports" } else { "without reporting" };
@@ -106,13 +107,13 @@ pub struct FinishedTransaction {
     /// The transaction's name, which is a purchase such as “milk”.
     pub what: Arc<str>,
     pub order: TransactionRequest,
-    /// Whether it was declined for insufficient funds, and so wrote nothing.
+    /// Whether the transaction was declined for insufficient funds, and so wrote nothing.
     pub refused: bool,
     /// The start timestamp of the last attempt.
     pub start: Timestamp,
-    /// The commit timestamp, or `None` if it was read-only and did not request one.
+    /// The commit timestamp, or `None` if the transaction wrote nothing and did not request one.
     pub at: Option<Timestamp>,
-    /// The values that it read.
+    /// The ledger entries that the transaction read from each account.
     pub seen: SortedMap<Account, LedgerEntries>,
 }
 
@@ -126,7 +127,7 @@ struct ClientSession {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Worker {
     incarnation: u32,
-    /// The ticket of the most recent attempt.
+    /// The ID assigned to this worker's most recent transaction attempt. Messages carry it in their `ticket` field.
     last_attempt_id: u64,
     open_transactions: SortedMap<u64, OpenTransaction>,
     client_sessions: SortedMap<ActorId, ClientSession>,
@@ -236,7 +237,7 @@ impl Worker {
         }
     }
 
-    /// The attempt with this ticket, if its phase satisfies `is_expected_phase`.
+    /// The open transaction whose current attempt has the ID `ticket`, or `None` if there is none or it is not in `phase`.
     fn attempt_in_phase(&mut self, ticket: u64, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
         self.open_transactions.get_mut(&ticket).filter(|open| open.phase == phase)
     }
@@ -320,7 +321,8 @@ impl Worker {
 
     // --- the phases of an attempt ---
 
-    /// Starts an attempt by requesting a start timestamp. A stale read may reuse a recent timestamp instead.
+    /// Starts the transaction attempt with ID `ticket` by asking the oracle for a start timestamp. In stale read mode, a
+    /// read-only transaction's first attempt may reuse a recent timestamp instead.
     fn begin_attempt(&mut self, ticket: u64, context: &mut Context<'_>) {
         let (now, stale_for) = (context.monotonic_time(), context.settings().stale_for);
         let known = self.cached_timestamp.filter(|(_, since)| now.since(*since) < stale_for);
@@ -478,8 +480,8 @@ impl Worker {
 
     // --- conflicts ---
 
-    /// Handles the status of a transaction whose lock blocks a read. If it is decided, resolves the lock and
-    /// reads again.
+    /// Handles the reported status (`fate`) of transaction `holder`, whose lock on `account` blocks a read by the attempt with ID
+    /// `ticket`. If `holder` has committed or rolled back, resolves its lock and repeats the read.
     fn on_lock_holder_status(
         &mut self,
         ticket: u64,

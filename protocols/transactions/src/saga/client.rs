@@ -63,7 +63,8 @@ impl Bank for Saga {
     }
 }
 
-/// The command that would issue the same operation.
+/// The user command that would repeat a recorded operation, such as `buy c1 jazz from rent`, or `None` if it is neither a
+/// purchase nor an audit.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let client = operation.client;
     match (operation.function, &operation.input[..]) {

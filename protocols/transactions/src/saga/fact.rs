@@ -68,8 +68,8 @@ pub enum Fact {
     Known { key: IdempotencyKey },
     #[says("orchestrator {me} completes client {client}'s audit with a total balance of {total}")]
     Audited { client: ActorId, total: Coins },
-    /// The counts of open and compensating orders. `on_its_way` is the money that has been charged but not
-    /// yet paid or refunded.
+    /// The numbers of open orders and of those being compensated (`undoing`). `on_its_way` is the orchestrator's view of the
+    /// money in transit: the total price of the open orders that are no longer waiting for their charge.
     #[says(
         "orchestrator {me} has {} ({undoing} being rolled back) and {on_its_way} coins in transit",
         pluralize(*open, "open order")

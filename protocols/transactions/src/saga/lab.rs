@@ -62,7 +62,8 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns(vec![client_ids(settings.clients), vec![Settings::ORCHESTRATOR], shards])
 }
 
-/// Every message goes to or comes from the orchestrator.
+/// Describes the cluster's nodes for display: the orchestrator and the participants. Every connection has the orchestrator at one
+/// end.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let participants: Vec<ActorId> = settings.account_placement().shards().collect();
     Roster::default()

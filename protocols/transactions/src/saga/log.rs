@@ -24,14 +24,14 @@ pub struct OutboxMessage {
 pub enum OutboxPayload {
     /// The orchestrator's request to apply a step or compensation.
     Do(Purchase),
-    /// A participant's result.
+    /// A participant's reply to the orchestrator, with the outcome of a step or compensation.
     Came(StepOutcome),
 }
 
 /// The progress of an open order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum OrderStage {
-    /// This step has been requested.
+    /// The orchestrator has requested this step and is waiting for its result.
     Doing(SagaStep),
     /// This step is being compensated, whether or not it ran. The earlier steps follow in reverse order.
     Undoing(SagaStep, RejectionReason),
@@ -84,7 +84,8 @@ pub enum LogRecord {
         key: IdempotencyKey,
         outcome: StepOutcome,
         change: Option<ParticipantChange>,
-        /// The low-water mark: all earlier orders have finished, so their keys can be discarded.
+        /// The orchestrator's low-water mark. All orders with lower IDs have finished, so their idempotency keys can be
+        /// discarded.
         settled: OrderId,
     },
     /// An outbox message was acknowledged. Not forced, because losing this record only causes a resend.
@@ -142,7 +143,8 @@ pub struct ClientSession {
     pub ending: Option<OrderOutcome>,
 }
 
-/// What a participant stores under an idempotency key.
+/// A participant's record of a step or compensation that it has handled. It is stored under the idempotency key, so that
+/// duplicates can be recognized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct StepResult {
     pub outcome: StepOutcome,
@@ -161,13 +163,13 @@ pub struct SagaLog {
     pub open: SortedMap<OrderId, OpenOrder>,
     /// The orchestrator's session for each client.
     pub sessions: SortedMap<ActorId, ClientSession>,
-    /// The idempotency keys of the steps and compensations already handled.
+    /// The result of each step and compensation that this participant has handled, by idempotency key.
     pub keys: SortedMap<IdempotencyKey, StepResult>,
     balances: SortedMap<Account, Coins>,
     free_seats_by_show: SortedMap<TheatreShow, u64>,
-    /// The number of seats sold by orders whose keys have been discarded.
+    /// The number of seats sold at this participant by finished orders whose idempotency keys have been discarded.
     pub sold: u64,
-    /// The low-water mark: all earlier orders have finished.
+    /// The highest low-water mark that this participant has logged. All orders with lower IDs have finished.
     pub settled: OrderId,
     /// The messages that have not been acknowledged yet.
     pub outbox: SortedMap<IdempotencyKey, OutboxMessage>,
@@ -255,7 +257,8 @@ impl SagaLog {
         self.balances.iter().map(|(account, coins)| (*account, *coins))
     }
 
-    /// How many times a step, or its compensation if `is_compensation` is set, has changed state.
+    /// How many times this participant has applied `step` of `order`, or that step's compensation if `is_compensation` is set.
+    /// Only applications that changed a balance or seat count are counted.
     pub fn times_step_applied(&self, order: OrderId, step: SagaStep, is_compensation: bool) -> u32 {
         self.keys.get(&IdempotencyKey { order, step, undo: is_compensation }).map_or(0, |mark| mark.times)
     }

@@ -32,7 +32,7 @@ sim::measures! {
     forced = trace.count_syncs() / finished;
 }
 
-/// The period for which each order was open.
+/// The time intervals during which each order was open, from acceptance to outcome, keyed by orchestrator node and order ID.
 fn open_order_periods(trace: &Trace) -> IntervalTracker<(ActorId, OrderId)> {
     let mut periods = IntervalTracker::default();
     for (at, node, fact) in trace.facts_of_type() {

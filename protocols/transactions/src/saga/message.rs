@@ -9,12 +9,12 @@ use std::sync::Arc;
 /// The result of a step or compensation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum StepOutcome {
-    /// It was applied, or it was a compensation with nothing to undo.
+    /// The step or compensation was applied, or the compensation had nothing to undo.
     #[detail("succeeded")]
     #[named("done")]
     Succeeded,
     #[says("rejected")]
-    /// It was rejected and changed nothing.
+    /// The step was rejected for the given reason, and changed nothing.
     #[detail("was rejected because {}", describe_rejection(*it))]
     Refused(RejectionReason),
 }
@@ -30,7 +30,8 @@ pub(super) fn describe_rejection(reason: RejectionReason) -> String {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(48)]
 pub enum Message {
-    /// A client request. A retry has the same `number`.
+    /// A client's request for the operation `ask`. A retry has the same `number`. The orchestrator ignores the incarnation number
+    /// `life`.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
     #[detail("request {number}: {}", crate::bank::names::expand_shorthand(&ask.label()))]

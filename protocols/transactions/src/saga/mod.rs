@@ -79,7 +79,7 @@ pub enum Actor {
 }
 
 impl Actor {
-    /// A node's log, and how many of its records are durable.
+    /// This node's saga log and the number of its records that are durable, or `None` if the actor is a client.
     pub fn log_and_durable_count(&self) -> Option<(&SagaLog, u64)> {
         let outbox = match self {
             Actor::Orchestrator(orchestrator) => orchestrator.outbox(),

@@ -23,7 +23,7 @@ struct TrackedOrder {
     /// When the orchestrator accepted the order.
     accepted_at: Time,
     outcome: Option<OrderOutcome>,
-    /// The number of applications of each `(step, is compensation)`.
+    /// How many times each step and each compensation has been applied. The key's `bool` is true for the compensation.
     times_applied_by_step: SortedMap<(SagaStep, bool), u32>,
 }
 

@@ -20,7 +20,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     ORDER_LABELS,
 ];
 
-/// The label of an order on the timeline.
+/// Rewords a purchase for display on the timeline: "jazz from rent" becomes "jazz seat (rent account)".
 const ORDER_LABELS: &[Name] = &[Name::reworded("{} from {}", "{} seat ({} account)")];
 
 const SHOW_FIELD_NAMES: &[Name] = &field_names_from_ids(super::order::SHOW_NAMES);

@@ -3,7 +3,8 @@
 use super::Settings;
 use sim::Parameters;
 
-/// Returns one sentence per conflict, which says what the run does instead.
+/// Returns a warning for each setting that another one overrides or defeats. Each warning is a sentence that says what the run
+/// will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let Settings { patience, price, opening, .. } = Settings::of(parameters);
     let requested = Settings::read(parameters).patience;

@@ -18,7 +18,7 @@ use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// The maximum number of open orders.
+/// The maximum number of unfinished orders. At this limit, the orchestrator drops new purchase requests.
 const MAX_OPEN_ORDERS: usize = 100;
 
 /// An audit in progress, with the balances that participants have reported so far.
@@ -36,8 +36,8 @@ pub struct Orchestrator {
     deadline_timer: DeadlineTimer,
     /// Each client's audit in progress. Audits are not logged, because a retry can simply read again.
     pending_audits: SortedMap<ActorId, PendingAudit>,
-    /// The open orders, compensating orders and money in transit most recently reported in a
-    /// [`Fact::Orders`].
+    /// The values last reported in a [`Fact::Orders`], kept so that only changes are reported: `(open orders, orders being
+    /// compensated, money in transit)`.
     reported_order_stats: (u64, u64, Coins),
 }
 
@@ -143,11 +143,12 @@ impl Orchestrator {
         });
         let key = IdempotencyKey { order, step: ChargeBuyer, undo: false };
         self.order_deadlines.insert(order, context.monotonic_time() + context.settings().patience);
-        self.request(LogRecord::Begin { order, client, number, item }, key, item, context);
+        self.request_step(LogRecord::Begin { order, client, number, item }, key, item, context);
     }
 
-    /// Logs `record` together with the request for the step or compensation `key`.
-    fn request(&mut self, record: LogRecord, key: IdempotencyKey, item: Purchase, context: &mut Context<'_>) {
+    /// Asks the responsible participant to run the step or compensation `key`. The request goes into the outbox in the same
+    /// atomic write as `record`.
+    fn request_step(&mut self, record: LogRecord, key: IdempotencyKey, item: Purchase, context: &mut Context<'_>) {
         let to = key.step.executing_shard(&item, &context.settings().account_placement());
         let parcel = OutboxMessage { to, what: OutboxPayload::Do(item) };
         self.outbox.commit_with_message(record, Some((key, parcel)), context);
@@ -204,7 +205,7 @@ impl Orchestrator {
                 format!("requests {}, because the order failed ({})", key.describe(), reason.describe())
             }),
         }
-        self.request(LogRecord::Move { order, stage }, key, open.item, context);
+        self.request_step(LogRecord::Move { order, stage }, key, open.item, context);
     }
 
     fn end_order(&mut self, order: OrderId, ending: OrderOutcome, context: &mut Context<'_>) {

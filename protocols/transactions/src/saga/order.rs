@@ -28,8 +28,7 @@ impl TheatreShow {
         })
     }
 
-    /// The shard that sells this show's seats. It is offset by one from the shard of the account with the
-    /// same index.
+    /// The shard that sells this show's seats. Show `n` is placed on the same shard as account `n + 1`.
     pub fn selling_shard(self, branches: &AccountPlacement) -> ActorId {
         branches.shard_of(Account(self.0 + 1))
     }
@@ -51,7 +50,7 @@ impl Purchase {
     }
 }
 
-/// A client operation.
+/// An operation that a client asks the ticket shop to perform: a purchase or an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum ShopRequest {
     /// Buys a seat for `show`, paid from `account`.
@@ -78,14 +77,15 @@ pub enum SagaStep {
     ChargeBuyer,
     /// Reserves one of the show's free seats.
     BookSeat,
-    /// Credits the price to the till.
+    /// Credits the price to the seller's account.
     PaySeller,
 }
 
 pub const SAGA_STEPS: [SagaStep; 3] = [ChargeBuyer, BookSeat, PaySeller];
 
 impl SagaStep {
-    /// The participant that runs this step.
+    /// The participant that runs this step of the purchase `item`: the shard that stores the account or the seats that the step
+    /// changes.
     pub fn executing_shard(self, item: &Purchase, branches: &AccountPlacement) -> ActorId {
         match self {
             ChargeBuyer => branches.shard_of(item.account),

@@ -145,7 +145,8 @@ impl Outbox {
     }
 }
 
-/// The low-water mark according to the orchestrator's log: all earlier orders have finished.
+/// The ID of the oldest open order in the orchestrator's `log`, or the next ID to assign if none is open. All orders with lower
+/// IDs have finished.
 pub(super) fn orchestrator_low_water_mark(log: &SagaLog) -> OrderId {
     log.open.keys().next().copied().unwrap_or(OrderId(log.begun + 1))
 }

@@ -25,7 +25,8 @@ pub(super) fn node_logs<'a>(cluster: &'a Cluster<'_, Saga>) -> Vec<(ActorId, &'a
 
 pub(super) type LogsByNode<'a> = [(ActorId, &'a SagaLog)];
 
-/// For each order whose keys are still stored, which of its three steps are applied and not compensated.
+/// For each order whose idempotency keys are still in `logs`, whether each of its steps (charge, book, pay) has been applied and
+/// not compensated.
 pub(super) fn steps_in_effect(logs: &LogsByNode<'_>) -> SortedMap<OrderId, [bool; 3]> {
     let orders = SortedSet::from_iter(logs.iter().flat_map(|(_, log)| log.keys.keys()).map(|key| key.order));
     let ran = |order, step, undo| logs.iter().any(|(_, log)| log.times_step_applied(order, step, undo) > 0);
@@ -33,7 +34,7 @@ pub(super) fn steps_in_effect(logs: &LogsByNode<'_>) -> SortedMap<OrderId, [bool
     orders.into_iter().map(|order| (order, SAGA_STEPS.map(|step| is_in_effect(order, step)))).collect()
 }
 
-/// Totals the money and seats, counting what open orders hold.
+/// Totals the money and seats over all nodes' logs, including the money in transit and the seats reserved for open orders.
 pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeatTotals {
     let (logs, settings) = (node_logs(cluster), cluster.settings);
     let (mut totals, placement) = (MoneyAndSeatTotals::default(), &settings.account_placement());
@@ -53,7 +54,7 @@ pub(super) fn money_and_seat_totals(cluster: &Cluster<'_, Saga>) -> MoneyAndSeat
     totals
 }
 
-/// The highest low-water mark in any log: all earlier orders have finished.
+/// The highest low-water mark in any of the `logs`. All orders with lower IDs have finished.
 fn low_water_mark(logs: &LogsByNode<'_>) -> OrderId {
     let marks = logs.iter().map(|(node, log)| match *node == Settings::ORCHESTRATOR {
         true => orchestrator_low_water_mark(log),

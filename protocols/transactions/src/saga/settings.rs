@@ -119,7 +119,8 @@ impl Settings {
         self.patience + self.resend * 2 + (self.latency_max * 2 + self.sync_max * 4) * 5 + self.sync_max * 100
     }
 
-    /// Whether a node can handle the messages for all clients before they are resent.
+    /// Whether a node can process a burst of messages for all clients' orders within one resend interval, so that queueing alone
+    /// causes no resends.
     pub fn keeps_up_with_resends(&self) -> bool {
         self.work * (8 * u64::from(self.clients) + 8) <= self.resend
     }

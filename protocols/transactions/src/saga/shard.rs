@@ -44,7 +44,7 @@ impl Shard {
         self.outbox.log()
     }
 
-    /// The balance of each of this participant's accounts, including the till if it is here.
+    /// The balance of each account that this participant stores, including the seller's account if it has that one.
     pub fn balances(&self) -> impl Iterator<Item = (Account, Coins)> {
         balances(self.id, &self.placement, self.log())
     }
@@ -153,7 +153,8 @@ impl Shard {
     }
 }
 
-/// What a participant did with a step or a compensation, as a clause.
+/// Describes how a participant handled the step or compensation `key`, as a phrase without a subject, such as "rejects the charge
+/// for order 3 because …".
 fn describe_result(key: IdempotencyKey, outcome: StepOutcome, change: Option<ParticipantChange>) -> String {
     let step = key.describe();
     match (outcome, change) {
@@ -179,7 +180,8 @@ pub(super) fn balances<'a>(
     branches.accounts_on(shard).chain(till).map(move |account| (account, log.balance(account, opening)))
 }
 
-/// The number of free seats for each show that a participant sells, according to its log.
+/// The number of free seats for each show that `shard` sells, according to its `log`. There are `shows` shows in all, and each
+/// starts with `initial_seats` seats.
 pub(super) fn free_seats<'a>(
     shard: ActorId,
     branches: &AccountPlacement,

@@ -11,7 +11,7 @@ use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Pending, Plain, Vi
 
 /// How many of a participant's newest log records are searched for an order's steps.
 const MAX_SEARCHED_RECORDS: u64 = 600;
-/// How many orders are checked for the cause of a violation.
+/// How many of the most recently active orders the whiteboard examines to find the one that caused a violation.
 const MAX_SUSPECT_ORDERS: usize = 16;
 
 type RecordedFacts<'a> = [(Time, ActorId, &'a Fact)];
@@ -22,7 +22,7 @@ struct ShownOrder {
     purchase: Purchase,
     stage: Option<OrderStage>,
     outcome: Option<OrderOutcome>,
-    /// How often each step and its compensation were applied.
+    /// For each step in saga order, `[times the step was applied, times its compensation was applied]`.
     applied_counts_by_step: [[u32; 2]; 3],
 }
 
@@ -60,14 +60,16 @@ impl ShownOrder {
         self.stage.map(|stage| stage.awaited_key(self.id))
     }
 
-    /// The step or compensation that a stuck order is waiting for, and a sentence about it.
+    /// Returns the key of the step or compensation that this order is waiting for, and a sentence that reports the order as stuck
+    /// on it. Returns `None` if the order is not open.
     fn describe_stall(&self) -> Option<(IdempotencyKey, String)> {
         let (id, key) = (self.id, self.awaited_step()?);
         let step = key.step_noun();
         Some((key, format!("Order {id} is stuck: the orchestrator never gets a result for the {step}.")))
     }
 
-    /// The step or compensation that went wrong, and how.
+    /// Finds a step or compensation that was applied more than once, or whose effect contradicts the order's outcome. Returns its
+    /// key and a sentence that explains the problem.
     fn find_anomaly(&self) -> Option<(IdempotencyKey, String)> {
         let Self { id, purchase: Purchase { account, price, .. }, .. } = *self;
         SAGA_STEPS.into_iter().zip(self.applied_counts_by_step).find_map(|(step, [done, undone])| {
@@ -125,7 +127,8 @@ fn order_of_fact(fact: &Fact) -> Option<OrderId> {
     }
 }
 
-/// The sequence diagram of an order.
+/// Builds the panel with a sequence diagram of the messages and steps of `order`. `culprit` is the step or compensation blamed
+/// for a violation, if any.
 fn sequence_panel(
     cluster: &Cluster<'_, Saga>,
     past: &TraceSoFar<'_>,
@@ -170,7 +173,8 @@ fn sequence_panel(
     Panel::new(&title, Diagram::Lanes(sequence.into_lane_diagram(is_open, arrow_label)))
 }
 
-/// Arrows do not name the step, because the participant's lane does.
+/// The sequence diagram's label for a message of this `kind`, or `None` for a kind that is not drawn. Messages for steps are
+/// labelled only "request" or "result", because the participant's lane names the step.
 fn arrow_label(kind: &'static str) -> Option<&'static str> {
     match kind {
         "charge" | "refund" | "book" | "unbook" | "pay" => Some("request"),
@@ -180,7 +184,8 @@ fn arrow_label(kind: &'static str) -> Option<&'static str> {
     }
 }
 
-/// The three steps from top to bottom, with the compensations of the first two beside them.
+/// Builds the panel that shows the state of the three steps of `order` from top to bottom, with the compensations of the first
+/// two beside them. `culprit` is the step or compensation to highlight as the cause of a violation.
 fn steps_panel(
     settings: &Settings,
     logs: &LogsByNode<'_>,
@@ -221,7 +226,7 @@ fn steps_panel(
         .with_note("After a failure, compensations run in reverse order.", Faint)
 }
 
-/// Describes the current balance or seat count that a step changes.
+/// Formats the current value of the balance or free-seat count that `step` changes, such as "seller's balance: 40".
 fn describe_step_target(settings: &Settings, log: &SagaLog, step: SagaStep, purchase: Purchase) -> String {
     let Purchase { show, account, .. } = purchase;
     match step {

@@ -22,8 +22,8 @@ enum AttemptPhase {
     SnapshotRead(Time),
     /// A read-write transaction is acquiring its locks and reading.
     Locking,
-    /// The transaction is declined, because the household has only this balance. The client releases its
-    /// locks and checks that it held them throughout, since otherwise its reads may be inconsistent.
+    /// The transaction is being declined for insufficient funds, and the field is the household's combined balance. The client
+    /// releases its locks and checks that it held them throughout, since otherwise its reads may be inconsistent.
     Declining(Coins),
     Committing,
 }
@@ -42,12 +42,13 @@ struct ClientAttempt {
     lock_ballot_by_group: SortedMap<u16, Ballot>,
 }
 
-/// A client's state.
+/// The state of a Spanner client, which generates transactions on household accounts and drives each one to completion.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct HouseholdClient {
     workload: HouseholdWorkload,
     leader_cache: LeaderCache,
-    /// The number of attempts so far, over all transactions.
+    /// The number of attempts that this client has started, over all its transactions. Each attempt takes the new count as its
+    /// number.
     attempt_count: u64,
     current_attempt: Option<ClientAttempt>,
 }

@@ -58,7 +58,7 @@ pub enum Fact {
     #[matters]
     Silent { txn: TransactionAttempt },
 
-    /// A prepare record has been chosen in the group's log.
+    /// The group's Paxos log has committed the prepare record of `txn`, with prepare timestamp `at`.
     #[says("leader {me} prepares transaction “{txn}” with prepare timestamp {at}")]
     #[values(txn, time_in_micros(*at))]
     Prepared { txn: TransactionAttempt, at: Time },
@@ -67,7 +67,7 @@ pub enum Fact {
     #[values(txn, time_in_micros(*at))]
     #[matters]
     Stamps { txn: TransactionAttempt, at: Time },
-    /// The coordinator acknowledged the commit, `waited` after choosing its timestamp.
+    /// The coordinator acknowledged the commit to the client. `waited` is the time since it chose the commit timestamp.
     #[says(
         "leader {me} acknowledges transaction “{txn}” to client {}, {} ms after choosing its timestamp",
         txn.client,
@@ -76,7 +76,7 @@ pub enum Fact {
     #[values(txn, waited.0 / 1_000)]
     #[matters]
     Released { txn: TransactionAttempt, waited: Span },
-    /// The leader applied a committed write.
+    /// The leader applied a committed write: `txn` added `amount` to `account` at commit timestamp `at`.
     #[says("leader {me} changes the balance of account “{account}” by {:+} for transaction “{txn}” at timestamp {at}", amount.0)]
     #[values(account, txn, time_in_micros(*at))]
     Books { account: Account, txn: TransactionAttempt, amount: Coins, at: Time },

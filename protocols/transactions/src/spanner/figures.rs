@@ -5,7 +5,8 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 const LATENCY_CURVE_NAME: &str = "a write";
-/// The labels of the table's rows. `LATENCY_TABLE_OVERRIDES` holds the settings for each.
+/// The x-axis labels of the write latency figure, one for each replica configuration taken from table 3 of the Spanner paper.
+/// `LATENCY_TABLE_OVERRIDES` holds the settings for each.
 const LATENCY_TABLE_LABELS: [&str; 4] = ["1 replica, no commit wait", "1", "3", "5"];
 const LATENCY_TABLE_OVERRIDES: [&str; 4] =
     ["replicas=1 no_commit_wait=on", "replicas=1", "replicas=3", "replicas=5"];
@@ -26,7 +27,8 @@ sim::figures! {
     }
 }
 
-/// The time from a commit request to its acknowledgement in an otherwise idle cluster, in milliseconds.
+/// Simulates one deposit in an otherwise idle cluster and returns the time from its commit request to the acknowledgement, in
+/// milliseconds, or `None` if it did not succeed. `settings` holds overrides such as `replicas=3`.
 fn commit_latency_ms(settings: &str) -> Option<f64> {
     let trace = Experiment::new(&super::LAB)
         .set("load=off groups=1 latency_min=100us latency_max=100us work=0s")

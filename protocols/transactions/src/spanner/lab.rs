@@ -66,7 +66,7 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     ClusterLayout::Columns([client_ids(settings.clients)].into_iter().chain(nodes).collect())
 }
 
-/// Every node is a replica in one of the Paxos groups.
+/// Describes the cluster's nodes for display. Each is a replica, and they are grouped by Paxos group.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let groups = settings.group_layout();
     (0..groups.groups).fold(Roster::default(), |cast, group| {

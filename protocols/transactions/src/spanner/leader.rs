@@ -29,8 +29,8 @@ pub struct Leader {
     replica_progress: SortedMap<ActorId, ReplicaProgress>,
     /// The leader's own syncs in progress, each with the log length that it makes durable.
     pending_log_syncs: VecDeque<(SyncId, u64)>,
-    /// The log length at election. The leader serves only once that prefix is chosen, because it then knows
-    /// every commitment of earlier leaders.
+    /// The length of the log when this leader was elected. It serves requests only once all those records are chosen, because it
+    /// then knows everything that earlier leaders committed to.
     log_len_at_election: u64,
     /// The highest timestamp that this replica assigned in an earlier ballot. It must not serve until that
     /// timestamp has passed.
@@ -41,9 +41,9 @@ pub struct Leader {
 }
 
 impl Leader {
-    /// Takes over as leader, once a majority has voted and the log is durable. Other leaders' leases have
-    /// expired, so their timestamps have passed. This replica's own may not have, if it only moved to a
-    /// higher ballot.
+    /// Creates the leader state for a replica that has won a majority of votes and made its log durable. Other leaders' leases
+    /// have expired, so the timestamps that they assigned are in the past. If this replica merely moved to a higher ballot, its
+    /// own may not be, so it waits for them to pass before serving.
     pub fn from_election_win(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &base.disk);
         let (log_len_at_election, ballot, group) = (disk.log.len(), disk.accepted, groups.group_of_node(me));
@@ -78,7 +78,8 @@ impl Leader {
         all.get(all.len().saturating_sub(1) / 2).copied().unwrap_or_default()
     }
 
-    /// When the lease expires. The leader assigns no later timestamp.
+    /// When this leader's lease expires: the latest time up to which it has lease votes from a majority. It never assigns a
+    /// timestamp beyond this time.
     pub fn lease_expiry(&self) -> Time {
         self.quorum_value(|peer| peer.lease_vote_expiry)
     }
@@ -136,8 +137,8 @@ impl Leader {
 
     // --- transactions ---
 
-    /// The current term, or `None` unless the leader holds its lease and has caught up with the inherited
-    /// log.
+    /// The leader's ballot and lease expiry time if it may serve requests now. Returns `None` if it holds no valid lease or has
+    /// not yet caught up with the log that it inherited.
     fn lease_if_serving(&self, base: &ReplicaCore, context: &Context<'_>) -> Option<BallotAndLease> {
         let lease = self.lease_expiry();
         let leads = self.is_serving && truetime_now(context).latest <= lease;
