@@ -10,8 +10,8 @@ use serde_json::Value;
 pub struct LeaderByTerm(BTreeMap<i64, Arc<str>>);
 
 impl LeaderByTerm {
-    /// Records the results of a `leader` request. If they contradict an earlier response, returns the term, the leader that
-    /// they name and the leader that was named first.
+    /// Records the leader and term in `output`, the result of a `leader` request. If an earlier response named a different leader
+    /// for that term, returns `(term, this leader, earlier leader)`.
     pub fn record_or_find_conflict<'a>(&mut self, output: &'a [Value]) -> Option<(i64, &'a str, Arc<str>)> {
         let [Value::String(leader), term] = output else { return None };
         let term = term.as_i64()?;

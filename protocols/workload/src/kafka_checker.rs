@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 
 use crate::{WorkloadRequest, truncate};
 
-/// The ways in which a response can be wrong.
+/// The kinds of anomaly that a response in the `kafka` workload can reveal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum LogAnomaly {
@@ -43,7 +43,7 @@ pub struct SuccessfulResponse<'a> {
     pub node: &'a str,
     /// The request that this response answers.
     pub request: &'a WorkloadRequest,
-    /// The results, from [`RequestOutcome::Ok`](crate::RequestOutcome::Ok).
+    /// The values that the request returned, as held by [`RequestOutcome::Ok`](crate::RequestOutcome::Ok).
     pub output: &'a [Value],
     /// The response's body.
     pub body: &'a Map<String, Value>,
@@ -66,20 +66,22 @@ struct MessageSendAttempts {
 #[derive(Clone, Debug)]
 struct ObservedLogEntry {
     message: Arc<str>,
-    /// When its sender received the acknowledgement.
+    /// When the client that sent the message received its acknowledgement, in nanoseconds. `None` if it has not been
+    /// acknowledged.
     acknowledged_at: Option<u64>,
 }
 
 type Violation = (LogAnomaly, String);
 
-/// What clients know about the logs. Logs and messages are identified by their JSON text.
+/// Checks the responses of the `kafka` workload against the sends, commits and log entries seen so far. Logs and messages are
+/// identified by their JSON text.
 #[derive(Clone, Debug, Default)]
 pub struct KafkaLogChecker {
     /// The attempts to send each message, keyed by log and message.
     attempts_by_log_and_message: BTreeMap<(Arc<str>, Arc<str>), MessageSendAttempts>,
     /// The messages that clients have seen, keyed by log and offset.
     entries_by_log_and_offset: BTreeMap<(Arc<str>, i64), ObservedLogEntry>,
-    /// Each log (by its plain name) and offset that a client has tried to commit.
+    /// The `(log, offset)` pairs that clients have tried to commit. Here a log's name is a plain string, without JSON quotes.
     attempted_offset_commits: BTreeSet<(Arc<str>, i64)>,
 }
 
@@ -160,7 +162,9 @@ impl KafkaLogChecker {
         })
     }
 
-    /// Records an `[offset, message]` pair that a client has seen.
+    /// Records an `[offset, message]` pair that a client has seen in `log`, and appends any anomalies that it reveals to
+    /// `violations`. `acknowledged_at` is the time of the response if the pair comes from a send, and `None` if it comes from a
+    /// poll.
     fn record_observed_entry(
         &mut self,
         &SuccessfulResponse { client, .. }: &SuccessfulResponse<'_>,
@@ -272,7 +276,7 @@ fn json_text(value: &Value) -> Arc<str> {
     value.to_string().into()
 }
 
-/// Part of a response, shortened so that a sentence can quote it.
+/// Truncates `text` so that it can be quoted in the explanation of a violation.
 fn truncate_for_quote(text: &str) -> String {
     truncate(text, 79)
 }

@@ -13,19 +13,20 @@ use serde_json::Value;
 
 use crate::{WorkloadOptions, WorkloadRequest};
 
-/// One operation in this many is an assignment.
+/// On average, one operation in this many changes the set of logs that the client polls.
 const OPS_PER_CONSUMER_ASSIGN: u32 = 64;
-/// One assignment in this many includes every log that has unpolled messages.
+/// When a client is assigned new logs to poll, one time in this many it also gets every log that has unpolled messages.
 const ASSIGNMENTS_PER_FULL_CATCH_UP: u32 = 3;
 
-/// A log that still receives messages.
+/// A log that the generator still sends messages to, because it has not yet been retired.
 #[derive(Clone, Copy, Debug)]
 struct LogStillReceivingSends {
     log_key: u64,
     sent_message_count: u32,
 }
 
-/// The state that all clients of the `kafka` workload share.
+/// Generates requests for the `kafka` workload. All clients share one generator, which tracks the active logs and their highest
+/// offsets.
 #[derive(Clone, Debug)]
 pub struct KafkaGenerator {
     /// The logs in use, from the most popular to the least.
@@ -42,7 +43,7 @@ pub struct KafkaGenerator {
 #[derive(Clone, Debug, Default)]
 pub struct KafkaConsumer {
     next_offset_by_log: BTreeMap<String, i64>,
-    /// The offsets that the final polls have yet to reach.
+    /// For each log, the offset that the end-of-run polls must reach. A log is removed once they have reached it.
     target_offset_by_log: BTreeMap<String, i64>,
 }
 

@@ -113,7 +113,7 @@ impl Workload {
         Workload::Election,
     ];
 
-    /// Maelstrom's name for it.
+    /// The workload's name as Maelstrom spells it, such as `lin-kv`.
     pub fn name(self) -> &'static str {
         match self {
             Workload::Echo => "echo",
@@ -131,7 +131,8 @@ impl Workload {
         }
     }
 
-    /// The name of the `check` model for its history. Empty for `echo` and `election`, which are checked as responses arrive.
+    /// The name of the model in the `check` crate that verifies this workload's history, such as `kv`. Empty for `echo` and
+    /// `election`, which are checked as responses arrive.
     pub fn model_name(self) -> &'static str {
         match self {
             Workload::Echo => "",
@@ -147,7 +148,8 @@ impl Workload {
         }
     }
 
-    /// The guarantees to check in that model. For `kafka` the list is empty, and all of `check`'s log guarantees apply.
+    /// The IDs of the consistency guarantees to check this workload's history against, such as `linearizable`. The list is empty
+    /// for `kafka`, to which all of the `check` crate's log guarantees apply.
     pub fn guarantee_ids_to_check(self) -> &'static [&'static str] {
         match self {
             Workload::Echo | Workload::Kafka | Workload::Election => &[],
@@ -158,12 +160,14 @@ impl Workload {
         }
     }
 
-    /// Whether the workload ends with final reads; see [`WorkloadClient::next_final_read`].
+    /// Whether clients read the final state once writes have stopped and the cluster has had time to converge. See
+    /// [`WorkloadClient::next_final_read`].
     pub fn has_final_reads(self) -> bool {
         matches!(self.model_name(), "set" | "counter" | "kafka")
     }
 
-    /// Whether only the final reads ([`WorkloadClient::next_final_read`]) are checked, because a counter may lag until then.
+    /// Whether the checker ignores all reads except the final ones ([`WorkloadClient::next_final_read`]). This holds for the
+    /// counter workloads, whose earlier reads may be stale.
     pub fn checks_only_final_reads(self) -> bool {
         matches!(self, Workload::PnCounter | Workload::GCounter)
     }

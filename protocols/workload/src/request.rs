@@ -7,17 +7,17 @@ use serde_json::{Value, json};
 
 use crate::{RequestOutcome, Workload, truncate};
 
-/// The maximum number of arguments in a manual request.
+/// The maximum number of arguments in a request that the user types.
 const MAX_ARGUMENTS: u16 = 200;
 
 /// A client request.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct WorkloadRequest {
-    /// The operation's name in the models of `check`.
+    /// The operation's name, such as `read` or `cas`, as the consistency models in the `check` crate know it.
     pub function: &'static str,
-    /// The key. Empty if there is only one object, or if the arguments name the keys.
+    /// The key that the request operates on. Empty if the workload has only one object, or if the keys are part of `input`.
     pub key: String,
-    /// The arguments.
+    /// The operation's arguments as the consistency checker sees them, such as the value of a write.
     pub input: Vec<Value>,
     /// The message's body, without `msg_id`.
     pub body: Value,
@@ -117,7 +117,7 @@ impl WorkloadRequest {
         matches!(self.function, "echo" | "read" | "leader" | "poll" | "assign")
     }
 
-    /// Returns the outcome of a timeout.
+    /// Returns the outcome to record if this request times out: `Failed` if it is read-only, and otherwise `Unknown`.
     pub fn timeout_outcome(&self) -> RequestOutcome {
         self.error_outcome(0, "the request timed out".to_owned())
     }
@@ -204,7 +204,7 @@ impl WorkloadRequest {
         )
     }
 
-    /// Assigns these logs to the client for polling, by listing their committed offsets.
+    /// Creates the request that a client sends when it switches to polling `logs`. It is sent as `list_committed_offsets`.
     pub(crate) fn assign_logs(logs: Vec<String>) -> Self {
         Self::new("assign", vec![json!(logs)], json!({"type": "list_committed_offsets", "keys": logs}))
     }
@@ -215,7 +215,7 @@ impl WorkloadRequest {
     }
 }
 
-/// Parses a word as JSON, or else as a string.
+/// Parses a command argument as JSON. An argument that is not valid JSON becomes a string.
 fn parse_value(word: &str) -> Value {
     serde_json::from_str(word).unwrap_or_else(|_| word.into())
 }

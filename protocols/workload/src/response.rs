@@ -24,7 +24,8 @@ const RESPONSE_ENVELOPE_FIELDS: [&str; 3] = ["type", "in_reply_to", "msg_id"];
 /// The maximum number of characters quoted from a response.
 const MAX_QUOTED_CHARS: u16 = 160;
 
-/// Validates a response to `request` and returns its outcome.
+/// Interprets the response `body` to `request` as a success, a definite failure or an unknown outcome. Returns an explanation as
+/// `Err` if the response is malformed or does not match the request.
 pub(crate) fn interpret_response(
     workload: Workload,
     request: &WorkloadRequest,

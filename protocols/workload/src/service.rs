@@ -16,12 +16,12 @@ use serde_json::{Value, json};
 
 use crate::truncate;
 
-/// The number of recent versions that `seq-kv` may serve reads from.
+/// How many of the most recent versions of the store `seq-kv` may serve a read from. This bounds how stale a read can be.
 const SEQ_KV_READABLE_VERSION_COUNT: u64 = 32;
 /// A store's default capacity, in bytes.
 const DEFAULT_STORE_CAPACITY_BYTES: u64 = 64 << 20;
 
-/// A service and its state.
+/// One of Maelstrom's built-in services (`lin-kv`, `seq-kv`, `lww-kv` or `lin-tso`), with the data that it stores.
 #[derive(Clone, Debug, Serialize)]
 pub struct MaelstromService {
     name: &'static str,
@@ -89,7 +89,8 @@ impl LwwReplica {
         more - before.map_or(0, |(_, before)| before.size_bytes as i64)
     }
 
-    /// Merges the other replica's new writes, which win ties. Returns the change in size in bytes.
+    /// Merges in the writes that `other` has accepted since the last merge. The higher timestamp wins, and `other` wins ties.
+    /// Returns the change in this replica's size, in bytes.
     fn merge_from(&mut self, other: &mut LwwReplica) -> i64 {
         self.clock = self.clock.max(other.clock);
         let mut grew = 0;
@@ -133,7 +134,7 @@ impl MaelstromService {
         Self { capacity_bytes, ..self }
     }
 
-    /// The number of bytes that count towards its capacity.
+    /// The bytes that the service currently stores, as counted against its capacity.
     pub fn stored_bytes(&self) -> u64 {
         self.stored_bytes
     }
@@ -158,8 +159,8 @@ impl MaelstromService {
         self.name
     }
 
-    /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. By default, a store holds 64
-    /// MB of JSON.
+    /// Handles a request from `caller`, and returns the response's body without `in_reply_to`. A stored value counts against the
+    /// store's capacity (64 MB by default) with the length of the request's JSON.
     pub fn handle_request<R: Rng>(&mut self, caller: &str, body: &Value, rng: &mut R) -> Value {
         self.handle_request_with_size(caller, body, body.to_string().len() as u64, rng)
     }
@@ -248,7 +249,7 @@ impl MaelstromService {
     }
 }
 
-/// Whether a request leaves the stored value unchanged.
+/// Whether storing `new` would leave the `current` value as it is. `new` is `None` for a request that writes nothing.
 fn is_stored_value_unchanged(new: Option<&Value>, current: Option<&ValueWithRequestSize>) -> bool {
     new.is_none_or(|new| current.is_some_and(|current| current.value == *new))
 }
@@ -270,7 +271,8 @@ fn error_body(code: u32, text: impl Into<String>) -> Value {
     json!({"type": "error", "code": code, "text": text.into()})
 }
 
-/// Evaluates a read, write or compare-and-set against the current value `current`.
+/// Evaluates the read, write or compare-and-set in `body` against its key's `current` value, without storing anything. Returns
+/// the value to store, if any, and the response body.
 fn evaluate_key_value_request(
     service_name: &str,
     body: &Value,

@@ -20,7 +20,8 @@ pub enum Topology {
 }
 
 impl Topology {
-    /// Returns each node's neighbours in ascending order. The relation is symmetric.
+    /// Returns the neighbours of each node as zero-based indices in ascending order. If `a` is a neighbour of `b`, then `b` is a
+    /// neighbour of `a`.
     pub fn neighbours(self, node_count: u16) -> Vec<Vec<u16>> {
         let mut pairs: BTreeSet<(u16, u16)> = BTreeSet::new();
         let mut connect = |one: u16, other: u16| {

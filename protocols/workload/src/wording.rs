@@ -3,8 +3,8 @@
 //! The simulator hashes the errors that [`crate::answer`] produces, so their text must never change. This table translates
 //! them for display.
 
-/// Pairs of a stable text and its display wording. Each `{}` in the first matches any text, which the second repeats as `{1}`,
-/// `{2}` and so on. The first pair that matches is used.
+/// Pairs of an error's fixed internal text and the wording that users see. Each `{}` in the internal text matches any substring,
+/// which the wording can insert as `{1}`, `{2}` and so on. The first pair that matches is used.
 #[rustfmt::skip]
 const ERROR_REWORDINGS: &[(&str, &str)] = &[
     ("a reply's body is an object, not {}", "the body must be a JSON object, but it is {1}"),
@@ -55,7 +55,8 @@ fn match_pattern_placeholders<'a>(text: &'a str, pattern: &str) -> Option<Vec<&'
     Some(found)
 }
 
-/// Replaces `{1}`, `{2}` and so on with the captures.
+/// Replaces `{1}`, `{2}` and so on in `template` with the corresponding `captures`. Returns `None` if a placeholder is malformed
+/// or out of range.
 fn fill_template(template: &str, captures: &[&str]) -> Option<String> {
     let mut parts = template.split('{');
     let mut filled = parts.next()?.to_owned();

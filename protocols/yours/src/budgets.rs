@@ -11,11 +11,12 @@ use super::settings::Settings;
 use sim::Span;
 use sim::budget::ResourceBudget;
 
-/// The growing limits increase by their initial value in this time.
+/// The virtual time over which the step and bytes-sent budgets and the per-event limits grow by their initial value. They double
+/// after one period and triple after two.
 const LIMIT_GROWTH_PERIOD: Span = Span::secs(120);
-/// The upper bound on the growing limit for the memory that one event may allocate, in bytes.
+/// The most memory that one event may ever allocate, in bytes. The per-event limit grows during a run, but not beyond this.
 const MAX_EVENT_ALLOCATION_BYTES: u64 = 256 * MB;
-/// The initial capacity of the token bucket for steps.
+/// The number of interpreter steps in the token bucket that all nodes share, at the start of a run.
 const INITIAL_STEP_BUDGET: u64 = 10_000_000;
 /// The maximum memory of all messages in flight. It does not grow, so that delaying a link cannot exhaust the host's memory.
 const MAX_BYTES_IN_FLIGHT: u64 = 192 * MB;
@@ -31,7 +32,8 @@ pub(crate) struct RunBudgets {
     step_budget: ResourceBudget,
     message_budget: ResourceBudget,
     bytes_sent: ResourceBudget,
-    /// Replies stay in the history for the whole run, so they have a budget that does not grow.
+    /// The budget for the bytes in replies to clients. It does not grow over time, because replies stay in memory for the whole
+    /// run.
     bytes_replied: ResourceBudget,
     bytes_logged: ResourceBudget,
 }
@@ -66,10 +68,10 @@ impl RunBudgets {
         }
     }
 
-    /// The limits for the event being handled.
+    /// Returns the limits on steps, allocation and value size for the current event. They grow as the run goes on.
     ///
     /// # Errors
-    /// Explains that the run has no steps left.
+    /// Fails with a message for the user if the run's step budget is exhausted.
     pub fn event_limits(&self, context: &mut Context<'_>) -> Result<EventLimits, String> {
         let balance = context.spend_budget(&self.step_budget, 0);
         if balance.available == 0 {
@@ -113,7 +115,8 @@ impl RunBudgets {
         Ok(())
     }
 
-    /// Whether the run may send more data.
+    /// Whether the nodes may send more messages: the budget for bytes sent is not exhausted, and the bytes in flight are within
+    /// their limit.
     pub fn can_send(&self, context: &mut Context<'_>) -> bool {
         context.spend_budget(&self.bytes_sent, 0).available > 0
             && context.bytes_in_flight() <= MAX_BYTES_IN_FLIGHT

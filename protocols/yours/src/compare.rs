@@ -9,10 +9,12 @@ use sim::random::mix_word;
 
 /// The maximum number of fields compared per map.
 const MAX_COMPARED_FIELDS: usize = 24;
-/// A comparison looks at no more values than this per field. Arrays are compared from the end, where replicas usually differ.
+/// The maximum number of nested values examined when one field of two nodes' states is compared. Arrays are compared from the
+/// end, where replicas usually differ.
 const MAX_COMPARED_VALUES: u32 = 400;
 
-/// Compares each field of `this` that both nodes have. Returns a hash of the field's name and which node is ahead in it.
+/// Compares the state (`this`) of two nodes field by field. For each field that both have, returns a hash that identifies the
+/// field, and whether `first` is ahead, behind, equal or in conflict.
 pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, FieldComparison)> {
     let (Actor::Node(first), Actor::Node(second)) = (first, second) else { return Vec::new() };
     let Some((first, second)) = first.state.0.as_map().zip(second.state.0.as_map()) else {
@@ -30,6 +32,7 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
             }
             _ => relations.push((field, compare_values(ours, theirs, &mut { MAX_COMPARED_VALUES }))),
         }
+        // The numbers in an array's last entry, such as a log entry's term, are compared as fields of their own.
         if let (Some(ours), Some(theirs)) = (last_map_in_array(ours), last_map_in_array(theirs)) {
             let number = |(name, value): (&rhai::ImmutableString, &Value)| {
                 let relation = value.as_int()?.cmp(&theirs.get(name)?.as_int()?).into();
@@ -41,7 +44,7 @@ pub(super) fn compare_node_states(first: &Actor, second: &Actor) -> Vec<(u64, Fi
     relations
 }
 
-/// The last item of an array, if that is a map. Its numbers, such as a log entry's term, are compared as fields of their own.
+/// Returns the last item of `value` if `value` is an array that ends in a map, such as the latest entry of a log.
 fn last_map_in_array(value: &Value) -> Option<&Map> {
     let Value::Array(array) = value else { return None };
     array.get(array.len().checked_sub(1)?)?.as_map()

@@ -21,7 +21,7 @@ pub(super) fn error_display_text(text: &str) -> Cow<'_, str> {
     format!("{}. {hint}", &wording[..general.unwrap_or(wording.len())]).into()
 }
 
-/// Says where a node stopped. An external program has no lines, and reports line 0.
+/// Returns the phrase " at line N of its program" for an error message. It is empty for line 0, which external programs report.
 pub(super) fn location_phrase(line: u32) -> String {
     if line == 0 { String::new() } else { format!(" at line {line} of its program") }
 }
@@ -31,12 +31,13 @@ pub(super) fn syntax_error_for_display(source: &str, error: &ProgramError) -> Pr
     syntax::error_with_hint(source, error).unwrap_or_else(|| error_for_display(error))
 }
 
-/// Returns the same error with its display wording.
+/// Returns a copy of `error` whose text is reworded for users.
 pub(super) fn error_for_display(error: &ProgramError) -> ProgramError {
     ProgramError { text: error_display_text(&error.text).into_owned(), ..*error }
 }
 
-/// The first entry that matches is used. A display wording cannot contain literal braces, so examples with braces are captured.
+/// Maps the fixed error texts to the wording that users see. The first entry that matches is used. A wording cannot contain
+/// literal braces, so code examples with braces are copied from the original text through a `{}` placeholder.
 #[rustfmt::skip]
 const ERROR_REWORDINGS: &[Name] = &[
     // Reading a program

@@ -85,7 +85,8 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// Describes the result of a successful request, given its hashed summary: "offset 3", "10 items".
+/// Describes the result of a successful request for display, such as "offset 3" or "10 items". `summary` is the result's short
+/// label from [`Fact::Answered`].
 fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) -> String {
     match (request.function, output.first()) {
         ("assign", _) => "the committed offsets".to_owned(),

@@ -12,16 +12,17 @@ use std::sync::Arc;
 /// A message's fields, as JSON.
 type Body = serde_json::Map<String, Json>;
 
-/// The maximum number of effects per event.
+/// The maximum number of messages, timer changes, disk operations and output lines that handling one event may produce.
 const MAX_EFFECTS_PER_EVENT: usize = 1_000;
 /// The maximum timer delay in milliseconds (one hour).
 const MAX_TIMER_MS: i64 = 3_600_000;
 /// The longest line that `print` writes, in characters.
 const MAX_PRINTED_CHARS: usize = 2_000;
-/// Converting, hashing and delivering this many bytes of a message counts as one step.
+/// Sending this many bytes of a message costs one step of the program's computation budget, to cover converting, hashing and
+/// delivering them.
 const SENT_BYTES_PER_STEP: u64 = 16;
 
-/// The host's functions and how many arguments each takes.
+/// The name and argument count of each function through which a program uses its node, such as `send` and `set_timer`.
 pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
     ("send", 2),
     ("reply", 1),
@@ -55,7 +56,8 @@ pub(crate) enum HostEffect {
 }
 
 impl HostEffect {
-    /// Converts the effect to the public [`SideEffect`]. Returns `None` for printing, appending, truncating and calling a service.
+    /// Converts the effect to the public [`SideEffect`]. Returns `None` for effects that it cannot represent: `print`,
+    /// `disk_append`, `disk_truncate` and calls to a service.
     pub fn into_side_effect(self) -> Option<SideEffect> {
         Some(match self {
             HostEffect::Send { to, body, .. } => SideEffect::Send { to, body },
@@ -75,7 +77,7 @@ impl HostEffect {
 pub(crate) struct NodeHost<'a> {
     /// The current event's context, or `None` while the program's top-level statements run.
     event_context: Option<&'a mut HandlerContext>,
-    /// Each effect and the line that caused it.
+    /// The effects requested so far, in order, each with the number of the program line that caused it.
     pub effects: Vec<(u32, HostEffect)>,
     bytes_sent: u64,
 }
@@ -173,7 +175,8 @@ impl<'a> NodeHost<'a> {
         Ok(Value::Int(self.require_context(meter, 2)?.draw.random_range(0..upper_bound)))
     }
 
-    /// Converts a message, or a part of one, and counts it as sent.
+    /// Converts a message, or one of its fields, to JSON. Charges `meter` for the work, and counts the bytes against the event's
+    /// limit on bytes sent.
     fn serialize_and_charge(&mut self, value: &Value, meter: &mut ResourceMeter) -> EvalResult<Json> {
         let bytes = value.size().bytes;
         self.bytes_sent += bytes;
@@ -223,7 +226,8 @@ impl<'a> NodeHost<'a> {
         Ok(body)
     }
 
-    /// Replies to the sender of a request. By default, the reply to `read` has the type `read_ok`.
+    /// Builds the effect that sends `response` to the sender of `request`. A response without a `type` gets the request's type
+    /// plus `_ok`, such as `read_ok`.
     fn reply_effect(
         &mut self,
         request: &Map,
@@ -246,7 +250,8 @@ impl<'a> NodeHost<'a> {
     }
 }
 
-/// An actor's ID as a string. Programs ask for node IDs in nearly every event, so those skip the formatter.
+/// Converts an actor's ID to a script string such as `"n1"`. Node IDs come from a table instead of being formatted, because
+/// programs ask for them in nearly every event.
 pub(crate) fn actor_id_value(actor: ActorId) -> Value {
     const NODE_NAMES: [&str; 9] = ["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"];
     match NODE_NAMES.get(usize::from(actor.number()).wrapping_sub(1)) {
@@ -255,7 +260,8 @@ pub(crate) fn actor_id_value(actor: ActorId) -> Value {
     }
 }
 
-/// Copies the name of a timer or a disk key, and charges for comparing it with up to a hundred other names.
+/// Copies the name of a timer or a disk key. Charges `meter` in proportion to the name's length, because it may later be compared
+/// with up to a hundred other names.
 fn copy_name_and_charge(name: &str, meter: &mut ResourceMeter) -> EvalResult<Arc<str>> {
     meter.charge_steps(name.len() as u64 / 4)?;
     Ok(name.into())

@@ -10,7 +10,7 @@ use sim::{ActorId, Span};
 use std::any::TypeId;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A side effect of a program.
+/// An action that a program asks its node to perform, such as sending a message, setting a timer or writing to disk.
 #[derive(Clone, Debug)]
 pub enum SideEffect {
     /// Sends a message to a node or a client.
@@ -35,7 +35,7 @@ pub struct LocatedEffect {
     pub deed: SideEffect,
 }
 
-/// The context of one event, and the side effects so far.
+/// What a program's handler can see of its node while it handles one event, and the side effects that it has requested so far.
 #[derive(Clone, Debug)]
 pub struct HandlerContext {
     /// The node that handles the event.
@@ -52,7 +52,8 @@ pub struct HandlerContext {
     pub was_used: bool,
 }
 
-/// The tag of a Rhai call, which gives the functions of [`register_host_functions`] access to the current event's context.
+/// The value to attach as the tag of a Rhai call, so that the functions added by [`register_host_functions`] can reach the
+/// current event's context.
 #[derive(Clone)]
 pub struct RhaiContextTag(pub Arc<Mutex<HandlerContext>>);
 

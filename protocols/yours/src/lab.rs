@@ -19,7 +19,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     version: "",
 };
 
-/// The faults of the selected fault model.
+/// Returns the classes of fault that the program must tolerate under the `fault_model` setting.
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     use FaultClass::{Crash, Duplication, FailingDisk, FullDisk, SlowDisk};
     let model = settings.fault_model;
@@ -31,7 +31,8 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     ToleratedFaults::standard().iter().filter(is_included).cloned().collect()
 }
 
-/// Names the read-only clients and the services.
+/// Builds the roster that gives the read-only clients and the services their labels and icons. If there are services, it also
+/// says which actors are connected.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let readers = Vec::from_iter((settings.clients + 1..=settings.total_clients()).map(ActorId::client));
     let mut cast = Roster::default().with_kind("reader", ActorIcon::Observer, &readers);
@@ -49,7 +50,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     })
 }
 
-/// Warns about nodes that no client checks.
+/// Returns a warning if there are fewer clients than nodes, because the state of a node without a client is not checked.
 pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
     let (nodes, clients) = (settings.nodes, settings.total_clients());
     let or_readers =

@@ -16,7 +16,7 @@ const LENGTH_HINT: &str = "Use len(), as in items.len()";
 const MIN_MAX_HINT: &str =
     "Use max(a, b) or min(a, b), which take two numbers. Integer division with / drops the remainder";
 
-/// Hints for undefined variables. Each entry lists the names that it applies to.
+/// Hints for undefined variables. Each entry is `(space-separated variable names, hint)`.
 #[rustfmt::skip]
 const UNDEFINED_VARIABLE_HINTS: &[(&str, &str)] = &[
     ("None undefined", UNIT_VALUE_HINT),
@@ -34,7 +34,7 @@ const UNDEFINED_VARIABLE_HINTS: &[(&str, &str)] = &[
     ("n1 n2 n3 n4 n5", "A node's ID is a string, as in \"n1\". To declare a variable, use “let”"),
 ];
 
-/// Hints for calls that match no function.
+/// Hints for calls to unknown functions. Each entry is `(space-separated function names, hint)`.
 #[rustfmt::skip]
 const UNKNOWN_FUNCTION_HINTS: &[(&str, &str)] = &[
     ("append add", "Add an item to an array with items.push(x)"),
@@ -68,7 +68,8 @@ const UNKNOWN_FUNCTION_HINTS: &[(&str, &str)] = &[
     ("!", BOOLEAN_CONDITION_HINT),
 ];
 
-/// Hints for other errors, by the start and the end of their text.
+/// Hints for runtime errors other than unknown functions and variables. Each entry is `(start of the error text, end of the error
+/// text, hint)`.
 #[rustfmt::skip]
 const OTHER_ERROR_HINTS: &[(&str, &str, &str)] = &[
     ("Data type incorrect: ", "(expecting bool)", BOOLEAN_CONDITION_HINT),
@@ -90,7 +91,8 @@ const OTHER_ERROR_HINTS: &[(&str, &str, &str)] = &[
     ("“this” is known only", "", "Look for a call such as helper(x) that should be this.helper(x). In a closure, use a local copy instead of “this”"),
 ];
 
-/// Returns the hint for an error, given its stable text.
+/// Returns advice on fixing a runtime error, if there is any. `text` is the error's internal text, before it is reworded for
+/// display.
 pub(super) fn hint_for_error(text: &str) -> Option<&'static str> {
     let name = |before: &str, after: &str| Some(text.strip_prefix(before)?.split_once(after)?.0);
     let called = name("there is no function “", "”").or_else(|| name("“", "” is called like this"));

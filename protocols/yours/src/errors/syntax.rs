@@ -76,7 +76,7 @@ const SYNTAX_HINT_RULES: &[(&str, &str, &str)] = &[
     ("'{'", ")|else NL ^", BLOCK_HINT),
 ];
 
-/// Symbols of more than one character that the rules must tell apart, longest first.
+/// The multi-character symbols that [`SYNTAX_HINT_RULES`] must see as single tokens, longest first.
 const MULTI_CHAR_SYMBOLS: &[&str] =
     &["===", "!==", "...", "#{", "==", "!=", "<=", ">=", "=>", "++", "--", "??", "?.", "::", ".."];
 
@@ -84,7 +84,8 @@ const MULTI_CHAR_SYMBOLS: &[&str] =
 type Token<'a> = (&'a str, TokenKind);
 const LINE_BREAK: Token<'_> = ("NL", TokenKind::Comment);
 
-/// Returns an error that suggests the fix, if this syntax error comes from a known habit.
+/// If the syntax error matches a common mistake, such as Python or JavaScript syntax, returns an error whose text explains how to
+/// write it in Rhai.
 pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<ProgramError> {
     let with_hint = |at: &ProgramError, hint: &str| Some(ProgramError { text: hint.to_owned(), ..*at });
     let line = source.lines().nth((error.line as usize).checked_sub(1)?).unwrap_or_default();
@@ -122,29 +123,31 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
     with_hint(&unfinished, "this statement needs a semicolon (;) at its end")
 }
 
-/// The byte offset of an error. Its column counts characters.
+/// Converts the error's line and column, which counts characters, to a byte offset in `source`. Returns `None` if the line or
+/// column is 0.
 fn error_byte_offset(source: &str, error: &ProgramError) -> Option<usize> {
     let (line, column) = (error.line.checked_sub(1)?, error.column.checked_sub(1)?);
     let start: usize = source.split_inclusive('\n').take(line as usize).map(str::len).sum();
     Some(source[start..].char_indices().nth(column as usize).map_or(source.len(), |(index, _)| start + index))
 }
 
-/// The length of a text without the comments and white space at its end.
+/// Returns the length of `text` in bytes, excluding trailing comments and white space.
 fn code_len(text: &str) -> usize {
     let code = tokenize(text)
         .filter(|(range, piece)| *piece != TokenKind::Comment && !text[range.clone()].trim().is_empty());
     code.last().map_or(0, |(range, _)| text[..range.end].trim_end().len())
 }
 
-/// If the parser missed a token at the start of a line, moves the error back to the line that was left unfinished.
-/// `prefix` is the source before the error.
+/// If the parser expected a token that is missing from the end of an earlier line, returns an error located on that line, with
+/// empty text. `prefix` is the source before the position of `error`.
 fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
     let line = u32::try_from(prefix[..code_len(prefix)].split('\n').count()).ok()?;
     let is_unfinished = line < error.line && error.text.starts_with("Expecting");
     is_unfinished.then(|| ProgramError { line, column: 0, text: String::new() })
 }
 
-/// Whether the last line of code ends in a comment that reads as a divisor, as in `n // 2 + 1;`.
+/// Whether the last line of code in `prefix` seems to use Python's `//` for division, as in `n // 2 + 1;`. Rhai reads that as a
+/// comment.
 fn ends_in_floor_division(prefix: &str) -> bool {
     use TokenKind::{Identifier, Number, Punctuation};
     let (code, rest) = prefix.split_at(code_len(prefix));
@@ -184,7 +187,7 @@ fn split_into_tokens(text: &str) -> Vec<Token<'_>> {
     tokens
 }
 
-/// Whether the first tokens match a pattern of [`SYNTAX_HINT_RULES`].
+/// Whether `tokens` starts with a match for `pattern`, whose syntax is described at [`SYNTAX_HINT_RULES`].
 fn starts_with_pattern(tokens: &[Token<'_>], pattern: &[&str]) -> bool {
     let Some((expected, pattern)) = pattern.split_first() else { return true };
     if *expected == "…" {

@@ -8,19 +8,20 @@ const NAME_COMMENT_PREFIX: &str = "// Program: ";
 const TOPOLOGY_COMMENT_PREFIX: &str = "// Topology: ";
 const ZERO_BASED_IDS_COMMENT: &str = "// The program knows the last node as n0.";
 
-/// What a run says about its external program.
+/// The name and options of an external program, which a run stores in place of source code.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProgramDescription {
     /// The program's name. It is only displayed, and never executed.
     pub name: String,
-    /// Whether node IDs start at n0, as with Maelstrom's `--node-count`. The last node is then n0, and the others keep their IDs.
+    /// Whether the program sees node IDs that start at n0, as with Maelstrom's `--node-count`. In a cluster of three, it then
+    /// knows the simulator's n3 as n0, while n1 and n2 keep their IDs.
     pub has_zero_based_ids: bool,
-    /// The topology that the broadcast workload suggests.
+    /// The neighbour graph that nodes are sent in the `topology` message of the broadcast workload.
     pub topology: Topology,
 }
 
 impl ProgramDescription {
-    /// Reads the description in a run's program. Returns `None` for a Rhai program.
+    /// Parses the description from the text of `source`. Returns `None` if `source` is a Rhai program.
     pub fn from_source(source: &ProgramSource) -> Option<Self> {
         let field = |prefix| source.text().lines().find_map(|line| line.strip_prefix(prefix));
         source.is_external().then(|| Self {

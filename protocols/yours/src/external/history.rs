@@ -55,12 +55,13 @@ impl ProcessHistory {
         self.latest.as_deref()
     }
 
-    /// A reference to the latest step, which expires once no run can continue from it.
+    /// Returns a weak reference to the latest step, or `None` if there are no steps. It expires when the last history that
+    /// contains the step is dropped.
     pub fn weak_latest_step(&self) -> Option<Weak<HistoryStep>> {
         self.latest.as_ref().map(Arc::downgrade)
     }
 
-    /// The hash that this history has after one more input.
+    /// Returns the hash of the seed, all inputs so far and `input`, which identifies the step that `input` would add.
     pub fn hash_after(&self, input: &ProcessInput) -> u64 {
         hash_of(&(self.latest().map_or(self.seed, |step| step.input_history_hash), input))
     }

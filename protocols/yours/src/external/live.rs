@@ -9,14 +9,17 @@ use sim::Time;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
 
-/// The number of runs whose processes fit in the pool. With more at once, they would keep evicting each other's processes.
+/// The maximum number of concurrent runs whose processes all fit in the pool of idle processes. More runs would keep evicting
+/// each other's processes.
 pub const MAX_PARALLEL_RUNS: usize = 12;
-/// The limit on waiting processes, each of which holds a thread and six file descriptors. A run has up to nine nodes.
+/// The maximum number of idle processes kept alive, each of which holds a thread and six file descriptors. It allows nine nodes,
+/// the most that a run can have, for each parallel run.
 const MAX_IDLE_PROCESSES: usize = 9 * MAX_PARALLEL_RUNS;
-/// The size of each of the memo's two generations.
+/// The size in bytes at which the output cache starts a new generation and drops its oldest. The cache holds two generations.
 const CACHE_GENERATION_BYTES: usize = 64 << 20;
 
-/// Outputs by the hash of the inputs that led to them. When the newer generation is full, the older one is dropped.
+/// Caches process outputs by the hash of the inputs that led to them. It holds two generations of entries, and drops the older
+/// one when the newer one is full.
 #[derive(Default)]
 struct OutputCache {
     new_generation: BTreeMap<u64, Arc<ProcessOutput>>,
@@ -29,7 +32,8 @@ impl OutputCache {
         self.new_generation.get(&hash).or_else(|| self.old_generation.get(&hash)).cloned()
     }
 
-    /// Stores an output and returns it. If another thread was faster, its output is kept, so that all runs agree.
+    /// Caches `output` under `hash` and returns the cached value. If another thread has already stored an output for `hash`, that
+    /// one is kept and returned, so that all runs agree.
     fn insert(&mut self, hash: u64, output: ProcessOutput) -> Arc<ProcessOutput> {
         if self.new_generation_bytes > CACHE_GENERATION_BYTES {
             (self.old_generation, self.new_generation_bytes) = (std::mem::take(&mut self.new_generation), 0);
@@ -41,9 +45,10 @@ impl OutputCache {
 
 /// A process that is waiting for its next input.
 struct IdleProcess {
-    /// The hash of the inputs that it has had.
+    /// The hash of the process's seed and of all inputs that it has received.
     input_history_hash: u64,
-    /// The step before its last input. Once that is freed, no run can reach this process.
+    /// The history step before the process's latest input. Once it has been dropped, no run can continue with this process, so
+    /// the process can be ended.
     previous_step: Option<Weak<HistoryStep>>,
     process: Box<dyn Process>,
 }
@@ -51,7 +56,7 @@ struct IdleProcess {
 pub(super) struct LiveProgram {
     launcher: Box<dyn Launcher>,
     output_cache: Mutex<OutputCache>,
-    /// The least recently used process comes first.
+    /// The running processes that are waiting for input, least recently used first.
     idle_processes: Mutex<Vec<IdleProcess>>,
 }
 
@@ -88,7 +93,8 @@ impl LiveProgram {
         replay(self.launcher.launch(history.seed())?, steps)
     }
 
-    /// Returns a process that has had exactly the inputs in `history`, starting from the nearest one in the pool.
+    /// Returns a process that has received exactly the inputs in `history`. It replays the missing inputs to the idle process
+    /// that is furthest along that history, or else to a new process.
     fn process_with_history(&self, history: &ProcessHistory) -> Result<Box<dyn Process>, String> {
         let mut missed_steps = Vec::new();
         for step in history.steps_newest_first() {
@@ -107,7 +113,8 @@ impl LiveProgram {
         Some(pool.remove(index).process)
     }
 
-    /// Returns a process to the pool, and ends those that are unreachable or exceed the limit.
+    /// Adds `process` to the idle pool. Ends any pooled process that no run can continue with, and the least recently used one if
+    /// the pool is full.
     fn return_to_idle_pool(&self, process: IdleProcess) {
         let mut pool = lock(&self.idle_processes);
         let is_freed = |step: &Weak<HistoryStep>| step.strong_count() == 0;

@@ -37,7 +37,7 @@ use sim::{ActorId, Lab as _, ProgramSource, RunPosition, Time, Trace};
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-/// A run is replayed for at most this many events to collect its histories.
+/// The maximum number of events that [`replay_incarnations`] simulates before it gives up.
 const MAX_REPLAYED_EVENTS: u64 = 1_000_000_000;
 
 /// The registered programs, by their description. An entry lasts as long as a run refers to it.
@@ -65,21 +65,22 @@ pub fn register_program(
     source
 }
 
-/// Whether `source` describes an external program that has not been registered, so that no new run can be computed.
+/// Whether `source` describes an external program that has no registered launcher. Such a run can at most play back recorded
+/// output.
 pub fn is_program_missing(source: &ProgramSource) -> bool {
     ExternalProgram::from_source(source).is_some_and(|it| !matches!(it.outputs, OutputSource::Live(_)))
 }
 
-/// Where a node's outputs come from.
+/// Where an external program's outputs come from: live processes or a recording.
 #[derive(Clone)]
 enum OutputSource {
     Live(Arc<LiveProgram>),
     Recorded(Arc<Recording>),
-    /// There are no outputs, for this reason.
+    /// There is neither a live program nor a usable recording. Holds the reason.
     Unavailable(&'static str),
 }
 
-/// An external program, as the lab's settings hold it.
+/// An external program's description and the source of its outputs. All nodes of a run share it.
 #[derive(Clone)]
 pub(crate) struct ExternalProgram {
     description: ProgramDescription,
@@ -116,7 +117,8 @@ impl ExternalProgram {
         }))
     }
 
-    /// Extends a node's history by one input. The error says why the output is not known.
+    /// Gives `input` to the process that has `history`, and returns the history extended by that step. Fails with a reason if the
+    /// output can be neither computed nor read from a recording.
     fn step(
         &self,
         node: ActorId,
@@ -142,7 +144,7 @@ impl ExternalProgram {
     }
 }
 
-/// One process of a run: a node from a start to its next crash.
+/// The process that a node ran from one start until its next crash or the end of the run, with its inputs and outputs.
 #[derive(Clone, Debug)]
 pub struct ProcessIncarnation {
     node: ActorId,
@@ -155,7 +157,7 @@ impl ProcessIncarnation {
         self.node
     }
 
-    /// Whether the process had a response from its disk.
+    /// Whether the process received at least one response from the `disk` service.
     pub fn uses_disk(&self) -> bool {
         let parse = |(_, line)| serde_json::from_str::<serde_json::Value>(line);
         self.input_lines().into_iter().flat_map(parse).any(|it| it["src"] == node::DISK_SERVICE_NAME)
@@ -199,8 +201,8 @@ pub fn with_recording(source: &ProgramSource, incarnations: &[ProcessIncarnation
     Some(ProgramSource::external(source.text(), Vec::new(), Some(&recording)))
 }
 
-/// Gives each process's inputs to a new process, and describes the first output that differs. Returns `None` if none does, or if
-/// the program is not available.
+/// Checks that the program is deterministic by replaying each incarnation's inputs to a new process. Returns a description of the
+/// first output that differs, or `None` if all match or the program is not available.
 pub fn find_nondeterminism(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<String> {
     let program = ExternalProgram::from_source(source)?;
     let OutputSource::Live(live) = &program.outputs else { return None };

@@ -22,26 +22,28 @@ type Body = Map<String, Json>;
 const ALARM_TIMER: Timer = Timer::Own(0);
 /// How long a program has to answer `init` and `topology`. It is the same as in Maelstrom.
 const SETUP_TIMEOUT: Span = Span::secs(10);
-/// The longest sleep that is simulated, which outlasts any run.
+/// The longest sleep that a program can schedule. Longer sleeps are capped at this, which still outlasts any run.
 const MAX_SLEEP: Span = Span::secs(100_000);
 /// The sender of `init` and `topology`.
 const SETUP_CLIENT_NAME: &str = "c0";
-/// The name of the node's disk as a service, and the key under which it stores the program's data.
+/// The address to which a program sends `save` and `load` requests. It is also the disk key under which the saved data is stored.
 pub(super) const DISK_SERVICE_NAME: &str = "disk";
-/// The limit on saves that are waiting for the disk.
+/// The maximum number of a program's `save` requests that may be waiting for the disk to sync.
 const MAX_PENDING_DISK_WRITES: usize = 1_000;
 /// The wall-clock time at which every run starts: 1 January 2025, in nanoseconds since the Unix epoch.
 const RUN_START_UNIX_NS: u64 = 1_735_689_600_000_000_000;
-/// A step of a process takes about as long as this many events of a built-in lab.
+/// The CPU cost reported for one step of an external process, as the number of events that a built-in lab handles in about the
+/// same real time.
 const SIM_EVENTS_PER_STEP: u64 = 40;
-/// The limit on message types that get their own label, per process. Labels are never freed.
+/// The maximum number of message types per process that get their own label on the timeline. It is limited because the labels'
+/// memory is never freed.
 const MAX_MESSAGE_KINDS: usize = 24;
 
 /// Why a node cannot continue.
 enum NodeHaltReason {
-    /// The program failed, as this sentence explains.
+    /// The program crashed or misbehaved. Holds the explanation to show to the user.
     Failure(String),
-    /// The program's output is not known, for this reason.
+    /// The program's output can be neither computed nor read from a recording. Holds the reason.
     OutputUnavailable(&'static str),
 }
 
@@ -51,7 +53,7 @@ impl From<String> for NodeHaltReason {
     }
 }
 
-/// The setup request that the program has yet to answer. Its value is the request's `msg_id`.
+/// A request that the program must answer before it serves clients. The discriminant is the request's `msg_id`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum SetupRequest {
     Init = 1,
@@ -76,13 +78,13 @@ pub(crate) struct ExternalNode {
     setup_deadline_ns: u64,
     /// Whether the program has sent anything, which shows that it has read `init`.
     has_sent_message: bool,
-    /// The lines to deliver during the current event.
+    /// The lines queued for the program's standard input, all of which are delivered during the current event.
     ready_input_lines: VecDeque<String>,
     /// Messages from other nodes, held until the program knows its ID.
     held_peer_lines: Vec<String>,
     /// Client requests, held until setup is complete.
     held_client_lines: Vec<String>,
-    /// The `save_ok` to deliver when each sync completes.
+    /// The disk syncs in progress, oldest first, each with the `save_ok` line to give the program when it completes.
     pending_saves: VecDeque<(SyncId, String)>,
     message_kinds: Vec<&'static str>,
 }
@@ -177,7 +179,8 @@ impl ExternalNode {
         }
     }
 
-    /// Steps the program for a due alarm and for every ready line. Stops the node or the run if the program cannot continue.
+    /// Runs the program once for its alarm if `is_alarm` is set, and then once for each queued input line. Aborts the node if the
+    /// program fails, and halts the run if the program's output is unavailable.
     fn run_pending_steps(&mut self, is_alarm: bool, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
         let mut outcome = if is_alarm { self.step(None, context) } else { Ok(()) };
@@ -236,7 +239,8 @@ impl ExternalNode {
         Ok(())
     }
 
-    /// Carries out one line of the program's standard output.
+    /// Parses one line of the program's standard output as a message, and routes it to the disk, the setup handshake or the
+    /// network. Fails if the message is invalid or exceeds a budget.
     fn route_output_line(
         &mut self,
         line: &str,
@@ -278,7 +282,8 @@ impl ExternalNode {
         Ok(())
     }
 
-    /// The word by which the timeline and commands refer to this type of message, if its type is a plain word.
+    /// Returns the label for this message's type on the timeline and in commands, such as `AppendEntries`. Returns `None` if the
+    /// type is not a short identifier, or if the process already has [`MAX_MESSAGE_KINDS`] other labels.
     fn message_kind(&mut self, body: &Body) -> Option<&'static str> {
         // The type of an RPC may be qualified, as in `Raft.AppendEntries`.
         let word = body.get("type")?.as_str()?.rsplit('.').next()?;

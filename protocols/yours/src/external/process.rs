@@ -11,38 +11,39 @@ pub trait Launcher: Send + Sync {
     fn launch(&self, seed: u64) -> Result<Box<dyn Process>, String>;
 }
 
-/// A process in virtual time. Dropping it ends the process.
+/// A running instance of an external program whose clocks the simulator controls. Dropping it ends the process.
 pub trait Process: Send {
-    /// Sets the clocks, delivers the input's line and runs the process until it waits.
+    /// Sets the process's clocks to the times in `input`, writes the input's line (if any) to its standard input, and runs it
+    /// until it blocks. Returns what the process did in the meantime.
     fn step(&mut self, input: &ProcessInput) -> ProcessOutput;
 }
 
-/// What a process is given in one step.
+/// The input for one step of a process: the current time and, optionally, a line for standard input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ProcessInput {
-    /// The node's monotonic clock.
+    /// The node's monotonic clock, in nanoseconds.
     pub monotonic_ns: u64,
-    /// The node's wall clock, since the Unix epoch.
+    /// The node's wall clock, in nanoseconds since the Unix epoch.
     pub wall_ns: u64,
-    /// A line for standard input, or `None` if an alarm is due.
+    /// The line to write to standard input, or `None` if the process is only being woken from a sleep.
     pub stdin_line: Option<String>,
 }
 
-/// What a process did in one step.
+/// What a process produced in one step: its output lines, its next wake-up time and any failure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProcessOutput {
     /// The lines on standard output, without their line endings.
     pub stdout_lines: Vec<String>,
     /// The lines on standard error, without their line endings.
     pub log: Vec<String>,
-    /// The time until the process needs another step even without input.
+    /// The nanoseconds until the process must be woken even if no input arrives, or `None` if it is only waiting for input.
     pub alarm_after_ns: Option<u64>,
     /// One line that says why the process has ended, if it has.
     pub failure: Option<String>,
 }
 
 impl ProcessOutput {
-    /// The output of a process that ends for this reason.
+    /// Creates an output that only reports that the process failed with `reason`.
     pub fn failed(reason: String) -> Self {
         Self { failure: Some(reason), ..Self::default() }
     }

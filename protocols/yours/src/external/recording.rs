@@ -18,20 +18,25 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The limit on an encoded recording. It leaves room for commands in a run file of 256 kB.
+/// The maximum size of an encoded recording, in bytes. It leaves room for the run's commands within the 256 kB that a run file
+/// may have.
 pub const MAX_RECORDING_BYTES: usize = 224 * 1024;
-/// The limits on a recording's text before compression, and on its lines. They bound the memory that a file can claim.
+/// The maximum size of a recording's uncompressed text, in bytes. It bounds the memory that opening a file can use.
 const MAX_INFLATED_BYTES: usize = 16 << 20;
+/// The maximum number of lines in a recording's uncompressed text. It bounds the memory that decoding them can use.
 const MAX_RECORDING_LINES: usize = 400_000;
-/// The bits of each hash that are stored. Hashes do not compress, so they would otherwise fill most of a recording.
+/// Selects the low 20 bits of each step's input hash, which are all that a recording stores. Full hashes do not compress and
+/// would fill most of it.
 const STORED_HASH_MASK: u64 = 0xf_ffff;
 
 pub(super) struct Recording {
-    /// Each process's steps, as the stored bits of the hash and the output.
+    /// The steps of each process, keyed by its seed. A step is the low bits of its input hash ([`STORED_HASH_MASK`]) and its
+    /// output.
     steps_by_seed: BTreeMap<u64, Vec<(u64, Arc<ProcessOutput>)>>,
 }
 
-/// Encodes the outputs of these histories. Returns `None` if they exceed a limit.
+/// Encodes the outputs in `histories` as a compressed base64 recording. Returns `None` if the recording would be too large or
+/// have too many lines.
 pub(super) fn encode_histories<'a>(histories: impl Iterator<Item = &'a ProcessHistory>) -> Option<String> {
     let mut lines = Vec::new();
     for history in histories {
@@ -53,7 +58,7 @@ pub(super) fn encode_histories<'a>(histories: impl Iterator<Item = &'a ProcessHi
 }
 
 impl Recording {
-    /// Returns `None` if the recording is damaged or exceeds a limit.
+    /// Decodes a recording made by [`encode_histories`]. Returns `None` if it is malformed, too large or has too many lines.
     pub fn decode(encoded: &str) -> Option<Self> {
         let deflated = URL_SAFE_NO_PAD.decode(encoded).ok()?;
         let bytes = miniz_oxide::inflate::decompress_to_vec_with_limit(&deflated, MAX_INFLATED_BYTES).ok()?;
@@ -83,7 +88,8 @@ impl Recording {
         Some(Self { steps_by_seed })
     }
 
-    /// The recorded output for this input, or `None` if the recorded process had other inputs.
+    /// Returns the recorded output of the process with `history` for its next `input`. Returns `None` if the recording has no
+    /// such step, or was made with different inputs.
     pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Option<Arc<ProcessOutput>> {
         let steps = self.steps_by_seed.get(&history.seed())?;
         let (hash, output) = steps.get(usize::try_from(history.step_count()).ok()?)?;

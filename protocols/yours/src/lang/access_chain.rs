@@ -19,7 +19,7 @@ struct EvaluatedLink<'a> {
 }
 
 impl EvaluatedLink<'_> {
-    /// The key that this step looks up in a map.
+    /// Returns the map key that this link names, as in `.term` or `["term"]`. Fails if the index is not a string.
     fn map_key(&self) -> EvalResult<&ImmutableString> {
         match (&self.link.access, &self.index) {
             (ChainAccess::Property(key), _) | (_, Value::Str(key)) => Ok(key),
@@ -27,7 +27,8 @@ impl EvaluatedLink<'_> {
         }
     }
 
-    /// The index that this step looks up in an array.
+    /// Returns the position in `items` that this link's index selects. A negative index counts from the end. Fails if the index
+    /// is not an integer or is out of bounds.
     fn array_index(&self, items: &Array) -> EvalResult<usize> {
         let Value::Int(index) = self.index else { return type_mismatch("i64", &self.index) };
         let error = || script_error(EvalAltResult::ErrorArrayBounds(items.len(), index, Position::NONE));
@@ -35,11 +36,12 @@ impl EvaluatedLink<'_> {
     }
 }
 
-/// Changes a value in place.
+/// A callback that modifies a value in place, such as an assignment or a call of `push`, and returns the operation's result.
 pub(super) type MutationFn<'c, 'a> = &'c mut dyn FnMut(&mut Evaluator<'a>, &mut Value) -> EvalResult;
 
 impl<'a> Evaluator<'a> {
-    /// Evaluates all indexes and arguments from left to right. Like Rhai, this happens before the root is evaluated.
+    /// Evaluates the indexes and method arguments in `links` from left to right. As in Rhai, this happens before the value at the
+    /// start of the chain is evaluated.
     fn evaluate_links(&mut self, links: &'a [ChainLink]) -> EvalResult<SmallVec<[EvaluatedLink<'a>; 3]>> {
         self.meter.charge_steps(links.len() as u64)?;
         let mut steps = SmallVec::new();
@@ -54,8 +56,9 @@ impl<'a> Evaluator<'a> {
         Ok(steps)
     }
 
-    /// Reads the commonest kind of chain, such as `this.term` or `m.entry.term`, without copying handles along the way. Returns
-    /// the value and the steps that the general path would have charged, or `None` for any other chain.
+    /// A fast path for reading a chain of plain properties, such as `this.term` or `m.entry.term`, without cloning the
+    /// intermediate values. Returns the value and the number of interpreter steps to charge for it, or `None` if the chain needs
+    /// [`Self::evaluate_chain`].
     pub(super) fn try_read_property_chain(&self, root: &Expr, links: &[ChainLink]) -> Option<(Value, u64)> {
         let mut value = match root.kind {
             _ if !matches!(links.last()?.access, ChainAccess::Property(_)) => return None,
@@ -146,8 +149,9 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Whether `root` is `this` or a local variable that may change. Fails if it is a local constant, unless the change is
-    /// a call of a `method` that the program defines, which gets a copy.
+    /// Whether the expression `root` can be modified in place, which is true of `this` and of non-constant local variables.
+    /// `method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
+    /// mutating built-in on one, is an error; any other method gets a copy.
     pub(super) fn is_assignable(&self, root: &Expr, method: Option<NameId>) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
         match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), method) {
@@ -166,12 +170,14 @@ impl<'a> Evaluator<'a> {
         script_error(EvalAltResult::ErrorAssignmentToConstant(name, Position::NONE))
     }
 
-    /// Applies a change to an assignable variable as a whole.
+    /// Applies `change` to the whole value of `root`, which must be `this` or a mutable variable, and returns the result of
+    /// `change`.
     pub(super) fn modify_variable(&mut self, root: &Expr, change: MutationFn<'_, 'a>) -> EvalResult {
         self.modify_at_path(root, &[], false, change)
     }
 
-    /// Applies a change to a part of an assignable root. The root is moved out meanwhile, so it stays unshared.
+    /// Applies `change` to the element at `path` inside `root`, which must be `this` or a mutable variable. The root's value is
+    /// moved out during the change so that it need not be cloned. `adds_key` allows a missing last key to be inserted.
     fn modify_at_path(
         &mut self,
         root: &Expr,
@@ -202,8 +208,8 @@ impl<'a> Evaluator<'a> {
         outcome
     }
 
-    /// Applies a change along a path, then checks the root's size. The check runs even after an error, because the program may
-    /// catch the error and keep the value.
+    /// Applies `change` to the element at `path` inside `root`, then checks `root` against the size and depth limits. The check
+    /// runs even after an error, because the program may catch the error and keep the value.
     fn mutate_and_check_size(
         &mut self,
         root: &mut Value,
@@ -218,7 +224,8 @@ impl<'a> Evaluator<'a> {
         outcome
     }
 
-    /// Follows a path into a value. If `adds_key` is set, the last step adds a missing key.
+    /// Follows `path` from `value`, applies `change` to the element that it reaches, and returns the result of `change`. If
+    /// `adds_key` is set, a missing map key at the end of the path is inserted first.
     fn mutate_path(
         &mut self,
         value: &mut Value,

@@ -8,14 +8,15 @@ use std::cmp::Ordering;
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-/// Searching this many items counts as one step.
+/// When an array is searched, comparing this many items costs one step of the program's computation budget.
 const COMPARISONS_PER_STEP: usize = 4;
 
 /// The effect of a mutating built-in: the range to replace, the new items, and a function that builds its result from the
 /// removed items.
 type SplicePlan = (Range<usize>, Vec<Value>, fn(Vec<Value>) -> Value);
 
-/// The index of an existing item. A negative index counts from the end.
+/// Converts a script's `index` to a position in an array of `length` items, or returns `None` if it is out of bounds. A negative
+/// index counts from the end.
 pub(super) fn resolve_index(length: usize, index: i64) -> Option<usize> {
     let distance = usize::try_from(index.unsigned_abs()).ok()?;
     if index < 0 { length.checked_sub(distance) } else { (distance < length).then_some(distance) }
@@ -31,7 +32,8 @@ fn clamp_count(count: i64, limit: usize) -> usize {
     usize::try_from(count.max(0)).map_or(limit, |count| count.min(limit))
 }
 
-/// The items that a start and a count, or a range, select.
+/// Converts the `arguments` of an array built-in, either `start, count` or a range, to an index range clamped to `length`.
+/// Returns `None` for any other arguments.
 fn range_from_arguments(length: usize, arguments: &[Value]) -> Option<Range<usize>> {
     let (start, count) = match arguments {
         [Value::Int(start), Value::Int(count)] => (*start, *count),
@@ -145,7 +147,8 @@ impl Evaluator<'_> {
         Ok(Some(result(Arc::make_mut(array).splice(range, new))))
     }
 
-    /// Calls a built-in that leaves the array unchanged, or returns `None` if there is none that takes these arguments.
+    /// Calls the read-only array built-in `name`, such as `len` or `contains`. Returns `None` if no such built-in accepts these
+    /// arguments.
     fn query_array(&mut self, name: &str, items: &Array, arguments: &[Value]) -> BuiltinResult {
         let length = items.len();
         let offset = |index: &i64| clamp_offset(length, *index);

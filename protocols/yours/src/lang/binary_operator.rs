@@ -19,7 +19,8 @@ pub(super) enum OperatorKind {
     Remainder,
     Equal,
     NotEqual,
-    /// True for this ordering, and for equal operands if the flag is set.
+    /// One of `<`, `<=`, `>` and `>=`. Holds the ordering that makes it true, and whether equality does too: `<=` is `(Less,
+    /// true)`.
     Comparison(Ordering, bool),
     Other,
 }
@@ -47,7 +48,8 @@ impl BinaryOp {
         name.starts_with(|first: char| first.is_ascii_punctuation() && first != '_')
     }
 
-    /// The result for two numbers, unless it is an error or a rare operator.
+    /// Applies the operator to two integers as a fast path. Returns `None` on overflow or division by zero, and for operators
+    /// other than `+`, `-`, `*`, `/`, `%` and the comparisons.
     pub fn apply_to_integers(&self, a: i64, b: i64) -> Option<Value> {
         match self.kind {
             OperatorKind::Add => a.checked_add(b).map(Value::Int),
@@ -59,7 +61,8 @@ impl BinaryOp {
         }
     }
 
-    /// The result for operands that compare in this way, or `None` if the operator is not a comparison.
+    /// Returns the boolean result of this operator, given how the left operand compares to the right. Returns `None` if the
+    /// operator is not a comparison.
     pub fn apply_to_ordering(&self, ordering: Ordering) -> Option<Value> {
         Some(Value::Bool(match self.kind {
             OperatorKind::Equal => ordering.is_eq(),

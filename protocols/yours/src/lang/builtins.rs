@@ -113,14 +113,16 @@ impl Evaluator<'_> {
         Ok(Some(result))
     }
 
-    /// A pointer to a function, which need not exist as long as its name is valid.
+    /// Creates a pointer to the function called `name`. Fails if `name` is not a valid function name; the function need not
+    /// exist.
     pub(super) fn function_pointer(&mut self, name: &ImmutableString) -> EvalResult<Arc<FnPointer>> {
         self.meter.charge_steps(name.len() as u64)?;
         FnPtr::new(name.clone()).or_else(|error| script_error(*error))?;
         Ok(FnPointer::new(name.clone(), Array::default()))
     }
 
-    /// Pads a string to a number of characters. Rhai's version never returns if the padding is empty.
+    /// Appends `padding` to `text` repeatedly until it is `length` characters long. Empty padding is an error here, whereas
+    /// Rhai's own `pad` would loop forever.
     fn pad_string(&mut self, text: &str, length: i64, padding: &Value) -> EvalResult {
         let mut unit = String::new();
         format::write_display(padding, &mut unit, self.meter)?;

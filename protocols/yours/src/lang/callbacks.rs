@@ -15,8 +15,9 @@ pub(super) fn is_bool_true(value: &Value) -> bool {
 }
 
 impl Evaluator<'_> {
-    /// Calls a callback for one item of an array or a map, in the first form that it accepts: with `leading_argument` and the item
-    /// as `this`; with `leading_argument` and the item; or with `leading_argument`, the item and its `index`.
+    /// Calls `callback` for one item of an array or a map. `leading_argument`, such as the accumulator of `reduce`, is passed
+    /// first. Depending on how many parameters the callback has, the item is bound to `this`, passed as the next argument, or
+    /// passed followed by `index`.
     pub(super) fn invoke_callback_on_item(
         &mut self,
         callback: &FnPointer,
@@ -37,7 +38,7 @@ impl Evaluator<'_> {
         self.call_function_pointer(callback, None, arguments)
     }
 
-    /// Calls a callback for the item at an index. The array is unshared only if the callback can change the item.
+    /// Calls `callback` for the item at `index`. A shared array is copied on write only if the callback can modify the item.
     fn invoke_callback_at_index(
         &mut self,
         array: &mut Arc<Array>,
@@ -145,7 +146,7 @@ impl Evaluator<'_> {
         Ok(Some(result))
     }
 
-    /// Whether a callback can only be called if an index follows its `arity` other arguments.
+    /// Whether `callback` expects the item's index as an extra argument: it accepts `arity + 1` arguments, but not `arity`.
     fn needs_index_argument(&self, callback: &FnPointer, arity: usize) -> bool {
         let accepts = |count| self.resolve_function_pointer(callback, count, None).is_some();
         !accepts(arity) && accepts(arity + 1)
@@ -192,7 +193,8 @@ impl Evaluator<'_> {
         })
     }
 
-    /// Calls a comparison callback. As in Rhai, an error in it counts as no answer; exceeding a limit does not.
+    /// Calls `callback` to compare `a` and `b`. As in Rhai, an error in the callback is ignored and yields `()`. Exceeding a
+    /// resource limit is still an error.
     fn call_comparator(&mut self, callback: &FnPointer, a: &Value, b: &Value) -> EvalResult {
         self.meter.charge_copy(a)?;
         self.meter.charge_copy(b)?;

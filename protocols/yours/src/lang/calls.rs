@@ -116,7 +116,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Returns the reference to its cell if the expression is a variable that a closure has captured.
+    /// If `expression` is a variable that a closure has captured, returns the [`Value::CapturedVariable`] that points to its
+    /// shared storage.
     fn captured_variable_cell(&self, expression: &Expr) -> Option<Value> {
         let ExprKind::Variable(name) = expression.kind else { return None };
         let value = &self.variables[self.local_variable_index(name)?].value;
@@ -144,7 +145,7 @@ impl<'a> Evaluator<'a> {
         self.meter.charge_new_value(Value::Function(function))
     }
 
-    /// The function stored in a map under a method's name.
+    /// Returns the function stored under the key `name` if `receiver` is a map that has one, so that `map.name()` can call it.
     fn method_stored_in_map(&self, receiver: &Value, name: NameId) -> Option<Arc<FnPointer>> {
         let map = receiver.as_map().filter(|_| receiver.size().unserializable_count > 0)?;
         match map.get(self.script.name_text(name))? {
@@ -166,7 +167,8 @@ impl<'a> Evaluator<'a> {
             || (!matches!(receiver, Value::Function(_)) && arguments.iter().any(binds_this))
     }
 
-    /// Whether a callback can change the item that it is called on.
+    /// Whether calling `function` can modify the value bound to `this`. That is the case for a script function that uses `this`,
+    /// and for a mutating built-in.
     pub(super) fn uses_this(&self, function: &FnPointer) -> bool {
         let name = self.script.lookup_name(&function.name);
         match name.map(|name| &self.script.names[name.0].function_indices) {
@@ -201,7 +203,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// The program's function that a pointer refers to when it is given this many further arguments.
+    /// Finds the script function that `function` would call, given `extra_argument_count` arguments in addition to its bound
+    /// ones. Returns `None` if the script defines no matching function.
     pub(super) fn resolve_function_pointer(
         &self,
         function: &FnPointer,

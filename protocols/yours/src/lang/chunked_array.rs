@@ -10,7 +10,7 @@ const ITEMS_PER_CHUNK: usize = 32;
 
 type Chunk = Arc<[Value]>;
 
-/// Values in order, with their total size.
+/// A script array, which tracks the total size of its items and is cheap to copy repeatedly.
 ///
 /// An array is a plain vector until it is copied. The copy moves whole chunks into a prefix that later copies share.
 #[derive(Debug, Default)]
@@ -81,7 +81,7 @@ impl Array {
         self.chunks().iter().flat_map(|chunk| chunk.iter()).chain(&self.tail)
     }
 
-    /// Copies a valid range of items.
+    /// Returns copies of the items in `range`. Panics if it is out of bounds.
     pub fn copy_range(&self, range: Range<usize>) -> Vec<Value> {
         range.map(|index| self[index].clone()).collect()
     }
@@ -96,7 +96,7 @@ impl Array {
         self.tail.push(item);
     }
 
-    /// Replaces a valid range of items and returns the old ones.
+    /// Replaces the items in `range` with `new`, and returns the removed items. Panics if `range` is out of bounds.
     pub fn splice(&mut self, range: Range<usize>, mut new: Vec<Value>) -> Vec<Value> {
         if range.len() == new.len() {
             for (index, new) in range.zip(&mut new) {
@@ -119,7 +119,8 @@ impl Array {
         old
     }
 
-    /// Changes the item at a valid index.
+    /// Applies `change` to the item at `index`, updates the array's total size, and returns the result of `change`. Panics if
+    /// `index` is out of bounds.
     pub fn update_item_at<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
         let offset = self.prefix_len();
         let item = match &mut self.shared_prefix {
