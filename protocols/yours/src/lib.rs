@@ -76,10 +76,10 @@ pub use storage::{Storage, WriteRecord};
 #[derive(Clone, Debug)]
 pub struct LearnerProtocol;
 
-/// What a program has written, as JSON; see [`Storage::to_json`].
+/// The contents of a node's disk as JSON values by key, as returned by [`Storage::to_json`].
 pub type JsonDisk = SortedMap<Arc<str>, Arc<serde_json::Value>>;
 
-/// A write, as JSON. It converts into a [`WriteRecord`].
+/// A disk write that sets `key` to a JSON value. It can be converted into a [`WriteRecord`].
 #[derive(Clone, Debug, Serialize)]
 pub struct JsonDiskWrite {
     pub key: Arc<str>,
@@ -95,7 +95,7 @@ pub enum Actor {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
-    /// A timer set by the learner's program.
+    /// A timer set by the learner's program, as an index into the node's list of timer names.
     #[shown]
     Own(u16),
     #[named("think")]

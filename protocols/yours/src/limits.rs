@@ -5,7 +5,7 @@ use super::lang::EventLimits;
 pub(crate) const KB: u64 = 1 << 10;
 pub(crate) const MB: u64 = 1 << 20;
 
-/// The limits for one event at the start of a run.
+/// The step and memory limits for handling one event at the start of a run. They grow with the run's step budget.
 pub(crate) const INITIAL_LIMITS: EventLimits =
     EventLimits { max_steps: 500_000, max_allocated_bytes: 128 * MB, max_value_bytes: 4 * MB };
 /// The steps charged for handling an event, in addition to the program's own steps.

@@ -8,7 +8,7 @@ use serde_json::{Map, Value as Json};
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
-/// The body's protocol fields, as opposed to its payload.
+/// The fields of a message body that Maelstrom's protocol defines. All other fields are payload.
 const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 
 /// The largest body, in bytes, for which a message also caches the sender's unserialised value.
@@ -26,28 +26,33 @@ impl RefUnwindSafe for CachedValue {}
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Message {
-    /// The body's `type` if the program's source contains it. Otherwise a generic kind, or a client request's function.
+    /// The kind under which the simulator files this message. For a client request, it is the operation's name. Otherwise it is
+    /// the body's `type` if that word occurs in the program's source, or else `message` or `answer`.
     message_kind: &'static str,
     pub body: Arc<Map<String, Json>>,
     /// The body as the sender's program had it, if it is small. The receiver then need not convert it back from JSON.
     #[serde(skip)]
     cached_value: CachedValue,
-    /// The sender that an external program named in `src`, if that is not the node itself.
+    /// The sender that an external program put in the message's `src` field, if it is another actor than the node that sent the
+    /// message.
     #[serde(skip)]
     pub(crate) forwarded_from: Option<sim::ActorId>,
-    /// Whether an external program sent it. Its state cannot be inspected, so more of the body is shown.
+    /// Whether an external program sent this message. Such a program's state cannot be inspected, so the message's details show
+    /// more of the body.
     #[serde(skip)]
     is_external: bool,
 }
 
 impl Message {
-    /// Wraps a body that a node or a service sends.
+    /// Creates a message that a node or a service sends. Its kind is the body's `type` if that word occurs in the source of
+    /// `program`, and a generic kind otherwise.
     pub fn from_body(body: Map<String, Json>, program: &Program) -> Self {
         let named = body.get("type").and_then(Json::as_str).and_then(|kind| program.find_interned(kind));
         Self::with_kind(named, body)
     }
 
-    /// Wraps a body under this kind, or else under a generic one.
+    /// Creates a message of the given `kind`. If `kind` is `None`, it is `answer` for a body with `in_reply_to`, and `message`
+    /// otherwise.
     pub(crate) fn with_kind(kind: Option<&'static str>, body: Map<String, Json>) -> Self {
         let usual = if body.contains_key("in_reply_to") { "answer" } else { "message" };
         Self {
@@ -71,13 +76,14 @@ impl Message {
         Self { cached_value: CachedValue(cached_value), ..self }
     }
 
-    /// The body as a map for the receiver's program.
+    /// Returns the message body as the map that the receiving node's handler is given.
     pub(crate) fn to_map(&self) -> lang::Map {
         let cached = self.cached_value.0.as_ref().and_then(Value::as_map);
         cached.cloned().unwrap_or_else(|| lang::Map::from_json(&self.body))
     }
 
-    /// Creates a client request whose `msg_id` is `msg_id`.
+    /// Creates a client request from `body`, adding the field `msg_id`. `function` names the operation, such as `read`, and
+    /// becomes the message kind.
     pub fn client_request(function: &'static str, body: &Json, msg_id: u64) -> Self {
         let mut body = body.as_object().cloned().unwrap_or_default();
         body.insert("msg_id".to_owned(), msg_id.into());
@@ -147,7 +153,7 @@ fn serialized_bytes(value: &Json) -> usize {
     }
 }
 
-/// Approximates the memory of a JSON object. Its tree allocates room for eleven entries at a time.
+/// Estimates the heap memory of a JSON object, in bytes. The object is a B-tree, which allocates nodes of eleven entries each.
 fn map_heap_bytes(map: &Map<String, Json>) -> u64 {
     let entries: u64 = map.iter().map(|(key, value)| 32 + key.len() as u64 + heap_bytes(value)).sum();
     640 * (map.len() as u64).div_ceil(11) + entries

@@ -22,7 +22,8 @@ enum AddOutcome {
     Failed,
 }
 
-/// An element of a set. Numbers are kept as they are, because every read compares hundreds of them.
+/// An element in a set workload. Integers are stored directly instead of as JSON text, because checking one read compares
+/// hundreds of them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum SetElement {
     Integer(i64),
@@ -44,7 +45,7 @@ impl std::fmt::Display for SetElement {
     }
 }
 
-/// A request that succeeded, with the node that served it.
+/// A successful client request: who sent it, which node served it, and when it was sent and answered.
 #[derive(Clone, Copy)]
 struct Exchange {
     client: ActorId,
@@ -159,12 +160,18 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
     }
 }
 
-/// Whether, by `sent_at`, the nodes have had the time `settle` to converge since both the acknowledgement and `healed_at`.
-fn must_be_visible(healed_at: Option<Time>, settle: Span, acknowledged_at: Time, sent_at: Time) -> bool {
-    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + settle <= sent_at)
+/// Whether a read sent at `sent_at` must see a write acknowledged at `acknowledged_at`. It must if `convergence_time` has passed
+/// since both the acknowledgement and `healed_at`, when the last fault healed (`None` if a fault is still active).
+fn must_be_visible(
+    healed_at: Option<Time>,
+    convergence_time: Span,
+    acknowledged_at: Time,
+    sent_at: Time,
+) -> bool {
+    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + convergence_time <= sent_at)
 }
 
-/// A value's JSON text, which is used as its key.
+/// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
 fn to_json_text(value: &Json) -> Arc<str> {
     value.to_string().into()
 }
@@ -199,7 +206,8 @@ impl Monitor {
         }
     }
 
-    /// Closes a client's pending request, which failed or timed out.
+    /// Removes a client's pending request after it failed or timed out. Reports a violation if too many requests of its type fail
+    /// in a row after the cluster has had time to recover from all faults.
     fn on_unserved_request(&mut self, client: ActorId, report: &mut MonitorReport) {
         let Some((request, requested_at)) = self.pending_requests.remove(&client) else { return };
         // A failed `acquire` or `cas` can be a valid result: the lock is taken, or the value has changed.

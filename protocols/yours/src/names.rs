@@ -3,7 +3,8 @@
 use sim::names::{DisplayNames, Name};
 use std::borrow::Cow;
 
-/// Returns the display wording of a text that must stay as it is because it is hashed.
+/// Translates text recorded in a run, such as a request's label, to the wording that users see. The recorded text itself cannot
+/// be reworded, because it is hashed.
 pub(super) fn display_wording(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }

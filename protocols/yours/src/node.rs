@@ -24,7 +24,8 @@ const MAX_TIMER_NAMES: usize = 100;
 const MAX_DISK_KEYS: usize = 10_000;
 /// The maximum number of syncs in progress at one node.
 const MAX_PENDING_SYNCS: usize = 20_000;
-/// This many steps of a program take about as long to compute as an event of a built-in lab.
+/// The number of interpreter steps that take about the CPU time of one typical simulator event. It converts a handler's steps to
+/// the CPU cost that is reported to the simulator.
 const STEPS_PER_SIM_EVENT: u64 = 50;
 
 #[derive(Clone, Debug, Serialize)]
@@ -37,7 +38,7 @@ pub struct Node {
     role: Role,
     #[serde(skip)]
     unsynced_writes: UnsyncedWrites,
-    /// Handles every event instead, if the node runs an external program.
+    /// The adapter for the external program that this node runs, if any. It handles every event in place of the Rhai interpreter.
     #[serde(skip)]
     external: Option<Box<ExternalNode>>,
 }
@@ -47,7 +48,7 @@ pub struct Node {
 struct UnsyncedWrites {
     written_bytes: u64,
     durable_bytes: u64,
-    /// Each sync in progress, with the bytes written before it.
+    /// Each disk sync in progress, oldest first, with the value of `written_bytes` when it started.
     pending_syncs: VecDeque<(SyncId, u64)>,
 }
 
@@ -267,7 +268,7 @@ impl Node {
         self.timer_named(name)
     }
 
-    /// The timer to which the program has given this name.
+    /// Looks up a timer by the name that the program gave it. Returns `None` if the program has not used that name.
     pub(crate) fn timer_named(&self, name: &str) -> Option<Timer> {
         let index = self.timer_names.iter().position(|known| **known == *name)?;
         u16::try_from(index).ok().map(Timer::Own)

@@ -16,7 +16,8 @@ use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-/// The steps that one event may take at the start of a run.
+/// The maximum number of interpreter steps for handling one event at the start of a run. The limit grows with the run's step
+/// budget.
 pub const INITIAL_STEP_LIMIT: u64 = INITIAL_LIMITS.max_steps;
 /// An array or a map can always hold at least this many numbers.
 #[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
@@ -37,9 +38,10 @@ pub struct Program {
     last_run_steps: AtomicU64,
 }
 
-/// The result of handling one event.
+/// The side effects, step count and outcome of one call of a program's handler.
 pub(crate) struct HandlerResult {
-    /// Each effect and its line. Effects before an error still happen.
+    /// The side effects that the handler requested, each with the source line that requested it. They are applied even if the
+    /// handler later failed.
     pub effects: Vec<(u32, HostEffect)>,
     pub steps_used: u64,
     pub outcome: Result<(), ProgramError>,
@@ -60,10 +62,11 @@ impl Program {
         Self::from_script(Script::parse(text).map_err(|error| syntax_error(&error))?, text)
     }
 
-    /// Checks that a program can be read.
+    /// Checks that `text` is a valid program: it parses, its handlers are well formed, and its constants can be evaluated.
     ///
     /// # Errors
-    /// Returns the error as users see it, with a hint if there is one. The text of [`Program::parse`]'s error is stable instead.
+    /// Returns the error in the wording that users see, with a hint if there is one. In contrast, [`Program::parse`] returns
+    /// wording that never changes.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
         let script = Script::parse(text)
             .map_err(|wrong| errors::syntax_error_for_display(text, &syntax_error(&wrong)))?;
@@ -78,7 +81,8 @@ impl Program {
         Ok(Self { script, globals, handler_lines, interned_words, last_run_steps: AtomicU64::new(0) })
     }
 
-    /// Runs a handler with the node's state as `this`, and adds the lines that ran to `executed_lines`.
+    /// Calls the program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
+    /// given, the source lines that ran are added to it.
     pub(crate) fn handle(
         &self,
         handler: &str,
@@ -135,13 +139,14 @@ impl Program {
         self.last_run_steps.load(Ordering::Relaxed)
     }
 
-    /// Returns the interned copy of `word`, or `None` if the source does not contain it.
+    /// Returns `word` as a `'static` string if it is an identifier or a one-word string in the program's source, and `None`
+    /// otherwise.
     pub fn find_interned(&self, word: &str) -> Option<&'static str> {
         self.interned_words.get(word).copied()
     }
 }
 
-/// Interns a word for the life of the process, because the kernel needs `'static` message kinds.
+/// Returns a `'static` copy of `word`, leaking each distinct word once. The simulator requires message kinds to be `'static`.
 pub(super) fn intern_static(word: &str) -> &'static str {
     static INTERNED_STRINGS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut interned = INTERNED_STRINGS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -202,7 +207,7 @@ fn error_at(position: Position, text: String) -> ProgramError {
     ProgramError { line: number(position.line()), column: number(position.position()), text }
 }
 
-/// Places an error that has no position on line 1.
+/// Sets the error's line to 1 if it has no line number.
 fn with_fallback_line(error: ProgramError) -> ProgramError {
     ProgramError { line: error.line.max(1), ..error }
 }
@@ -211,7 +216,7 @@ fn syntax_error(error: &ParseError) -> ProgramError {
     with_fallback_line(error_at(error.position(), error.err_type().to_string()))
 }
 
-/// Describes an error at run time.
+/// Converts an interpreter error to a [`ProgramError`], with a message for the learner and the source position.
 fn runtime_error(error: &EvalInterrupt) -> ProgramError {
     use {EvalAltResult::*, EvalInterrupt::Error};
     let text = match error {

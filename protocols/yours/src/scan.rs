@@ -4,7 +4,7 @@ use super::LearnerProtocol;
 use super::invariants::Invariant;
 use sim::protocol::Cluster;
 
-/// Reports a violation if the program fails to parse, because no node can run it.
+/// Returns the violated invariant and the error message if the program failed to load, because then no node can run it.
 pub(super) fn find_violations(cluster: &Cluster<'_, LearnerProtocol>) -> Option<(Invariant, String)> {
     let program = &cluster.settings.program;
     let error = program.get().err().filter(|_| program.external.is_none())?;

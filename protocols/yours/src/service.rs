@@ -12,15 +12,17 @@ use sim::prelude::*;
 use std::sync::Arc;
 use workload::MaelstromService;
 
-/// Copying this many bytes takes about as long as an event of a built-in lab.
+/// The number of bytes that a service can copy in about the CPU time of one typical simulator event. It converts a response's
+/// size to the CPU cost that is reported to the simulator.
 const BYTES_PER_SIM_EVENT: u64 = 800;
 
-/// A running service. Keyframes share its contents until they change.
+/// The state of a running Maelstrom service, such as `lin-kv`. It is copied on write, so snapshots of the run can share it.
 #[derive(Clone, Debug, Serialize)]
 pub struct ServiceActor(pub(crate) Arc<MaelstromService>);
 
 impl ServiceActor {
-    /// The service that runs on this actor, if any.
+    /// Starts the Maelstrom service, such as `lin-kv`, that is assigned to the current actor. Returns `None` if the actor is not
+    /// a service.
     pub(crate) fn start(context: &Context<'_>) -> Option<Self> {
         let name = context.settings().service_name_of(context.me())?;
         let service = MaelstromService::all_services().into_iter().find(|service| service.name() == name)?;

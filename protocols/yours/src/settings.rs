@@ -35,7 +35,8 @@ pub enum FaultModel {
     FrequentDuplicates,
 }
 
-/// The consistency models that transactions can be checked against. Their words are the IDs of guarantees.
+/// The consistency models that transactions can be checked against. Each variant's name in the settings, such as
+/// `read-committed`, is also the ID of the guarantee that is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ConsistencyModel {
     StrictSerializable,
@@ -123,7 +124,8 @@ pub struct Potholes {
     pub forget_sync: bool,
 }
 
-/// A pothole as a source edit: whether it is enabled, the correct line, and its buggy replacement.
+/// The edit that plants one pothole (a deliberate bug) in a built-in program: a function that tells whether the pothole is
+/// enabled, the correct source line, and its buggy replacement.
 type PotholeSourceEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
 
 const POTHOLE_SOURCE_EDITS: [PotholeSourceEdit; 3] = [
@@ -136,7 +138,8 @@ const POTHOLE_SOURCE_EDITS: [PotholeSourceEdit; 3] = [
     (|potholes| potholes.forget_sync, "            flush();\n", ""),
 ];
 
-/// The parsed program or its error. It is empty until the settings have been fully built.
+/// The result of parsing the learner's program, or the external program that the nodes run instead. It holds neither until the
+/// settings have been fully built.
 #[derive(Clone, Debug, Default)]
 pub struct ParsedProgram {
     script: Option<Arc<Result<Program, ProgramError>>>,
@@ -183,7 +186,8 @@ impl WorkloadKind {
         }
     }
 
-    /// The read-only request that clients send once the nodes' state is large enough. Empty if they can keep writing forever.
+    /// The verb and arguments of the read-only request, such as `["poll", "0", "0"]`, that clients switch to after enough writes,
+    /// so that the nodes' state stops growing. Empty if clients can keep writing forever.
     pub fn read_only_request(self) -> &'static [&'static str] {
         match self {
             WorkloadKind::Broadcast | WorkloadKind::GSet => &["read"],
@@ -232,13 +236,14 @@ impl Settings {
         if has_readers { self.clients.max(self.nodes) } else { self.clients }
     }
 
-    /// Each service's actor and name.
+    /// The actor ID and name of each Maelstrom service, such as `lin-kv`, that the program uses.
     pub(crate) fn service_actors(&self) -> impl Iterator<Item = (ActorId, &'static str)> {
         let actors = (self.total_clients() + 1..).map(ActorId::client);
         self.services.iter().zip(actors).map(|(name, actor)| (actor, *name))
     }
 
-    /// Whether this actor is a real client. Services are numbered like clients, but are not.
+    /// Whether `actor` is a client that sends the workload's requests. Services such as `lin-kv` also have client IDs, but do not
+    /// count.
     pub(crate) fn is_workload_client(&self, actor: ActorId) -> bool {
         actor.is_client() && self.service_name_of(actor).is_none()
     }
@@ -267,7 +272,8 @@ impl Settings {
         }
     }
 
-    /// Whether the client timeout allows for a request that is forwarded through another node, without overloading the nodes.
+    /// Whether these settings give a correct program time to respond: the client timeout covers a request that is forwarded
+    /// through another node, and processing is fast enough that the nodes are not overloaded.
     pub fn is_timeout_sufficient(&self) -> bool {
         let way = self.latency_max * 4 + self.sync_max * 2 + self.work * 60;
         self.timeout > way * 2

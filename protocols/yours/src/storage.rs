@@ -69,7 +69,7 @@ impl Storage {
         self.used_bytes += stored.size().bytes;
     }
 
-    /// Refuses to append to or truncate a value that is not an array.
+    /// Returns an error message if `record` would append to or truncate a stored value that is not an array.
     pub(crate) fn check_target_is_array(&self, record: &WriteRecord) -> Result<(), String> {
         match self.get(&record.key) {
             Some(stored) if record.kind != WriteKind::Replace && !matches!(stored, Value::Array(_)) => {
@@ -115,7 +115,8 @@ impl Storage {
         }
     }
 
-    /// Makes a record share what it can with the value that it replaces, and returns the memory that it occupies beyond that.
+    /// Makes the value in `record` share its unchanged parts with the stored value that it replaces. Returns the bytes of memory
+    /// that the record needs in addition to the shared parts.
     pub(crate) fn share_with_stored_value(&self, record: &mut WriteRecord) -> u64 {
         let replaced = self.get(&record.key).filter(|_| record.kind == WriteKind::Replace);
         let old = replaced.unwrap_or(&Value::Unit);
@@ -129,7 +130,7 @@ impl Storage {
         self.entries.iter().map(|(key, value)| ((&**key).into(), value.0.clone())).collect::<Map>().into()
     }
 
-    /// The contents as JSON.
+    /// Returns every key on the disk with its value converted to JSON.
     pub fn to_json(&self) -> super::JsonDisk {
         let json = |value: &ProgramValue| Arc::new(to_json(&value.0).unwrap_or_default());
         self.entries.iter().map(|(key, value)| (Arc::clone(key), json(value))).collect()

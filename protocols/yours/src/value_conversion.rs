@@ -8,7 +8,7 @@ use std::fmt::Write;
 /// The maximum length of a value's description, in characters.
 const MAX_DESCRIPTION_CHARS: usize = 120;
 
-/// A node's state, or a value on its disk.
+/// A value that the learner's program created, such as a node's in-memory state or an entry on its disk.
 #[derive(Clone, Debug)]
 pub struct ProgramValue(pub(crate) Value);
 
@@ -46,7 +46,8 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
     })
 }
 
-/// Summarises a JSON value as `7`, `milk` or `3 items`. Facts contain this text, so it is hashed and must never change.
+/// Summarises a JSON value, such as `7`, `milk` or `5 items`. This text is recorded in a run's facts, which are hashed, so its
+/// wording must never change.
 pub fn hash_stable_summary(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
@@ -60,7 +61,8 @@ pub fn hash_stable_summary(value: &Json) -> String {
     }
 }
 
-/// Summarises a JSON value for a label that is not hashed: `7`, `null`, `(1 entry)`.
+/// Summarises a JSON value for display, such as `7`, `null` or `(1 entry)`. Unlike the text of [`hash_stable_summary`], this text
+/// is not hashed, so its wording may change.
 pub fn display_summary(value: &Json) -> String {
     let (count, noun) = match value {
         Json::Null => return "null".to_owned(),
@@ -91,7 +93,8 @@ pub fn describe_value(value: &Value) -> String {
     truncate_chars(&text, MAX_DESCRIPTION_CHARS)
 }
 
-/// The outermost map is written without braces.
+/// Appends a one-line description of `value` to `text`, stopping early once `text` is too long to show. If `is_outermost` is
+/// true, a map is written without braces.
 fn append_description(value: &Value, is_outermost: bool, text: &mut String) {
     let is_full = |text: &String| text.len() > 4 * MAX_DESCRIPTION_CHARS;
     let start = |string: &str| string.chars().take(MAX_DESCRIPTION_CHARS + 1).collect::<String>();

@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 /// The maximum number of state fields in the inspector.
 const MAX_INSPECTOR_FIELDS: usize = 200;
-/// The maximum number of columns in the strip.
+/// The maximum number of state fields, one per column, in the table of node states below the cluster diagram.
 const MAX_COLUMNS: usize = 8;
-/// The maximum length of a value in the strip, in characters. The tooltip shows more.
+/// The maximum length of a field name, or of a value in the table of node states, in characters. A value's tooltip shows more.
 const MAX_CELL_CHARS: usize = 48;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &Storage, view: &mut ActorView) {
@@ -44,7 +44,7 @@ fn describe_service(ServiceActor(service): &ServiceActor, view: &mut ActorView) 
     }
 }
 
-/// Adds a field whose name the program chose.
+/// Adds a field to the actor's inspector view. Its name comes from the learner's program, so it is truncated and interned.
 fn add_program_field(view: &mut ActorView, name: &str, value: String) {
     let name = super::program::intern_static(&truncate_chars(name, MAX_CELL_CHARS));
     view.fields.push(sim::view::InspectorField { id: name, name, value, since: "" });

@@ -12,7 +12,7 @@ const MAX_SHOWN_FIELDS: usize = 9;
 const MAX_EXPANDED_MAP_ENTRIES: usize = 5;
 /// The maximum number of client requests shown.
 const MAX_SHOWN_REQUESTS: usize = 80;
-/// The longest label, in characters.
+/// The maximum length of a whiteboard label whose text comes from the learner's program, in characters.
 const MAX_LABEL_CHARS: usize = 28;
 
 pub(super) fn draw(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -53,7 +53,8 @@ fn node_states_panel(cluster: &Cluster<'_, LearnerProtocol>) -> Panel {
     Panel::new("Each node's state in your program", Diagram::Grid(grid))
 }
 
-/// The first fields of a node's state, by the names that its program uses.
+/// Returns the label, such as `this.log`, and the value of each state field to show for a node, up to [`MAX_SHOWN_FIELDS`]. A
+/// small map that holds containers is expanded into one field per entry.
 fn displayed_fields(state: &Value) -> Vec<(String, &Value)> {
     let Some(state) = state.as_map() else { return Vec::new() };
     let mut spare = MAX_SHOWN_FIELDS.saturating_sub(state.keys().len());

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// The limits of one server.
+/// The limits on how many connections a server handles at once and how long it waits for their requests.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ConnectionLimits {
     /// Connections served at once, each on a thread. Others wait in the listener's queue.
@@ -29,12 +29,12 @@ impl ConnectionLimits {
 const SLOT_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The longest that one read or write may block.
 const IO_STALL_TIMEOUT: Duration = Duration::from_secs(10);
-/// The slowest download that is served to its end, in bytes per second.
+/// The lowest download rate that the server tolerates, in bytes per second. It determines the deadline for sending a response.
 const MIN_BYTES_PER_SECOND: u64 = 16 * 1024;
 
 struct OpenConnection {
     stream: Arc<TcpStream>,
-    /// When it was accepted. `None` once its request has arrived.
+    /// When the connection was accepted, or `None` once its request has arrived.
     awaiting_request_since: Option<Instant>,
 }
 
@@ -92,12 +92,12 @@ pub(crate) struct ConnectionSlot {
 }
 
 impl ConnectionSlot {
-    /// The stream, for reading one request.
+    /// Returns a reader for this connection that fails once the request timeout, counted from now, has passed.
     pub(crate) fn request_reader(&self) -> DeadlineStream<'_> {
         DeadlineStream { stream: &self.stream, deadline: Instant::now() + self.pool.limits.request_timeout }
     }
 
-    /// Keeps the connection from being closed in favour of a new one.
+    /// Records that the request has arrived in full, so that a full server no longer closes this connection to admit a new one.
     pub(crate) fn protect_from_idle_eviction(&self) {
         if let Some(own) =
             self.pool.lock_open_connections().iter_mut().find(|open| Arc::ptr_eq(&open.stream, &self.stream))
@@ -106,7 +106,8 @@ impl ConnectionSlot {
         }
     }
 
-    /// The stream, for writing a response of `body_bytes` bytes.
+    /// Returns a writer for this connection, with a deadline that allows for sending `body_bytes` bytes at
+    /// [`MIN_BYTES_PER_SECOND`].
     pub(crate) fn response_writer(&self, body_bytes: usize) -> DeadlineStream<'_> {
         let allowed = IO_STALL_TIMEOUT + Duration::from_secs(body_bytes as u64 / MIN_BYTES_PER_SECOND);
         DeadlineStream { stream: &self.stream, deadline: Instant::now() + allowed }

@@ -15,7 +15,7 @@ use flate2::write::GzEncoder;
 pub struct StaticFiles(PathBuf);
 
 impl StaticFiles {
-    /// Uses the files in `folder`.
+    /// Creates a source of static files that reads them from `folder`.
     pub fn in_folder(folder: impl Into<PathBuf>) -> StaticFiles {
         StaticFiles(folder.into())
     }

@@ -44,7 +44,7 @@ pub struct PageRequest<'a> {
     pub host: &'a str,
 }
 
-/// A generated response.
+/// A page or file that a [`ResponseGenerator`] produced for a request, as opposed to a static file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GeneratedResponse {
     /// A file name that determines the media type, such as `index.html`.
@@ -55,24 +55,24 @@ pub struct GeneratedResponse {
 /// A handler that generates a response, or returns `None` to fall back to the static files.
 pub type ResponseGenerator = dyn Fn(PageRequest<'_>) -> Option<GeneratedResponse> + Send + Sync;
 
-/// A submission: a POST request.
+/// A POST request, such as a student handing in work, as passed to a [`SubmissionHandler`].
 #[derive(Clone, Copy, Debug)]
 pub struct SubmissionRequest<'a> {
     /// The URL's path, such as `/hand-in`.
     pub path: &'a str,
-    /// At most [`MAX_POST_BYTES`] bytes of JSON.
+    /// The request body, which the client declared as JSON. It is at most [`MAX_POST_BYTES`] bytes long.
     pub body: &'a [u8],
 }
 
 /// The message for the student: `Ok` if the submission was accepted, and `Err` if it was rejected.
 pub type SubmissionReplyMessage = Result<String, String>;
 
-/// A handler for submissions.
+/// A callback that accepts or rejects a POST request, such as a student's hand-in, and returns the message to show to the sender.
 pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionReplyMessage + Send + Sync;
 
-/// The content and handlers of a server.
+/// Everything that a [`Server`] serves: static files, generated pages and, optionally, a handler for POST requests.
 pub struct Website {
-    /// The static files.
+    /// The files that are served when no response is generated for a path.
     pub files: StaticFiles,
     /// The handler for generated responses, which is tried before the files.
     pub maker: Box<ResponseGenerator>,
@@ -183,7 +183,7 @@ struct Response {
     status: &'static str,
     /// Header lines, each ending in CRLF.
     headers: String,
-    /// `None` for a status that never has a body.
+    /// The response body, or `None` for a status that never has one, such as 304.
     body: Option<Arc<[u8]>>,
 }
 

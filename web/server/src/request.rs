@@ -26,7 +26,7 @@ pub(crate) struct Request {
     pub(crate) accepted_encodings: AcceptedEncodings,
     /// The entity tags of the copies that the client has cached, separated by commas.
     pub(crate) if_none_match: String,
-    /// `None` for GET and HEAD.
+    /// The body of a POST request, or `None` for GET and HEAD.
     pub(crate) post_body: Option<Vec<u8>>,
 }
 

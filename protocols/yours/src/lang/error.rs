@@ -5,7 +5,7 @@ use rhai::{EvalAltResult, Position};
 
 pub type EvalResult<T = Value> = Result<T, Box<EvalInterrupt>>;
 
-/// The result of a built-in, which is `None` if there is none that takes the given arguments.
+/// The result of trying to call a built-in function. `Ok(None)` means that no built-in of that name takes the given arguments.
 pub type BuiltinResult = EvalResult<Option<Value>>;
 
 #[derive(Debug)]
@@ -15,7 +15,8 @@ pub enum EvalInterrupt {
     Return(Value),
     /// `exit()` ends the event without an error.
     Exit,
-    /// A value from `throw`, or the error text from one of the lab's functions.
+    /// A value that the program threw with `throw`, or the error text of a failed built-in such as `send`, with its source
+    /// position.
     Thrown(Value, Position),
     /// A runtime error that Rhai defines, such as a type mismatch or an index out of bounds.
     Error(EvalAltResult),
@@ -52,7 +53,7 @@ pub fn function_not_found<'a, T>(name: &str, args: impl IntoIterator<Item = &'a 
 }
 
 impl EvalInterrupt {
-    /// Sets the position, unless a more precise one is already known.
+    /// Sets the error's source position, unless it already has one.
     pub fn or_position(mut self: Box<Self>, position: Position) -> Box<Self> {
         match &mut *self {
             Self::Thrown(_, known) | Self::LimitExceeded(_, known) if known.is_none() => *known = position,
@@ -106,7 +107,7 @@ pub(super) fn message_without_position(error: &EvalAltResult) -> String {
     error.to_string().split(" (line ").next().unwrap_or_default().to_owned()
 }
 
-/// The fields that `catch` adds for a particular kind of error.
+/// The error-specific fields of the map that `catch (e)` binds, such as `length` and `index` for an out-of-bounds access.
 fn error_fields_for_catch(error: &EvalAltResult) -> Vec<(&'static str, Value)> {
     use EvalAltResult::*;
     match error {

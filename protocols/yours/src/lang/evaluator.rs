@@ -16,7 +16,8 @@ const MAX_EXPRESSION_NESTING: u32 = 300;
 
 /// The functions through which a program acts on its node.
 pub trait Host {
-    /// Calls a host function, or returns `None` if there is none that takes these arguments. `print` receives formatted text.
+    /// Calls the host function `name`, such as `send`, from source position `at`. Returns `None` if no function of that name
+    /// takes these arguments. The argument of `print` is already formatted as text.
     fn call(
         &mut self,
         name: &str,
@@ -29,20 +30,22 @@ pub trait Host {
 /// How arguments are passed to a function that the program defines.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum PassingMode {
-    /// By value. The copies have already been charged for.
+    /// Arguments are passed by value, and the caller has already charged the meter for copying them.
     ByCopy,
     /// By value, but a copy is charged for only if the function changes it. Reading a long log through a helper is then cheap.
     ByBorrow,
-    /// By value, and the function can also access the caller's variables: `f!()`.
+    /// Arguments are passed by value, and the function can also access the caller's variables. Rhai writes such a call as `f!()`.
     WithCallerScope,
 }
 
 pub(super) struct Variable {
     pub name: NameId,
-    /// [`Value::CapturedVariable`] once a closure has captured it.
+    /// The variable's value. Once a closure captures the variable, this is a [`Value::CapturedVariable`] that refers to the
+    /// value.
     pub value: Value,
     pub is_constant: bool,
-    /// A parameter whose copy has not been charged for. That happens if it is changed or captured.
+    /// Whether this is a parameter whose copy has not been charged to the meter yet. The charge is made when the parameter is
+    /// first changed or captured.
     pub copy_uncharged: bool,
 }
 
@@ -50,13 +53,13 @@ pub(super) struct Variable {
 #[derive(Default)]
 pub struct Globals {
     variables: Vec<Variable>,
-    /// The variables that closures in constants have captured. Each event starts with a fresh copy, so nodes cannot
-    /// communicate through them.
+    /// The values of the variables captured by closures that are stored in top-level constants. Each event starts with a fresh
+    /// copy, so nodes cannot communicate through them.
     captured_cells: Vec<Option<Value>>,
 }
 
 impl Globals {
-    /// The name of the first variable that is not a constant.
+    /// The name of the first top-level variable that was declared with `let` instead of `const`, if there is one.
     pub fn first_non_constant_name<'a>(&self, script: &'a Script) -> Option<&'a str> {
         self.variables.iter().find(|it| !it.is_constant).map(|it| script.name_text(it.name))
     }
@@ -71,11 +74,12 @@ pub struct Evaluator<'a> {
     /// The variables of all active calls. The current function's begin at `frame_first_variable_index`.
     pub(super) variables: Vec<Variable>,
     pub(super) frame_first_variable_index: usize,
-    /// Captured variables. A cell is empty while a method is changing it.
+    /// The values of the variables that closures have captured, indexed by [`Value::CapturedVariable`]. An entry is `None` while
+    /// its value is taken out to be modified.
     pub(super) captured_cells: Vec<Option<Value>>,
     pub(super) this: Option<Value>,
     pub(super) call_depth: u32,
-    /// The position of the call being made, for the host.
+    /// The source position of the current function call, which is passed to [`Host::call`].
     pub(super) call_position: Position,
     nesting_depth: u32,
     /// Collects the lines that run, if the caller asked for them.
@@ -127,7 +131,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Calls the function of this name with `state` as `this`, if there is one. It may omit its parameter.
+    /// Calls the program's function `name` with `argument`, and with `state` as `this`. A function that declares no parameter is
+    /// called without the argument. Does nothing if there is no such function.
     pub fn run_handler(mut self, name: &str, argument: Value, state: &mut Value) -> EvalResult<()> {
         let script = self.script;
         let with_arity = |arity| script.find_function(script.lookup_name(name)?, arity, Some(state));
@@ -143,7 +148,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Evaluates an expression to a value that the caller may keep.
+    /// Evaluates an expression to a value that the caller may keep. Unlike `evaluate_borrowed`, it charges for a copy if the
+    /// value is read from a variable or from `this`.
     #[inline]
     pub(super) fn evaluate(&mut self, expression: &'a Expr) -> EvalResult {
         let value = self.evaluate_borrowed(expression)?;
@@ -170,7 +176,7 @@ impl<'a> Evaluator<'a> {
         .map_err(|interrupt| interrupt.or_position(expression.position))
     }
 
-    /// Counts one step and one level of recursion.
+    /// Runs `inner` one nesting level deeper and charges one step. Fails if that would exceed [`MAX_EXPRESSION_NESTING`].
     #[inline]
     pub(super) fn with_deeper_nesting(&mut self, inner: impl FnOnce(&mut Self) -> EvalResult) -> EvalResult {
         self.meter.charge_steps(1)?;
@@ -224,7 +230,7 @@ impl<'a> Evaluator<'a> {
 
     // --- variables ---
 
-    /// The index of a variable of the current function.
+    /// The index in `variables` of the current function's innermost variable called `name`, if there is one.
     pub(super) fn local_variable_index(&self, name: NameId) -> Option<usize> {
         let first = self.frame_first_variable_index;
         self.variables[first..].iter().rposition(|variable| variable.name == name).map(|index| first + index)
@@ -263,14 +269,16 @@ impl<'a> Evaluator<'a> {
         Ok(())
     }
 
-    /// Charges for a borrowed parameter's copy, because it is about to change.
+    /// Charges for copying the variable at `index`, if it is a parameter whose copy was deferred by [`PassingMode::ByBorrow`].
+    /// Call this before changing or capturing the variable.
     pub(super) fn charge_deferred_copy(&mut self, index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[index];
         let is_due = std::mem::take(&mut variable.copy_uncharged);
         if is_due { self.meter.charge_copy(&variable.value) } else { Ok(()) }
     }
 
-    /// Whether an argument can be passed without a copy, because a function without `this` cannot change what it refers to.
+    /// Whether `argument` can be passed to a function without charging for a copy. This holds unless it reads a variable that a
+    /// closure has captured, because a function called without `this` cannot change any other variable of its caller.
     pub(super) fn can_pass_by_borrow(&self, argument: &Expr) -> bool {
         match &argument.kind {
             ExprKind::AccessChain(root, _) => self.can_pass_by_borrow(root),
@@ -327,7 +335,8 @@ impl<'a> Evaluator<'a> {
         self.charge_container_literal(Map::with_keys(Arc::clone(keys), values).into(), entries.len())
     }
 
-    /// Checks a new container whose items have already been charged for.
+    /// Charges for building an array or map literal of `item_count` items, checks its size and depth, and returns it. The caller
+    /// has already charged for the items themselves.
     fn charge_container_literal(&mut self, mut value: Value, item_count: usize) -> EvalResult {
         self.meter.charge_steps(4)?;
         self.meter.charge_allocation((4 + item_count as u64) * SCALAR_SIZE_BYTES)?;

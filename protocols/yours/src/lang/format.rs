@@ -96,7 +96,7 @@ impl EvalInterrupt {
     }
 }
 
-/// Parses a JSON object.
+/// Implements the built-in `parse_json`. Throws unless `text` is a JSON object in which all numbers are integers.
 pub(super) fn parse_json(text: &str) -> EvalResult {
     match serde_json::from_str::<Json>(text) {
         Ok(json) if !json.is_object() => throw_text("parse_json needs a JSON object"),
@@ -116,7 +116,7 @@ fn has_non_integer(json: &Json) -> bool {
 }
 
 impl Value {
-    /// Converts JSON. A number that is not an integer becomes 0.
+    /// Converts a JSON value to a [`Value`]. A number that is not an `i64` becomes 0.
     pub fn from_json(json: &Json) -> Value {
         match json {
             Json::Null => Value::Unit,
@@ -128,7 +128,7 @@ impl Value {
         }
     }
 
-    /// The value as it reads after a round trip through JSON, which has no characters.
+    /// Returns a copy in which every `Char` is replaced by a one-character string, as it would be by a round trip through JSON.
     pub fn with_chars_as_strings(&self, meter: &mut ResourceMeter) -> EvalResult {
         meter.charge_steps(2)?;
         let mut convert = |items: &[Value]| -> EvalResult<Vec<Value>> {

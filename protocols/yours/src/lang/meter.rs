@@ -16,13 +16,13 @@ const ITEM_MOVES_PER_STEP: usize = 16;
 /// The deepest nesting of arrays and maps. Dropping, sending and comparing a value recurse this deep.
 const MAX_VALUE_DEPTH: u32 = 100;
 
-/// The limits for one event.
+/// The limits on interpreter steps and memory while a program handles one event, such as a message or a timer.
 #[derive(Clone, Copy, Debug)]
 pub struct EventLimits {
     pub max_steps: u64,
-    /// Bytes allocated or copied in total.
+    /// The maximum total number of bytes that may be allocated or copied while handling one event.
     pub max_allocated_bytes: u64,
-    /// The size of any one value, including `this`.
+    /// The maximum size of any single value, including the node's whole state (`this`), in bytes.
     pub max_value_bytes: u64,
 }
 
@@ -39,7 +39,7 @@ pub fn limit_exceeded<T>(text: String) -> EvalResult<T> {
     Err(Box::new(EvalInterrupt::LimitExceeded(text, Position::NONE)))
 }
 
-/// Formats a limit: `64 kB`, `4 MB`.
+/// Formats a byte count for an error message, rounded down to whole units: `64 kB`, `4 MB`.
 pub fn format_bytes(bytes: u64) -> String {
     if bytes >= 1 << 20 { format!("{} MB", bytes >> 20) } else { format!("{} kB", bytes >> 10) }
 }
@@ -62,7 +62,7 @@ impl ResourceMeter {
         &self.limits
     }
 
-    /// The steps used so far, up to the allowance.
+    /// The interpreter steps charged so far, capped at the limit `max_steps`.
     pub fn steps_used(&self) -> u64 {
         self.steps_used.min(self.limits.max_steps)
     }
@@ -83,7 +83,7 @@ impl ResourceMeter {
         limit_exceeded(format!("more than {} steps for one event: {hint}", self.limits.max_steps))
     }
 
-    /// Charges for shifting items.
+    /// Charges the steps for moving `item_count` items within an array or a map, as an insertion or a removal does.
     pub fn charge_item_shifts(&mut self, item_count: usize) -> EvalResult<()> {
         self.charge_steps((item_count / ITEM_MOVES_PER_STEP) as u64)
     }
@@ -136,7 +136,7 @@ impl ResourceMeter {
         Ok(())
     }
 
-    /// Checks and charges for a new value.
+    /// Checks a newly created value against the size and depth limits, charges for its allocation, and returns it.
     pub fn charge_new_value(&mut self, mut value: Value) -> EvalResult {
         self.check_size_and_depth(&mut value)?;
         self.charge_allocation(value.size().bytes)?;

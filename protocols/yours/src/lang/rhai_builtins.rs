@@ -13,11 +13,11 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-/// The fixed cost of a call into Rhai.
+/// The interpreter steps charged for each call into the Rhai engine, in addition to the cost of its arguments and result.
 const STEPS_PER_RHAI_CALL: u64 = 20;
 /// Rhai handles this many bytes of a string or a blob in about the time of one step.
 const RHAI_BYTES_PER_STEP: u64 = 8;
-/// No built-in takes more arguments after its first.
+/// The maximum number of arguments that any Rhai built-in takes, not counting the first one (the receiver).
 const MAX_BUILTIN_ARGUMENTS: usize = 4;
 
 /// Converts a value for Rhai. A function loses its bound arguments.
@@ -37,7 +37,7 @@ pub fn to_dynamic(value: &Value) -> Dynamic {
     }
 }
 
-/// Converts one of Rhai's values. Strings are copied, which drops any spare capacity.
+/// Converts a Rhai `Dynamic` to a [`Value`]. Strings are copied, which drops any spare capacity.
 pub fn from_dynamic(value: &Dynamic) -> Value {
     if let Ok(number) = value.as_int() {
         Value::Int(number)
@@ -62,7 +62,8 @@ pub fn from_dynamic(value: &Dynamic) -> Value {
     }
 }
 
-/// The hash by which Rhai's parser identifies a literal in a `switch`. Only data can match a literal.
+/// Hashes `value` as Rhai's parser hashes the literal patterns of a `switch`. Returns `None` if the value is or contains a
+/// function or an opaque value, which cannot match a literal.
 pub(super) fn switch_case_hash(value: &Value) -> Option<u64> {
     let mut hasher = match rhai::config::hashing::get_hashing_seed() {
         Some([a, b, c, d]) if a | b | c | d != 0 => {
@@ -74,13 +75,13 @@ pub(super) fn switch_case_hash(value: &Value) -> Option<u64> {
     Some(hasher.finish())
 }
 
-/// Charges for handing these values to Rhai.
+/// Charges the steps for one call into Rhai: a fixed cost, plus a cost proportional to the size of the arguments `values`.
 fn charge_args<'a>(values: impl IntoIterator<Item = &'a Value>, meter: &mut ResourceMeter) -> EvalResult<()> {
     let bytes: u64 = values.into_iter().map(|value| value.size().bytes).sum();
     meter.charge_steps(STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_STEP)
 }
 
-/// Converts and charges for what Rhai returned.
+/// Converts the result of a call into Rhai to this interpreter's value or error type, and charges `meter` for the returned value.
 fn convert_rhai_result(result: Result<Dynamic, Box<EvalAltResult>>, meter: &mut ResourceMeter) -> EvalResult {
     let mut error = match result {
         Ok(value) => {
@@ -129,7 +130,8 @@ fn reject_runaway_rhai_call(name: &str, receiver: Option<&Value>, arguments: &[V
     }
 }
 
-/// Calls a built-in or an operator, which may change `receiver`.
+/// Calls Rhai's own implementation of the built-in function or operator `name`, and charges `meter` for it. `receiver`, if given,
+/// is the first argument, and the call may change it.
 pub(super) fn call_rhai_builtin(
     name: &str,
     receiver: Option<&mut Value>,
@@ -181,7 +183,7 @@ fn check_indexable(value: &Value, index: &Value) -> EvalResult<()> {
     Ok(())
 }
 
-/// Evaluates `value[index]` for a string, a number or a blob.
+/// Evaluates `value[index]`, where `value` is a string, a blob or an integer (which is indexed by bit).
 pub(super) fn read_index(value: &Value, index: &Value, meter: &mut ResourceMeter) -> EvalResult {
     check_indexable(value, index)?;
     call_helper_script("index", &[value, index], meter)

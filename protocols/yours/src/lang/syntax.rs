@@ -33,7 +33,7 @@ pub(super) struct FunctionDefinition {
     pub body: Vec<Expr>,
 }
 
-/// A parsed program.
+/// The syntax tree of a program, with its functions, its top-level statements and its interned identifiers.
 #[derive(Default)]
 pub struct Script {
     pub(super) names: Vec<InternedName>,
@@ -53,7 +53,7 @@ pub(super) enum ExprKind {
     Constant(Value),
     InterpolatedString(Vec<Expr>),
     Array(Vec<Expr>),
-    /// The sorted keys, and the values in source order, each with the index of its key.
+    /// A map literal. Holds its sorted keys, and its value expressions in source order, each paired with the index of its key.
     Map(Arc<Vec<ImmutableString>>, Vec<(usize, Expr)>),
     Variable(NameId),
     This,
@@ -82,9 +82,9 @@ pub(super) enum ExprKind {
     Continue,
     Return(Box<Expr>),
     Throw(Box<Expr>),
-    /// Moves variables into cells, so that the closure that follows can capture them.
+    /// Moves these variables into the evaluator's `captured_cells`, so that the closure created next can share them.
     CaptureVariables(Vec<NameId>),
-    /// Syntax from a later version of Rhai.
+    /// Syntax that this interpreter does not know, such as a construct from a later version of Rhai. Evaluating it is an error.
     Unsupported,
 }
 
@@ -108,7 +108,7 @@ pub(super) struct FunctionCall {
     pub shares_caller_scope: bool,
     /// Whether evaluating the first argument cannot change a variable.
     pub first_arg_pure: bool,
-    /// Whether evaluating the remaining arguments cannot change a variable.
+    /// True if evaluating the arguments after the first is known not to change any variable.
     pub other_args_pure: bool,
 }
 
@@ -116,7 +116,7 @@ pub(super) struct SwitchExpr {
     pub subject: Expr,
     /// Each arm's guard and result.
     pub arms: Vec<(Expr, Expr)>,
-    /// The arms of each literal, by the literal's hash.
+    /// Maps the hash of each literal pattern to the indexes in `arms` of the arms that have that pattern.
     pub arms_by_literal_hash: BTreeMap<u64, Vec<usize>>,
     pub range_cases: Vec<RangeCase>,
     pub default_arm: Option<usize>,
@@ -139,7 +139,8 @@ pub(super) struct ForLoop {
 }
 
 impl Expr {
-    /// Whether evaluating it certainly changes no variable. Only shallow expressions are recognised.
+    /// Returns true if evaluating this expression is known not to change any variable. The check is conservative: it returns
+    /// false for deeply nested expressions.
     pub fn is_pure(&self) -> bool {
         self.is_pure_to_depth(3)
     }

@@ -4,15 +4,16 @@ pub use super::chunked_array::Array;
 use rhai::{Dynamic, ImmutableString};
 use std::sync::Arc;
 
-/// The size of a number, and the overhead of a string or a key. Sizes approximate host memory and are the same on every
-/// platform.
+/// The bytes that the memory limits count for a number, and for a string or a map key in addition to its text. It approximates
+/// real memory use, but is the same on every platform.
 pub const SCALAR_SIZE_BYTES: u64 = 32;
 const ARRAY_OVERHEAD_BYTES: u64 = 64;
 const MAP_OVERHEAD_BYTES: u64 = 128;
-/// A changed value of up to this size is not searched for parts that it could share with its earlier version.
+/// The size in bytes up to which [`Value::share_structure_with`] keeps a changed value as it is, instead of making it share parts
+/// with its earlier version.
 const MIN_SHARING_BYTES: u64 = 2_048;
 
-/// A value of a program.
+/// A dynamically typed value in the learner's program.
 #[derive(Clone, Debug, Default)]
 pub enum Value {
     #[default]
@@ -24,7 +25,8 @@ pub enum Value {
     Array(Arc<Array>),
     Map(Arc<Map>),
     Function(Arc<FnPointer>),
-    /// A variable that a closure has captured, as an index into the machine's cells. It appears only as a bound argument.
+    /// A variable that a closure has captured, as an index into the evaluator's `captured_cells`. It appears only in the captured
+    /// variable itself and in a closure's bound arguments.
     CapturedVariable(usize),
     /// A range, a blob or an iterator, which only Rhai's built-ins look into.
     Opaque(Arc<OpaqueRhaiValue>),
@@ -34,11 +36,13 @@ pub enum Value {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ValueSize {
     pub bytes: u64,
-    /// An upper bound on its nesting: removing an item does not lower it. [`Value::recompute_depth`] makes it exact.
+    /// An upper bound on how deeply containers are nested in the value. Removing an item does not lower it, but
+    /// [`Value::recompute_depth`] makes it exact.
     pub depth: u32,
     /// How many functions and opaque values it contains. These cannot be stored or sent.
     pub unserializable_count: u64,
-    /// How many characters it contains. These become strings when they are stored or sent.
+    /// The number of [`Value::Char`] values in the value, not counting the text of strings. They become strings when stored or
+    /// sent.
     pub char_item_count: u64,
 }
 
@@ -70,7 +74,8 @@ impl ValueSize {
         self.char_item_count -= item.char_item_count;
     }
 
-    /// The size of a container with these contents.
+    /// Given the total size of a container's items, returns the size of the container: `overhead` bytes larger and one level
+    /// deeper.
     fn with_overhead(self, overhead: u64) -> ValueSize {
         ValueSize { bytes: self.bytes + overhead, depth: self.depth + 1, ..self }
     }
@@ -98,7 +103,8 @@ impl Value {
         }
     }
 
-    /// Recomputes the cached depth, which unshares everything in the value.
+    /// Recomputes the cached nesting depth, which can be too high after items were removed. This is expensive, because it copies
+    /// every nested container that is shared with another value.
     pub fn recompute_depth(&mut self) {
         let array = match self {
             Value::Array(array) => Arc::make_mut(array),
@@ -116,8 +122,9 @@ impl Value {
         *array = items.into();
     }
 
-    /// An equal value that shares its unchanged parts with `older`, an earlier version of it, and the bytes that it occupies
-    /// beyond those. Returns `None` if the two are equal. The byte count does not depend on what the two shared before.
+    /// Deduplicates this value against `older`, an earlier version of it. Returns a copy of `self` that shares its unchanged
+    /// parts with `older`, and the bytes that the copy needs in addition to `older`, or `None` if the two are equal. The byte
+    /// count does not depend on what the two already shared.
     pub fn share_structure_with(&self, older: &Value) -> Option<(Value, u64)> {
         let (mut added, mut replaced) = (0, Vec::new());
         let mut rebase_item = |index: usize, item: &Value, older: Option<&Value>| {
@@ -241,7 +248,7 @@ impl From<Map> for Value {
 #[derive(Debug)]
 pub struct OpaqueRhaiValue {
     pub value: Dynamic,
-    /// The heap memory that it owns.
+    /// The heap memory that the wrapped Rhai value owns, in bytes.
     pub heap_bytes: usize,
 }
 
@@ -274,7 +281,7 @@ pub(super) fn release_spare_capacity<T>(items: &mut Vec<T>) {
     }
 }
 
-/// Values by key, sorted by key. Maps made by the same literal share their keys.
+/// A map from strings to values, sorted by key. Maps created by the same literal in the source share one list of keys.
 #[derive(Clone, Debug, Default)]
 pub struct Map {
     keys: Arc<Vec<ImmutableString>>,
@@ -341,7 +348,8 @@ impl Map {
         self.find_interned_key_index(key).ok().map(|index| &self.values[index])
     }
 
-    /// Like [`Map::find_index`], with the shortcut of [`Map::get_by_interned_key`].
+    /// Returns `Ok` with the index of `key`, or `Err` with the index at which to insert it. It tries pointer comparison before a
+    /// binary search, which is quicker for keys from the program's source, because the parser interns those.
     pub fn find_interned_key_index(&self, key: &ImmutableString) -> Result<usize, usize> {
         self.keys.iter().take(24).position(|known| known.ptr_eq(key)).map_or_else(|| self.find_index(key), Ok)
     }
@@ -364,7 +372,8 @@ impl Map {
         value
     }
 
-    /// Changes the value at a valid index.
+    /// Applies `change` to the value at `index`, updates the map's cached size, and returns the result of `change`. Panics if
+    /// `index` is out of bounds.
     pub fn update_value_at<T>(&mut self, index: usize, change: impl FnOnce(&mut Value) -> T) -> T {
         self.contents_size.update_item(&mut self.values[index], change)
     }
