@@ -13,13 +13,13 @@ use egui::accesskit::{self, Role, Toggled};
 /// A rectangle in CSS pixels, relative to the canvas's top-left corner.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CssRect {
-    /// Left edge.
+    /// The position of the left edge, in CSS pixels from the left of the canvas.
     pub x: f64,
-    /// Upper edge.
+    /// The position of the top edge, in CSS pixels from the top of the canvas.
     pub y: f64,
-    /// Width.
+    /// The width in CSS pixels.
     pub width: f64,
-    /// Height.
+    /// The height in CSS pixels.
     pub height: f64,
 }
 
@@ -38,11 +38,11 @@ pub struct AccessibleNode {
     pub value: String,
     /// Whether it is pressed or checked. `None` if it cannot be toggled.
     pub is_toggled_on: Option<bool>,
-    /// Whether it is enabled.
+    /// Whether the element accepts input, as opposed to being disabled.
     pub enabled: bool,
-    /// Whether a screen reader may activate it.
+    /// Whether a screen reader can click this element.
     pub clickable: bool,
-    /// Its bounding rectangle.
+    /// The element's bounding rectangle on the canvas.
     pub bounds: CssRect,
 }
 
@@ -84,9 +84,9 @@ impl AccessibleNodes {
         nodes
     }
 
-    /// Finds an element's rectangle by name. It tries an exact match, then a prefix followed by a comma or colon (`Node n1` finds
-    /// "Node n1, leader, term 3"), then a value. Among several matches, a clickable control wins over plain text, and then the
-    /// first in reading order.
+    /// Returns the rectangle of the element that `name` identifies. Looks first for an exact accessible name, then for a name
+    /// that starts with `name` and a comma or colon (`Node n1` finds "Node n1, leader, term 3"), then for an element whose value
+    /// is `name`. Among several matches, a clickable control wins over plain text, and then the first in reading order.
     pub fn rect_by_name(&self, name: &str) -> Option<CssRect> {
         if name.is_empty() {
             return None;
@@ -182,14 +182,16 @@ fn aria_role(role: Role) -> &'static str {
     }
 }
 
-/// The state that the plugin shares with the page: the last frame's nodes and the next frame's events.
+/// The state that the egui accessibility plugin shares with the page: the accessibility nodes of the last frame, and the input
+/// events queued for the next one.
 #[derive(Default)]
 pub struct SharedAccessibilityState {
     /// The nodes of the last frame.
     pub nodes: AccessibleNodes,
     /// Incremented whenever `nodes` changes.
     pub revision: u64,
-    /// Events for the next frame: activations from the mirror, keys the page caught.
+    /// Input events to inject into egui's next frame: click and focus requests from screen readers, and shortcuts that the page
+    /// caught outside the canvas.
     pub pending_events: Vec<egui::Event>,
 }
 
@@ -214,7 +216,8 @@ impl SharedAccessibilityState {
     }
 }
 
-/// The egui plugin: keeps [`SharedAccessibilityState`] up to date.
+/// An egui plugin that stores each frame's accessibility nodes in a [`SharedAccessibilityState`] and feeds the events queued
+/// there to egui.
 #[derive(Clone, Default)]
 pub struct AccessibilityPlugin(pub Arc<Mutex<SharedAccessibilityState>>);
 

@@ -6,17 +6,20 @@ use eframe::egui;
 
 /// An egui plugin that adds the page's URL to links that are copied.
 pub struct FullUrlPlugin {
-    /// The prefix for links: the page's URL followed by `#`, or by `?r=` if the server generates previews.
+    /// The text that turns a run link into a full URL: the page's URL followed by `#`, or by `?r=` if the server generates link
+    /// previews for chat apps.
     pub link_prefix: String,
-    /// Receives the text for the user to copy manually. It is set on pages without HTTPS, which have no clipboard.
+    /// The slot in which copied text is left for the user to copy manually. `Some` only on pages without HTTPS, which have no
+    /// clipboard access.
     pub clipboard_fallback_text: Option<SharedManualCopyText>,
 }
 
-/// Text that the page should show for manual copying.
+/// A shared slot for text that the page should show for the user to copy manually because the clipboard is unavailable.
 pub type SharedManualCopyText = Arc<Mutex<Option<String>>>;
 
 impl FullUrlPlugin {
-    /// The full URL for a bare link. Returns `None` for any other text, including a URL.
+    /// Returns the full URL if `text` is a bare run link, that is, an encoded run without the page's address in front. Returns
+    /// `None` for any other text, including a URL.
     fn expand_bare_link_to_url(&self, text: &str) -> Option<String> {
         let bare = !text.is_empty() && !text.contains(['#', '/', ' ', '\n']);
         // Options such as an assignment or `&embed` may follow the run.

@@ -21,12 +21,12 @@ use crate::shell::{self, WebShell};
 use crate::workbench::PotholesApp;
 use crate::{json_responses, workbench};
 
-/// The handles to the running app.
+/// The handles through which the functions exported to JavaScript reach the running app.
 struct RunningApp {
     runner: WebRunner,
     context: egui::Context,
-    watcher: AccessibilityPlugin,
-    exchange: shell::SharedPageStateHandle,
+    accessibility: AccessibilityPlugin,
+    page_state: shell::SharedPageStateHandle,
 }
 
 thread_local! {
@@ -41,7 +41,7 @@ fn running_app() -> Option<Rc<RunningApp>> {
 
 fn with_accessibility_tree<T>(f: impl FnOnce(&mut SharedAccessibilityState) -> T) -> Option<T> {
     let window = running_app()?;
-    let mut shared = window.watcher.0.try_lock().ok()?;
+    let mut shared = window.accessibility.0.try_lock().ok()?;
     Some(f(&mut shared))
 }
 
@@ -52,13 +52,13 @@ fn with_accessibility_tree<T>(f: impl FnOnce(&mut SharedAccessibilityState) -> T
 #[wasm_bindgen]
 pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
     let runner = WebRunner::new();
-    let watcher = AccessibilityPlugin::default();
-    let exchange = shell::SharedPageStateHandle::default();
+    let accessibility = AccessibilityPlugin::default();
+    let page_state = shell::SharedPageStateHandle::default();
     let started: Rc<RefCell<Option<egui::Context>>> = Rc::default();
     let create: eframe::AppCreator<'static> = {
-        let (watcher, exchange, started) = (watcher.clone(), exchange.clone(), started.clone());
+        let (accessibility, page_state, started) = (accessibility.clone(), page_state.clone(), started.clone());
         Box::new(move |cc| {
-            cc.egui_ctx.add_plugin(watcher);
+            cc.egui_ctx.add_plugin(accessibility);
             let location = &cc.integration_info.web_info.location;
             let page = location.url.split(['#', '?']).next().unwrap_or_default();
             // A server that generates chat previews announces it. It needs links in the query string, because servers never see
@@ -75,12 +75,12 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
             // Read the raw fragment. eframe's copy is already decoded, so a `#` or `&` inside a text would cut it short.
             let hash = window.and_then(|window| window.location().hash().ok()).unwrap_or_default();
             let link = hash.strip_prefix('#').filter(|link| !link.is_empty());
-            Ok(Box::new(WebShell::new(workbench::create_app(cc, link), exchange)))
+            Ok(Box::new(WebShell::new(workbench::create_app(cc, link), page_state)))
         })
     };
     runner.start(canvas, eframe::WebOptions::default(), create).await?;
     let context = started.take().ok_or("the app failed to start")?;
-    WINDOW.set(Some(Rc::new(RunningApp { runner, context, watcher, exchange })));
+    WINDOW.set(Some(Rc::new(RunningApp { runner, context, accessibility, page_state })));
     Ok(())
 }
 
@@ -98,7 +98,8 @@ pub fn locate_json(name: &str) -> String {
     )
 }
 
-/// The run, the moment, the selection and the verdicts, as JSON.
+/// Returns a JSON snapshot of the app's state, including the open run, the playback position, the selection and the checkers'
+/// verdicts. Returns a JSON error if the app has not started or has panicked.
 #[wasm_bindgen]
 pub fn state_json() -> String {
     let Some(window) = running_app() else {
@@ -119,14 +120,15 @@ pub fn crash_json() -> Option<String> {
     Some(crash.to_string())
 }
 
-/// The link as it was before the last input, also after a crash; empty if the window never started.
+/// Returns the link to the run as it was before the latest user input. Still works after a panic. Empty if the app never started.
 #[wasm_bindgen]
 pub fn saved_link() -> String {
-    let link = |window: Rc<RunningApp>| Some(window.exchange.try_borrow().ok()?.crash_recovery_link.clone());
+    let link = |window: Rc<RunningApp>| Some(window.page_state.try_borrow().ok()?.crash_recovery_link.clone());
     running_app().and_then(link).unwrap_or_default()
 }
 
-/// The current link, including the last command. Falls back to [`saved_link`] after a crash.
+/// Returns the link of the current run, including the command that the user gave most recently. Falls back to [`saved_link`] if
+/// the app has panicked.
 #[wasm_bindgen]
 pub fn live_link() -> String {
     let live = running_app()
@@ -134,27 +136,28 @@ pub fn live_link() -> String {
     live.unwrap_or_else(saved_link)
 }
 
-/// The index of the current run among those opened in this session.
+/// Returns the open run's index in the app's navigation history, in which each opened run is one entry.
 #[wasm_bindgen]
 pub fn place() -> u32 {
     running_app()
-        .and_then(|window| Some(window.exchange.try_borrow().ok()?.browser_history_index))
+        .and_then(|window| Some(window.page_state.try_borrow().ok()?.browser_history_index))
         .unwrap_or_default()
 }
 
-/// The link of the previously open run.
+/// Returns the link of the previous run in the app's navigation history, if there is one.
 #[wasm_bindgen]
 pub fn left_link() -> Option<String> {
     running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.previous_run_link()
 }
 
-/// Switches to the run with this index, or opens `link` if the app no longer has that run.
+/// Handles the browser's Back or Forward button: switches to the run at index `place` in the navigation history, or opens `link`
+/// if the app no longer has that run.
 #[wasm_bindgen]
 pub fn go_to(place: u32, link: Option<String>) {
     if let Some(window) = running_app()
-        && let Ok(mut exchange) = window.exchange.try_borrow_mut()
+        && let Ok(mut page_state) = window.page_state.try_borrow_mut()
     {
-        exchange.requested_history_index_and_link = Some((place, link));
+        page_state.requested_history_index_and_link = Some((place, link));
     }
     repaint();
 }
@@ -163,20 +166,22 @@ pub fn go_to(place: u32, link: Option<String>) {
 #[wasm_bindgen]
 pub fn open_link(link: String) {
     if let Some(window) = running_app()
-        && let Ok(mut exchange) = window.exchange.try_borrow_mut()
+        && let Ok(mut page_state) = window.page_state.try_borrow_mut()
     {
-        exchange.link_to_open = Some(link);
+        page_state.link_to_open = Some(link);
     }
     repaint();
 }
 
-/// Returns the URL fragment from [`Shell::take_url_fragment`]. The page must write it to the address bar immediately.
+/// Returns the new URL fragment for the address bar, or `None` to leave it unchanged. The page must write it immediately; see
+/// [`WebShell::take_url_fragment`].
 #[wasm_bindgen]
 pub fn address() -> Option<String> {
     running_app()?.runner.app_mut::<WebShell<PotholesApp>>()?.take_url_fragment()
 }
 
-/// Whether the window cannot start with this link until the lesson texts have been downloaded.
+/// Whether the app must wait for the lesson texts to download before it starts, because `link` or the saved state opens a lesson
+/// that is not available yet.
 #[wasm_bindgen]
 pub fn start_needs_reading(link: &str) -> bool {
     potholes::fetched::must_await_lesson_download(link)
@@ -188,7 +193,8 @@ pub fn wants_reading() -> bool {
     downloads::download_status() == LoadState::Loading
 }
 
-/// Receives the downloaded lessons and other texts, or an empty string if the download failed. Returns whether the text is usable.
+/// Passes the downloaded file of lessons and other texts to the app. `file` is its contents, or empty if the download failed.
+/// Returns whether the texts are now available.
 #[wasm_bindgen]
 pub fn deliver_reading(file: String) -> bool {
     downloads::receive_text_download(file);
@@ -202,14 +208,15 @@ pub fn wanted_source() -> Option<String> {
     downloads::sources::next_lab_to_download().map(str::to_owned)
 }
 
-/// Takes a lab's downloaded source code, or an empty string if the download failed.
+/// Passes the downloaded source code of the lab with ID `lab` to the app. `file` is the download's contents, or empty if it
+/// failed.
 #[wasm_bindgen]
 pub fn deliver_source(lab: &str, file: String) {
     downloads::sources::receive_source_download(lab, file);
     repaint();
 }
 
-/// Takes the text that the user must copy manually, if any.
+/// Takes the text that the page should show for the user to copy manually because the clipboard is unavailable, if there is any.
 #[wasm_bindgen]
 pub fn to_copy() -> Option<String> {
     BY_HAND.with(|by_hand| by_hand.try_lock().ok()?.take())
@@ -222,37 +229,39 @@ pub fn theme() -> Option<String> {
     Some(if theme == egui::Theme::Dark { "dark" } else { "light" }.to_owned())
 }
 
-/// The accessibility nodes as JSON, or `None` if their revision is still `seen`.
+/// Returns the accessibility nodes as JSON, or `None` if they have not changed since `known_revision`, the revision that the
+/// caller last received.
 #[wasm_bindgen]
-pub fn nodes_json(seen: f64) -> Option<String> {
+pub fn nodes_json(known_revision: f64) -> Option<String> {
     with_accessibility_tree(|shared| {
         // The revision grows by at most one per frame, so it stays far below 2^53.
         let revision = shared.revision as f64;
-        (revision != seen).then(|| json_responses::accessible_nodes_json(&shared.nodes, shared.revision))
+        (revision != known_revision).then(|| json_responses::accessible_nodes_json(&shared.nodes, shared.revision))
     })
     .flatten()
 }
 
-/// Clicks the node with this ID from [`nodes_json`].
+/// Clicks the element whose accessibility node has this ID, as listed by [`nodes_json`].
 #[wasm_bindgen]
 pub fn activate(id: &str) {
     request_widget_action(id, SharedAccessibilityState::queue_click);
 }
 
-/// Gives the keyboard focus to the node with this ID.
+/// Gives the keyboard focus to the element whose accessibility node has this ID, as listed by [`nodes_json`].
 #[wasm_bindgen]
 pub fn focus(id: &str) {
     request_widget_action(id, SharedAccessibilityState::queue_focus);
 }
 
-fn request_widget_action(id: &str, ask: impl FnOnce(&mut SharedAccessibilityState, u64)) {
+fn request_widget_action(id: &str, enqueue: impl FnOnce(&mut SharedAccessibilityState, u64)) {
     if let Ok(id) = id.parse() {
-        with_accessibility_tree(|shared| ask(shared, id));
+        with_accessibility_tree(|shared| enqueue(shared, id));
         repaint();
     }
 }
 
-/// Forwards the palette's shortcut, which the page caught while the canvas was not focused.
+/// Sends the app the shortcut that opens the command palette (Ctrl+K). The page calls this when it catches the shortcut while the
+/// canvas is not focused.
 #[wasm_bindgen]
 pub fn press_palette_key() {
     with_accessibility_tree(|shared| {

@@ -10,32 +10,37 @@ use eframe::egui;
 pub trait Workbench: eframe::App {
     /// The URL fragment that opens the current run at the current time.
     fn link(&self) -> String;
-    /// The run, the moment, the selection and the verdicts, as one JSON document.
+    /// Returns a JSON snapshot of the app's state, including the open run, the playback position, the selection and the checkers'
+    /// verdicts.
     fn state_json(&self) -> String;
-    /// The fragment for the address bar, which reopens the current view. `None` while that is still being computed.
+    /// Returns the URL fragment to show in the address bar, which reopens the current view. Returns `None` while the run is still
+    /// being computed.
     fn address(&mut self) -> Option<String>;
     /// Opens a URL fragment, or shows the user why it is invalid.
     fn open(&mut self, link: &str);
-    /// The index of the current run among those opened in this session.
+    /// Returns the open run's index in the app's navigation history, in which each opened run is one entry.
     fn place(&self) -> u32;
-    /// The link of the previously open run.
+    /// Returns the link of the previous run in the app's navigation history, if there is one.
     fn left_link(&self) -> Option<String>;
-    /// Switches to the run with this index. Returns false if the app no longer has it.
+    /// Switches to the run at `run_index` in the navigation history. Returns false if the app no longer has that run.
     fn go_to(&mut self, run_index: u32) -> bool;
 }
 
 /// The state shared between the page and the app. It lives outside the app, which is inaccessible after a panic.
 #[derive(Debug, Default)]
 pub struct StateSharedWithWebPage {
-    /// The link from before the last input was handled, for the crash screen.
+    /// The link to the run as it was before the latest user input was handled. The crash screen offers it after a panic.
     pub crash_recovery_link: String,
-    /// From the page: a link from the address bar that the app should open.
+    /// A link from the address bar that the app should open in its next frame. Set by the page's JavaScript.
     pub link_to_open: Option<String>,
-    /// To the page: the fragment for the address bar, so that copying the URL shares the view and reloading restores it.
+    /// The most recently computed URL fragment for the address bar. With it, copying the URL shares the view and reloading
+    /// restores it.
     pub url_fragment: Option<String>,
-    /// To the page: the index of the current run. Each run is an entry in the browser's history.
+    /// The open run's index in the navigation history, published for the page's JavaScript. Each run is an entry in the browser's
+    /// history.
     pub browser_history_index: u32,
-    /// From the page: the index of the run that Back or Forward has requested, with its link as a fallback.
+    /// A pending Back or Forward navigation, set by the page's JavaScript: the history index of the requested run, and a link to
+    /// open instead if the app no longer has that run.
     pub requested_history_index_and_link: Option<(u32, Option<String>)>,
 }
 
@@ -47,9 +52,10 @@ pub struct WebShell<W> {
     workbench: W,
     page_state: SharedPageStateHandle,
     link_saved_at_seconds: f64,
-    /// Whether the saved link predates the last user input and needs refreshing.
+    /// Whether the crash recovery link was saved before the latest user input took effect, so that another frame is needed to
+    /// refresh it.
     needs_link_refresh: bool,
-    /// Whether a frame has been drawn since the address was last computed.
+    /// Whether a frame has been drawn since the URL fragment was last computed, so that it must be computed again.
     is_url_fragment_stale: bool,
 }
 
@@ -73,17 +79,17 @@ impl<W: Workbench> WebShell<W> {
         }
     }
 
-    /// [`Workbench::state_json`].
+    /// Returns a JSON snapshot of the app's state. See [`Workbench::state_json`].
     pub fn state_json(&self) -> String {
         self.workbench.state_json()
     }
 
-    /// The current link, including the last command.
+    /// Returns the link that opens the current run at the current time, including the command that the user gave most recently.
     pub fn current_run_link(&self) -> String {
         self.workbench.link()
     }
 
-    /// [`Workbench::left_link`].
+    /// Returns the link of the previous run in the app's navigation history, if there is one.
     pub fn previous_run_link(&self) -> Option<String> {
         self.workbench.left_link()
     }

@@ -11,7 +11,7 @@ pub struct UtcDateTime {
 }
 
 impl UtcDateTime {
-    /// A time before 1970 counts as the start of 1970.
+    /// Converts a system time, dropping fractions of a second. A time before 1970 becomes the start of 1970.
     pub fn from_system_time(time: SystemTime) -> UtcDateTime {
         UtcDateTime { unix_seconds: time.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs()) }
     }
@@ -27,7 +27,8 @@ impl UtcDateTime {
         format!("{weekday}, {day:02} {month} {year} {} GMT", self.format_time_of_day())
     }
 
-    /// Year, month and day, by Howard Hinnant's `civil_from_days`. Its years start in March, so leap days come last.
+    /// Returns `(year, month, day)`, with month and day counted from 1. Uses Howard Hinnant's `civil_from_days` algorithm, which
+    /// internally starts each year in March so that the leap day comes last.
     fn year_month_day(self) -> (u64, u64, u64) {
         let days = self.unix_seconds / 86_400 + 719_468;
         let (era, day_of_era) = (days / 146_097, days % 146_097);

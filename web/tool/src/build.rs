@@ -13,7 +13,7 @@ use crate::toolchain::{self, HostMachine, Toolchain, WASM_TARGET};
 use crate::workspace::Workspace;
 use crate::{deferred_text, function_order, sources};
 
-/// The type of build.
+/// Selects between an optimised build for publishing and a fast build for development.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BuildProfile {
     /// The build that is published: profile `web`, optimised and checked against the size limit.
@@ -26,13 +26,13 @@ pub enum BuildProfile {
 ///
 /// # Errors
 /// When a step fails, or the page is too large.
-pub fn build_web_app(workspace: &Workspace, kind: BuildProfile, url: &str) -> Result<()> {
+pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &str) -> Result<()> {
     let began = Instant::now();
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
     println!("{}", toolchain.build_log_line());
-    let compiled_wasm = compile_wasm(workspace, &toolchain, kind)?;
+    let compiled_wasm = compile_wasm(workspace, &toolchain, build_profile)?;
     let (wasm, script) = generate_bound_wasm_and_js(workspace, &compiled_wasm)?;
-    let wasm = match kind {
+    let wasm = match build_profile {
         BuildProfile::Release => optimise_wasm(workspace, wasm)?,
         BuildProfile::DevProfile => wasm,
     };
@@ -48,7 +48,7 @@ pub fn build_web_app(workspace: &Workspace, kind: BuildProfile, url: &str) -> Re
             Ok(dist::compress_brotli(&file.bytes))
         })
     };
-    let sizes = match kind {
+    let sizes = match build_profile {
         BuildProfile::Release => {
             dist::replace_dist_folder_contents(&workspace.dist_dir, &files, Some(&small))?
         }
@@ -56,12 +56,12 @@ pub fn build_web_app(workspace: &Workspace, kind: BuildProfile, url: &str) -> Re
     };
     println!("{}", dist::format_size_table(&sizes));
     println!("built web/dist in {:.0} s", began.elapsed().as_secs_f64());
-    if kind == BuildProfile::Release { dist::check_size_limit(&sizes) } else { Ok(()) }
+    if build_profile == BuildProfile::Release { dist::check_size_limit(&sizes) } else { Ok(()) }
 }
 
 /// Runs the compiler and returns the path of the WebAssembly module.
-fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, kind: BuildProfile) -> Result<PathBuf> {
-    let (profile, folder) = match kind {
+fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, build_profile: BuildProfile) -> Result<PathBuf> {
+    let (profile, folder) = match build_profile {
         BuildProfile::Release => ("web", "web"),
         BuildProfile::DevProfile => ("dev", "debug"),
     };
@@ -164,7 +164,8 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
     }
 }
 
-/// Runs `compute`, caching its result on disk by `cache_key` and `bytes`, so that an unchanged build takes seconds.
+/// Returns the result of `compute`, cached on disk so that an unchanged build takes seconds. The cache file is named after a hash
+/// of `cache_key` (the settings) and `bytes` (the input), and ends in `extension`.
 fn with_disk_cache(
     workspace: &Workspace,
     extension: &str,

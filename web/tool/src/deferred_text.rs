@@ -11,7 +11,8 @@ use crate::error::{Error, Result};
 
 const BUNDLED_TEXT_SEPARATOR: char = '\u{c}';
 
-/// The files that the app names with `text_file!`, apart from the gallery.
+/// The paths, relative to `app`, of the files that the app declares with `text_file!` and that must therefore be in the
+/// downloadable bundle. Files in `app/gallery` are found automatically and are not listed.
 const DEFERRED_TEXT_FILE_PATHS: [&str; 3] =
     ["RHAI.md", "src/state/mistakes.txt", "src/state/palette_search/lesson_topics.txt"];
 
@@ -46,18 +47,19 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
     Ok(pack_named_texts_into_file(&texts))
 }
 
-/// Joins named texts into one file.
+/// Packs `(name, text)` pairs into the contents of one file. Each text is preceded by a form feed and a line with its name, and
+/// an empty entry named `end` comes last.
 pub fn pack_named_texts_into_file(texts: &[(String, String)]) -> Vec<u8> {
     let texts = texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).chain([("end", "")]);
     texts.flat_map(|(name, text)| format!("{BUNDLED_TEXT_SEPARATOR}{name}\n{text}").into_bytes()).collect()
 }
 
-/// The lab's ID, which is the heading of its card.
+/// Returns the lab ID from the heading on the first line of `card`, the Markdown text of a lab's `card.md`.
 pub fn lab_id_from_rule_card(card: &str) -> &str {
     card.lines().next().unwrap_or_default().trim_start_matches(['\u{feff}', '#', ' ']).trim_end()
 }
 
-/// Reads a text, which must not contain the separator.
+/// Reads a text file that is to be bundled. Fails if it contains a form feed, which separates the texts in a bundle.
 pub fn read_text(path: &Path) -> Result<String> {
     let text = fs::read_to_string(path).map_err(Error::for_file_operation("reading", path))?;
     if text.contains(BUNDLED_TEXT_SEPARATOR) {

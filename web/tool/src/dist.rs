@@ -17,7 +17,7 @@ pub const MAX_FIRST_LOAD_BYTES: usize = 3_000_000;
 pub const WASM_FILE: &str = "potholes_bg.wasm";
 /// The file name of the module's JavaScript bindings.
 pub const JS_BINDINGS_FILE_NAME: &str = "potholes.js";
-/// The lessons, rule cards and other text, which the page downloads after its first screen.
+/// The name of the file with the lessons, rule cards and other texts, which the page downloads after showing its first screen.
 pub const LAZY_LOADED_TEXTS_FILE: &str = "reading.txt";
 /// The prefix of the files with each lab's source code, which the page downloads on demand.
 pub const LAB_SOURCE_FILE_PREFIX: &str = "source-";
@@ -44,8 +44,9 @@ pub struct DistFile {
     pub bytes: Vec<u8>,
 }
 
-/// Returns the web app's files with `{{hash}}`, `{{wasm_bytes}}`, `{{files}}` and `{{url}}` filled in. `url` is the base URL with
-/// a trailing `/`, or empty if it is unknown. `texts` are the reading matter and the labs' source code.
+/// Returns all the files of the web app, with the placeholders `{{hash}}`, `{{wasm_bytes}}`, `{{files}}` and `{{url}}` in its
+/// templates filled in. `script` is the module's JavaScript bindings, and `texts` are the files with the lesson texts and the
+/// labs' source code. `url` is the base URL with a trailing `/`, or empty if it is unknown.
 pub fn assemble_dist_files(wasm: Vec<u8>, script: Vec<u8>, texts: Vec<DistFile>, url: &str) -> Vec<DistFile> {
     let wasm_bytes = wasm.len().to_string();
     let file = |name: &str, bytes: Vec<u8>| DistFile { name: name.to_owned(), bytes };
@@ -92,7 +93,7 @@ pub fn content_hash(files: &[DistFile]) -> u64 {
     hash
 }
 
-/// Part of the cache key for compressed files. Change it when [`brotli()`] changes.
+/// Identifies the Brotli settings in the cache key for compressed files. Change it whenever [`compress_brotli`] changes.
 pub const BROTLI_SETTINGS_VERSION: &str = "brotli 11, MSB6 for wasm";
 
 /// Compresses with Brotli's best settings.
@@ -165,7 +166,7 @@ pub fn replace_dist_folder_contents(
     Ok(sizes)
 }
 
-/// The files that a new visitor downloads before the first screen.
+/// Filters `sizes` down to the files that a new visitor must download before the first screen appears.
 fn first_load_files(sizes: &[FileSizes]) -> impl Iterator<Item = &FileSizes> {
     sizes.iter().filter(|size| {
         ![PREVIEW_IMAGE_FILE, LAZY_LOADED_TEXTS_FILE].contains(&size.name.as_str())

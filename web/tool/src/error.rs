@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// A reason for the tool to stop.
+/// An error that ends a `cargo web` command.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// No toolchain can compile for the browser.
@@ -13,7 +13,7 @@ pub enum Error {
          on Debian, without rustup:  apt-get install rustc-web cargo-web rust-web-src lld-19"
     )]
     NoToolchain {
-        /// What is missing.
+        /// A description of what is missing, such as the names of Debian packages.
         why: String,
     },
     /// Chromium was not found.
@@ -37,13 +37,13 @@ pub enum Error {
     SubprocessFailed {
         /// The program's name.
         program: String,
-        /// Its exit status, or why it could not start.
+        /// The program's exit status, or why it could not start.
         how: String,
     },
     /// `wasm-bindgen` rejected the compiled module.
     #[error("cannot generate the JavaScript bindings: {0}")]
     WasmBindgenFailed(String),
-    /// The bundle exceeds the size limit.
+    /// The files needed for the first screen exceed the download size limit.
     #[error("the bundle is {brotli} bytes after brotli compression, which exceeds the limit of {limit}")]
     BundleTooLarge {
         /// The size after Brotli compression, in bytes.
@@ -65,7 +65,7 @@ pub enum Error {
         /// The number of scenarios that ran.
         all: usize,
     },
-    /// The request is invalid or cannot be carried out.
+    /// The command cannot be carried out with the given arguments, files or environment. Holds the message for the user.
     #[error("{0}")]
     InvalidInvocation(String),
 }

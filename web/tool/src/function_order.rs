@@ -6,19 +6,21 @@
 
 use wasmparser::{BinaryReaderError, KnownCustom, Name, Parser, Payload, TypeRef};
 
-/// Part of the cache key for optimised modules. Change it when the order changes.
+/// Identifies the function ordering algorithm in the cache key for optimised modules. Change it whenever the algorithm changes.
 pub const FUNCTION_ORDERING_VERSION: &str = "order by similarity 1";
-/// A sequence that occurs in more functions than this says little about them, and is slow to count.
+/// Byte sequences that occur in more functions than this are not counted as shared: they say little about similarity and are slow
+/// to count.
 const MAX_FUNCTIONS_PER_BYTE_SEQUENCE: usize = 2_000;
 
 struct WasmFunction<'a> {
-    /// Imported functions have the first indices.
+    /// The function's index in the module. Imported functions come first, so this is offset by their number.
     index: usize,
     name: &'a str,
     body: &'a [u8],
 }
 
-/// Returns the module with each function's rank in the similarity order prefixed to its name.
+/// Returns a copy of the WebAssembly module in which each function's name starts with a zero-padded rank, chosen so that sorting
+/// by name puts similar functions next to each other.
 ///
 /// # Errors
 /// If it is not a module.
@@ -71,11 +73,11 @@ fn defined_functions(module: &[u8]) -> Result<Vec<WasmFunction<'_>>, BinaryReade
 
 /// An inverted index of the eight-byte sequences in function bodies.
 struct ByteSequenceIndex {
-    /// For each sequence that several bodies share, those bodies.
+    /// For each byte sequence that occurs in several function bodies, the indices of those bodies.
     bodies_by_shared_sequence: Vec<Vec<usize>>,
-    /// For each body, its shared sequences, as indices into `bodies_by_shared_sequence`.
+    /// For each function, the byte sequences that it shares with other functions, as indices into `bodies_by_shared_sequence`.
     shared_sequences_by_function: Vec<Vec<usize>>,
-    /// For each body, how many different sequences it has.
+    /// For each function, the number of distinct eight-byte sequences in its body.
     distinct_sequences_per_function: Vec<usize>,
 }
 
@@ -112,7 +114,8 @@ impl ByteSequenceIndex {
     }
 }
 
-/// The indices of the bodies, each followed by the most similar of those that remain (by the Dice coefficient).
+/// Orders function bodies greedily so that each is followed by the most similar remaining one, and returns their indices in that
+/// order. Similarity is the Dice coefficient of their sets of eight-byte sequences.
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let ByteSequenceIndex {
         mut bodies_by_shared_sequence,
@@ -146,7 +149,7 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     order
 }
 
-/// A name section for these function indices, which must be in ascending order.
+/// Encodes a WebAssembly name section from `(function index, name)` pairs, which must be in ascending order of index.
 fn encode_name_section(names: &[(usize, String)]) -> Vec<u8> {
     let with_length = |bytes: &[u8]| [&encode_leb128(bytes.len()), bytes].concat();
     let mut map = encode_leb128(names.len());

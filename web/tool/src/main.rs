@@ -106,7 +106,7 @@ impl BuildArguments {
         self.url.as_deref().unwrap_or_default()
     }
 
-    fn kind(&self) -> BuildProfile {
+    fn profile(&self) -> BuildProfile {
         if self.quick { BuildProfile::DevProfile } else { BuildProfile::Release }
     }
 }
@@ -125,11 +125,11 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
     let workspace = Workspace::current();
     match action {
         WebCommand::Build(arguments) => {
-            build::build_web_app(&workspace, arguments.kind(), arguments.base_url())
+            build::build_web_app(&workspace, arguments.profile(), arguments.base_url())
         }
         WebCommand::Serve { port, no_build, build } => {
             if !no_build {
-                build::build_web_app(&workspace, build.kind(), build.base_url())?;
+                build::build_web_app(&workspace, build.profile(), build.base_url())?;
             }
             let server = serve_dist(&workspace, port)?;
             println!("{}   (press Ctrl-C to stop)", server.url());
@@ -144,7 +144,7 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
             // Check for the browser first, rather than failing after minutes of building.
             let chromium = browser::find_chromium().ok_or(Error::NoBrowser)?;
             if !no_build {
-                build::build_web_app(&workspace, build.kind(), build.base_url())?;
+                build::build_web_app(&workspace, build.profile(), build.base_url())?;
             }
             scenarios::run_scenarios(&workspace, &chromium, &only, pictures.as_deref())
         }
@@ -153,7 +153,7 @@ fn run_subcommand(action: WebCommand) -> Result<()> {
     }
 }
 
-/// Serves `web/dist`.
+/// Starts a localhost server for the built web app in `web/dist`. A `port` of 0 picks a free port.
 fn serve_dist(workspace: &Workspace, port: u16) -> Result<Server> {
     if !workspace.dist_dir.join("index.html").is_file() {
         return Err(Error::WebAppNotBuilt(workspace.dist_dir.clone()));

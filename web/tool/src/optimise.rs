@@ -12,14 +12,15 @@ use crate::workspace::{Workspace, find_on_path};
 
 /// The npm package that provides `wasm-opt`.
 const WASM_OPT_NPM_PACKAGE: &str = "binaryen@132";
-/// The last version known to write broken modules.
+/// The newest `wasm-opt` version known to write broken modules. It and all older versions are rejected.
 const LAST_BROKEN_WASM_OPT_VERSION: u32 = 108;
 /// The size of a module's header, in bytes.
 const WASM_HEADER_BYTES: usize = 8;
-/// `-O1`, after a compiler that has optimised for size already: `-Oz` takes fifteen times as long and makes a module that is
-/// smaller as it is but larger with brotli. A few more passes do help. With a shrink level, duplicate elimination also
-/// merges functions that become identical once their callees are merged. The functions are then sorted by the names that
-/// [`crate::order`] gave them. The rest are the features that the compiler may use; `wasm-opt` rejects any others.
+/// The command-line arguments for `wasm-opt`. The compiler has already optimised for size, so `-O1` and a few extra passes are
+/// enough: `-Oz` takes fifteen times as long, and its output is smaller uncompressed but larger after Brotli. The shrink level
+/// lets duplicate elimination also merge functions that become identical once their callees are merged. Functions are then sorted
+/// by the names that [`crate::function_order`] gave them. The `--enable-*` flags list the WebAssembly features that the compiler
+/// may use; `wasm-opt` rejects any others.
 const WASM_OPT_ARGUMENTS: &[&str] = &[
     "-O1",
     "--shrink-level=1",

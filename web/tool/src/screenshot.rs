@@ -45,7 +45,7 @@ enum Theme {
     Light,
 }
 
-/// Parses a size such as `1280x800`.
+/// Parses a size such as `1280x800` into `(width, height)`.
 fn parse_screen_size(text: &str) -> std::result::Result<(u32, u32), String> {
     let parts = text.split_once('x').and_then(|(w, h)| Some((w.parse().ok()?, h.parse().ok()?)));
     match parts {

@@ -9,17 +9,17 @@ use std::{env, fs};
 use crate::error::{Error, Result};
 use crate::workspace::{self, find_on_path};
 
-/// The compilation target.
+/// The Rust target triple that the web app is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// A way to compile for the browser.
+/// The Rust toolchain that compiles the web app to WebAssembly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Toolchain {
-    /// The compiler in use has the target.
+    /// The current toolchain, which already has the WebAssembly target installed.
     WasmTargetAlreadyInstalled,
-    /// rustup has just fetched the target.
+    /// The current toolchain, after rustup has downloaded the WebAssembly target for it.
     WasmTargetFetchedByRustup,
-    /// Debian's `rustc-web` with this linker.
+    /// Debian's packaged compiler, `rustc-web`, which builds the WebAssembly standard library from source.
     Debian {
         /// The path of `wasm-ld`.
         linker: PathBuf,
@@ -28,12 +28,13 @@ pub enum Toolchain {
 
 /// The queries that toolchain selection makes of the system. Tests use a fake.
 pub trait Machine {
-    /// Whether the current compiler has the target.
+    /// Whether the current compiler has the standard library for [`WASM_TARGET`] installed.
     fn has_target(&self) -> bool;
-    /// Asks rustup to download the target. Returns whether it is now installed.
+    /// Asks rustup to download [`WASM_TARGET`]. Returns whether it is now installed.
     fn fetch_target(&self) -> bool;
-    /// The linker for Debian's toolchain, or the names of the packages that are missing.
-    fn debian(&self) -> std::result::Result<PathBuf, Vec<&'static str>>;
+    /// Checks that Debian's packaged Rust toolchain is installed. Returns the path of its WebAssembly linker, or the names of the
+    /// missing packages.
+    fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>>;
 }
 
 /// Chooses the first available toolchain.
@@ -47,7 +48,7 @@ pub fn choose_wasm_toolchain(machine: &impl Machine) -> Result<Toolchain> {
     if machine.fetch_target() {
         return Ok(Toolchain::WasmTargetFetchedByRustup);
     }
-    match machine.debian() {
+    match machine.find_debian_linker() {
         Ok(linker) => Ok(Toolchain::Debian { linker }),
         Err(missing) => Err(Error::NoToolchain {
             why: format!(
@@ -114,7 +115,7 @@ const DEBIAN_CARGO_PATH: &str = "/usr/bin/cargo";
 const DEBIAN_RUSTC_PATH: &str = "/usr/bin/rustc";
 const DEBIAN_STD_MANIFEST_PATH: &str = "/usr/lib/rustlib/src/rust/library/std/Cargo.toml";
 
-/// The real system.
+/// The [`Machine`] implementation that inspects the computer on which this tool is running.
 pub struct HostMachine;
 
 impl Machine for HostMachine {
@@ -138,7 +139,7 @@ impl Machine for HostMachine {
         status.is_ok_and(|status| status.success()) && self.has_target()
     }
 
-    fn debian(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
+    fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
         let mut missing = Vec::new();
         for (file, package) in [
             (DEBIAN_RUSTC_PATH, "rustc-web"),
@@ -183,7 +184,7 @@ mod tests {
         fn fetch_target(&self) -> bool {
             self.fetches
         }
-        fn debian(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
+        fn find_debian_linker(&self) -> std::result::Result<PathBuf, Vec<&'static str>> {
             if self.missing.is_empty() {
                 Ok(PathBuf::from("/usr/bin/wasm-ld-19"))
             } else {

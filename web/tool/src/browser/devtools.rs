@@ -24,7 +24,7 @@ pub struct DevToolsEvent {
     pub parameters: Value,
 }
 
-/// A DevTools connection.
+/// A WebSocket connection to Chromium that sends commands and receives events over the Chrome DevTools Protocol.
 pub struct DevToolsConnection {
     socket: WebSocket<TcpStream>,
     last_command_id: u64,
@@ -55,7 +55,8 @@ impl DevToolsConnection {
         Ok(Self { socket, last_command_id: 0, buffered_events: Vec::new() })
     }
 
-    /// Sends a command and waits for its response.
+    /// Sends the DevTools command `method`, waits for the response and returns its result. `session` is the session ID of the
+    /// target tab, or `None` to address the browser itself.
     ///
     /// # Errors
     /// Fails if the browser rejects the command or does not respond in time.

@@ -194,7 +194,7 @@ struct StartingBrowser {
 }
 
 impl StartingBrowser {
-    /// Waits for Chromium to write its DevTools port and path into its profile, and returns the address.
+    /// Waits for Chromium to write its DevTools port and path into its profile folder, and returns them as `127.0.0.1:port/path`.
     fn wait_for_devtools_address(&mut self) -> Result<String> {
         let file = self.profile_dir.join("DevToolsActivePort");
         let deadline = Instant::now() + STARTUP_TIMEOUT;

@@ -27,13 +27,13 @@ const POLL_INTERVAL: Duration = Duration::from_millis(40);
 /// A rectangle in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Rect {
-    /// Left edge.
+    /// The x coordinate of the left edge, in CSS pixels.
     pub x: f64,
-    /// Upper edge.
+    /// The y coordinate of the top edge, in CSS pixels.
     pub y: f64,
-    /// Width.
+    /// The width in CSS pixels.
     pub width: f64,
-    /// Height.
+    /// The height in CSS pixels.
     pub height: f64,
 }
 
@@ -331,7 +331,8 @@ impl Page {
         }
     }
 
-    /// The app's state: the run, the moment, the selection and the verdicts.
+    /// Returns a JSON snapshot of the app's state, including the open run, the playback position, the selection and the checkers'
+    /// verdicts.
     ///
     /// # Errors
     /// Fails if the app does not return JSON.
@@ -339,7 +340,8 @@ impl Page {
         self.eval_js("JSON.parse(window.potholes.state())")
     }
 
-    /// Waits until an expression over the program's state, which it sees as `s`, is true.
+    /// Waits until the JavaScript `expression` is truthy, and returns its value. The expression sees the app's state as `s`, as
+    /// in `!s.playing`.
     ///
     /// # Errors
     /// When it does not become true in time. The message names the caller's line.
@@ -379,7 +381,8 @@ impl Page {
         }
     }
 
-    /// Finds an element and waits until it stops moving. Opening panels shift the layout, and messages are animated.
+    /// Finds the element with this accessible name and returns its rectangle once it has stopped moving, or after 20 polls.
+    /// Elements move while a panel opens, and messages are animated.
     fn wait_for_stationary_element(&self, name: &str) -> Result<Rect> {
         const MAX_ELEMENT_SETTLE_POLLS: u32 = 20;
         let mut bounds = self.find_element(name)?;
@@ -419,7 +422,7 @@ impl Page {
         self.dispatch_mouse_event("mouseMoved", x, y, "none", 0)
     }
 
-    /// Moves the mouse there and clicks.
+    /// Moves the mouse to `(x, y)`, in CSS pixels, and clicks `button`.
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
@@ -467,7 +470,8 @@ impl Page {
         self.wait_two_frames()
     }
 
-    /// Pinches around a point, changing the distance between two fingers from `start_distance` to `end_distance`.
+    /// Performs a two-finger pinch centred on `(x, y)`, changing the distance between the fingers from `start_distance` to
+    /// `end_distance` CSS pixels.
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
@@ -485,7 +489,8 @@ impl Page {
         self.wait_two_frames()
     }
 
-    /// Scrolls the mouse wheel by `dy` CSS pixels over a point.
+    /// Scrolls the mouse wheel by `dy` CSS pixels with the pointer at `(x, y)`. `modifiers` is a bit mask of the keys to hold
+    /// down, such as [`CTRL_MODIFIER`], or 0.
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
@@ -497,7 +502,8 @@ impl Page {
         self.wait_two_frames()
     }
 
-    /// Presses and releases a key by its name in JavaScript (`Enter`, `ArrowLeft`, `k`), with [`CTRL_MODIFIER`] and the like held.
+    /// Presses and releases a key, given its name in JavaScript (`Enter`, `ArrowLeft`, `k`). `modifiers` is a bit mask of the
+    /// keys to hold down, such as [`CTRL_MODIFIER`], or 0.
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
@@ -618,7 +624,8 @@ fn interpolate_path(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
     way
 }
 
-/// A key's `code` and its Windows virtual key code.
+/// Returns the DOM `KeyboardEvent.code` and the Windows virtual key code for a key name, such as `("KeyK", 75)` for `k`. Returns
+/// `("", 0)` for an unknown key.
 fn key_code_and_virtual_code(key: &str) -> (String, u32) {
     let fixed = |code: &str, number: u32| (code.to_owned(), number);
     let mut letters = key.chars();

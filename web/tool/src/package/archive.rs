@@ -5,7 +5,8 @@ use tar::{Builder, EntryType, Header};
 use super::tree::{FileTree, gzip};
 use crate::error::{Error, Result};
 
-/// Packs a tree. `path_prefix` is the prefix for every path, such as `./`, and `unix_time` is the Unix time of every entry.
+/// Returns `tree` as the bytes of a `.tar.gz` archive. `path_prefix`, such as `./`, is prepended to every path, and `unix_time`
+/// is the modification time of every entry.
 pub fn pack_tar_gz(tree: &FileTree, path_prefix: &str, unix_time: u64) -> Result<Vec<u8>> {
     let mut archive = Builder::new(Vec::new());
     let mut add = |path: &str, kind: EntryType, mode: u32, bytes: &[u8]| {

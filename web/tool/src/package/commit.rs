@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-/// A Git commit's name, author and time.
+/// The hash, author and time of the Git commit that is being packaged.
 pub struct GitCommit {
     /// The short hash and the date, with a note if the working tree has changes.
     pub hash_and_date: String,

@@ -24,8 +24,8 @@ const PACKAGE_DESCRIPTION: &str = "workbench for learning distributed systems by
  Potholes can also check histories recorded from other clusters, and test
  programs that speak Maelstrom's protocol.";
 
-/// Adds the changelog that Debian Policy (section 12.7) requires. A package whose version has no Debian revision calls it
-/// `changelog.gz`.
+/// Adds the changelog that Debian Policy (section 12.7) requires to `tree`, dated `unix_time` and mentioning `commit` if given.
+/// The file is named `changelog.gz` because the package's version has no Debian revision.
 pub fn add_changelog(
     tree: &mut FileTree,
     commit: Option<&str>,
@@ -43,7 +43,8 @@ pub fn add_changelog(
     Ok(())
 }
 
-/// Builds the `.deb` file from a tree whose paths are relative to `/`.
+/// Returns the bytes of a `.deb` package that installs `tree`, whose paths are relative to `/`. `unix_time` is the modification
+/// time of every entry.
 pub fn build_deb(tree: &FileTree, program: &Executable, maintainer: &str, unix_time: u64) -> Result<Vec<u8>> {
     let mut about = FileTree::default();
     about.add("control", control_file(tree, program, maintainer).into_bytes());

@@ -11,7 +11,7 @@ use super::commit::GitCommit;
 use crate::error::{Error, Result};
 use crate::workspace::{self, Workspace};
 
-/// A CPU architecture.
+/// A CPU architecture, with the names that Linux and Debian use for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CpuArchitecture {
     /// The name used by Linux and compilers, such as `x86_64`.
@@ -30,7 +30,8 @@ pub struct Executable {
 }
 
 impl Executable {
-    /// Builds it with the release profile, as `cargo install` does.
+    /// Builds the `potholes` executable with the release profile, as `cargo install` does, and loads it. `metadata` is the output
+    /// of `cargo metadata`, and `commit` is recorded in the executable as its origin.
     pub fn build(workspace: &Workspace, metadata: &Value, commit: Option<&GitCommit>) -> Result<Self> {
         let mut cargo = workspace::cargo_command();
         cargo.current_dir(&workspace.root).args([
@@ -53,7 +54,7 @@ impl Executable {
         Self::read(&workspace.root.join(target).join("release").join("potholes"))
     }
 
-    /// Loads an existing executable.
+    /// Reads the executable at `path` and detects its CPU architecture and the glibc version that it needs.
     pub fn read(path: &Path) -> Result<Self> {
         let path = path.canonicalize().map_err(Error::for_file_operation("finding", path))?;
         let bytes = fs::read(&path).map_err(Error::for_file_operation("reading", &path))?;

@@ -42,18 +42,18 @@ impl FileTree {
         self.0.keys().flat_map(|path| above(path).into_iter().map(move |end| &path[..end])).collect()
     }
 
-    /// Moves all the files into `folder`.
+    /// Returns the tree with `folder/` prepended to every file's path.
     pub fn with_path_prefix(self, folder: &str) -> FileTree {
         FileTree(self.0.into_iter().map(|(path, file)| (format!("{folder}/{path}"), file)).collect())
     }
 }
 
-/// The inputs to a package.
+/// The build outputs and source files from which the Debian package and the portable archive are assembled.
 pub struct PackageInputs<'a> {
     pub workspace: &'a Workspace,
     pub executable: &'a Executable,
     pub web_files: &'a FileTree,
-    /// The third-party notices.
+    /// The text that lists the third-party libraries and their licences.
     pub third_party_notices: &'a str,
 }
 
@@ -62,7 +62,7 @@ pub fn debian_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
     files_common_to_packages(inputs, "share/zsh/vendor-completions").map(|tree| tree.with_path_prefix("usr"))
 }
 
-/// The files of the archive, which can be unpacked anywhere.
+/// Returns the files for the portable archive, which runs from whatever folder it is unpacked in.
 pub fn portable_archive_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
     let mut tree = files_common_to_packages(inputs, "share/zsh/site-functions")?;
     tree.add("README", include_bytes!("README").to_vec());

@@ -74,15 +74,15 @@ pub const SCENARIOS: [BrowserTestScenario; 10] = [
     },
 ];
 
-/// The timeout for a search or a few hundred runs.
+/// The timeout for slow analyses in the app, such as searching for a failure or simulating a few hundred runs.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A JavaScript expression for the accessible names of everything on screen.
 const ACCESSIBLE_NAMES_SCRIPT: &str =
     "[...document.querySelectorAll('#mirror > *')].map((e) => e.ariaLabel || e.textContent)";
 
-/// Waits for an element whose name contains `substring`, and returns its full name. The mirror can lag behind, so this also checks
-/// that the element is still on the canvas.
+/// Waits for an element whose accessible name contains `substring`, and returns its full name. The DOM elements that mirror the
+/// canvas for screen readers can lag behind, so this also checks that the element is still on the canvas.
 fn wait_for_accessible_name_containing(page: &Page, substring: &str, timeout: Duration) -> Result<Value> {
     let one = format!(
         "{ACCESSIBLE_NAMES_SCRIPT}.find((name) => name.includes({}) && window.potholes.locate(name))",
@@ -102,7 +102,7 @@ fn simulated_time_ns(page: &Page) -> Result<f64> {
     Ok(page.app_state()?["moment"]["time_ns"].as_f64().unwrap_or_default())
 }
 
-/// Opens the palette, types `text` and activates the first result.
+/// Opens the command palette, types `text` and activates the first result.
 pub(super) fn run_palette_command(page: &Page, text: &str) -> Result<()> {
     page.press_key("k", CTRL_MODIFIER)?;
     page.wait_two_frames()?;
@@ -112,20 +112,20 @@ pub(super) fn run_palette_command(page: &Page, text: &str) -> Result<()> {
     page.wait_two_frames()
 }
 
-fn explains_why_node_is_leader(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let leader = current_leader(&page)?;
     page.click_on(&format!("Node {leader}"))?;
     page.find_element(&format!("Why is {leader} the leader?"))?;
     wait_for_accessible_name_containing(&page, "becomes the leader", ACTION_TIMEOUT)?;
-    stage.save_screenshot(&page, "node")?;
+    env.save_screenshot(&page, "node")?;
     let before = simulated_time_ns(&page)?;
     let step = wait_for_accessible_name_containing(&page, " s after ", ACTION_TIMEOUT)?;
     page.click_on(step.as_str().unwrap_or_default())?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
     page.find_element("Why did this happen?")?;
     wait_for_accessible_name_containing(&page, "happened before this event", ACTION_TIMEOUT)?;
-    stage.save_screenshot(&page, "causes")?;
+    env.save_screenshot(&page, "causes")?;
     page.press_key("Escape", 0)?;
     wait_until_accessible_name_gone(&page, "happened before this event")?;
     page.press_key("End", 0)?;
@@ -135,8 +135,8 @@ fn explains_why_node_is_leader(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Why was this message sent?").map(drop)
 }
 
-fn shows_node_knowledge(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn shows_node_knowledge(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n3")?;
     page.press_key("x", 0)?;
     page.wait_until_app_state_satisfies("s.broken.find((b) => b.includes(' | '))")?;
@@ -148,14 +148,14 @@ fn shows_node_knowledge(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("showing only what n3 can know")?;
     // The partitioned node cannot have learned of the crash.
     wait_until_accessible_name_gone(&page, "Node n1, down")?;
-    stage.save_screenshot(&page, "of-one-node")?;
+    env.save_screenshot(&page, "of-one-node")?;
     page.press_key("q", 0)?;
     wait_until_accessible_name_gone(&page, "showing only what n3 can know")?;
     page.find_element("Node n1, down").map(drop)
 }
 
-fn branches_and_compares_runs(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn branches_and_compares_runs(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let end = simulated_time_ns(&page)?;
     for _ in 0..4 {
         page.press_key("ArrowLeft", SHIFT_MODIFIER)?;
@@ -170,13 +170,13 @@ fn branches_and_compares_runs(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Branches of this run")?;
     page.click_on("Compare")?;
     wait_for_accessible_name_containing(&page, "n2 crashes", ACTION_TIMEOUT)?;
-    stage.save_screenshot(&page, "compared")?;
+    env.save_screenshot(&page, "compared")?;
     page.click_on("Go to the first difference")?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns >= {parted}")).map(drop)
 }
 
-fn compares_labs_side_by_side(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn compares_labs_side_by_side(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.press_key("v", 0)?;
     page.click_on("Find a lab")?;
     page.type_text("pbft")?;
@@ -186,7 +186,7 @@ fn compares_labs_side_by_side(stage: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Node n2")?;
     page.press_key("c", 0)?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
-    stage.save_screenshot(&page, "both")?;
+    env.save_screenshot(&page, "both")?;
     let at = simulated_time_ns(&page)?;
     page.click_on("Play")?;
     page.wait_until_app_state_satisfies(&format!("s.playing && s.moment.time_ns > {at}"))?;
@@ -197,8 +197,8 @@ fn compares_labs_side_by_side(stage: &TestEnvironment<'_>) -> Result<()> {
     wait_until_accessible_name_gone(&page, "PBFT (right)")
 }
 
-fn search_finds_violation(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn search_finds_violation(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.press_key("o", 0)?;
     page.click_on("Reads without a leadership check")?;
     page.wait_until_app_state_satisfies(
@@ -208,7 +208,7 @@ fn search_finds_violation(stage: &TestEnvironment<'_>) -> Result<()> {
     // The button appears once the failure has been found and shrunk.
     page.find_element_within("Replay the failure", SEARCH_TIMEOUT)?;
     page.wait_until_app_state_satisfies("s.verdict.holds === false && s.verdict.sentence")?;
-    stage.save_screenshot(&page, "found")?;
+    env.save_screenshot(&page, "found")?;
     // The lamp is named after the anomaly that the search found, and may leave out the value after the colon.
     let headline = page.app_state()?["headline"].as_str().unwrap_or_default().to_owned();
     page.click_on(headline.split(':').next().unwrap_or_default())?;
@@ -232,8 +232,8 @@ fn search_finds_violation(stage: &TestEnvironment<'_>) -> Result<()> {
 const JS_TO_CAPTURE_DOWNLOADS: &str = "window.saved = []; { const make = URL.createObjectURL; \
     URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved.push(text)); return make.call(URL, blob); }; } true";
 
-fn zooms_and_exports_diagram(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let line = page.find_element("Timeline, current time")?;
     let Rect { x, y, width, height } = line;
     let before = page.screenshot()?;
@@ -255,8 +255,8 @@ fn zooms_and_exports_diagram(stage: &TestEnvironment<'_>) -> Result<()> {
     Ok(())
 }
 
-fn shows_and_reproduces_figures(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn shows_and_reproduces_figures(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let before = simulated_time_ns(&page)?;
     page.click_on("Charts")?;
     let plot = page.find_element("Operations per second")?;
@@ -266,15 +266,15 @@ fn shows_and_reproduces_figures(stage: &TestEnvironment<'_>) -> Result<()> {
         crate::browser::page::MouseButton::Left,
     )?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
-    stage.save_screenshot(&page, "of-this-run")?;
+    env.save_screenshot(&page, "of-this-run")?;
     page.press_key("g", 0)?;
     page.find_element("Randomised election timeouts")?;
     page.click_on("Reproduce with 30 runs per curve")?;
     wait_for_accessible_name_containing(&page, "based on 30 runs each", SEARCH_TIMEOUT).map(drop)
 }
 
-fn command_list_can_be_edited(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn command_list_can_be_edited(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n1")?;
     page.press_key("c", 0)?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'down'")?;
@@ -287,7 +287,7 @@ fn command_list_can_be_edited(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_two_frames()?;
     page.click_on("Apply")?;
     page.wait_until_app_state_satisfies("s.broken.some((b) => b.includes('n2') && b.includes(' | '))")?;
-    stage.save_screenshot(&page, "written")?;
+    env.save_screenshot(&page, "written")?;
     let out = format!(
         "{ACCESSIBLE_NAMES_SCRIPT}.find((name) => name.startsWith('Delete') && name.includes('crash n1'))"
     );
@@ -296,34 +296,34 @@ fn command_list_can_be_edited(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n1').status === 'up'").map(drop)
 }
 
-fn explains_consistency_models(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn explains_consistency_models(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.press_key("m", 0)?;
     // Pick a model that appears only on the map. The run's own guarantee is also in the top bar.
     let cell = wait_for_accessible_name_containing(&page, "Read your writes, ", ACTION_TIMEOUT)?;
     page.click_on(cell.as_str().unwrap_or_default())?;
     page.find_element("Why?")?;
-    stage.save_screenshot(&page, "explained")?;
+    env.save_screenshot(&page, "explained")?;
     page.press_key("Escape", 0)?;
     page.find_element("Cluster").map(drop)
 }
 
-fn presentation_embedding_and_assignments_work(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn presentation_embedding_and_assignments_work(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let link = page.app_state()?["link"].as_str().unwrap_or_default().to_owned();
     page.press_key("P", SHIFT_MODIFIER)?;
     wait_until_accessible_name_gone(&page, "Step back")?;
     let at = simulated_time_ns(&page)?;
     page.press_key("ArrowRight", 0)?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns >= {at}"))?;
-    stage.save_screenshot(&page, "presented")?;
+    env.save_screenshot(&page, "presented")?;
     page.press_key("Escape", 0)?;
     page.find_element("Play")?;
 
-    let embedded = stage.open_app(EmulatedScreen::DESKTOP, &format!("{link}&embed"))?;
+    let embedded = env.open_app(EmulatedScreen::DESKTOP, &format!("{link}&embed"))?;
     embedded.find_element("Cluster")?;
     ensure(!embedded.is_element_shown("Search")?, || "an embedded run has the line on top".to_owned())?;
-    stage.save_screenshot(&embedded, "embedded")?;
+    env.save_screenshot(&embedded, "embedded")?;
     embedded.click_on("Open full view")?;
     embedded.find_element("Search")?;
 
@@ -333,25 +333,25 @@ fn presentation_embedding_and_assignments_work(stage: &TestEnvironment<'_>) -> R
     page.click_on("Condition that completes the task")?;
     page.type_text("down(n2)")?;
     page.wait_two_frames()?;
-    stage.save_screenshot(&page, "assigned")?;
+    env.save_screenshot(&page, "assigned")?;
     page.click_on("Copy assignment link")?;
     let given =
         page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
     let given = given.as_str().unwrap_or_default();
-    let hash = given.strip_prefix(&format!("{}#", stage.url()));
+    let hash = given.strip_prefix(&format!("{}#", env.url()));
     ensure(hash.is_some_and(|hash| hash.contains("&")), || format!("the clipboard has {given:?}"))?;
-    let pupil = stage.open_app(EmulatedScreen::DESKTOP, hash.unwrap_or_default())?;
+    let pupil = env.open_app(EmulatedScreen::DESKTOP, hash.unwrap_or_default())?;
     pupil.find_element("Stop the second node")?;
     pupil.find_element("To do")?;
     pupil.click_on("Node n2")?;
     pupil.press_key("c", 0)?;
     pupil.find_element("Done")?;
     pupil.find_element("Submit")?;
-    stage.save_screenshot(&pupil, "solved")?;
+    env.save_screenshot(&pupil, "solved")?;
 
     run_palette_command(&pupil, "Gallery of failures")?;
     let failure = wait_for_accessible_name_containing(&pupil, "Play ", ACTION_TIMEOUT)?;
-    stage.save_screenshot(&pupil, "gallery")?;
+    env.save_screenshot(&pupil, "gallery")?;
     pupil.click_on(failure.as_str().unwrap_or_default())?;
     pupil.wait_until_app_state_satisfies("s.playing").map(drop)
 }

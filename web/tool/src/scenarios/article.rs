@@ -18,12 +18,12 @@ pub const SCENARIOS: [BrowserTestScenario; 1] = [BrowserTestScenario {
 }];
 
 const LESSONS_README: &str = include_str!("../../../../lessons/README.md");
-/// The base URL in the example, which the test replaces with its own server.
+/// The placeholder base URL in the embedding example in `lessons/README.md`. The test replaces it with its own server's.
 const EXAMPLE_BASE_URL: &str = "https://example.org/potholes/";
-/// The timeout for loading the app in the iframe and playing to a stop.
+/// The timeout for the embedded app to load in its iframe and play to one of the article's stops (`&stop=` in the link).
 const PLAYBACK_TIMEOUT: Duration = Duration::from_secs(60);
 
-fn embedded_run_pauses_at_stops(stage: &TestEnvironment<'_>) -> Result<()> {
+fn embedded_run_pauses_at_stops(env: &TestEnvironment<'_>) -> Result<()> {
     let missing = |what: &str| Error::BrowserTestFailed(format!("the manual has no {what}"));
     let example = LESSONS_README.split_once("```html\n").and_then(|(_, rest)| rest.split_once("```"));
     let html = example.ok_or_else(|| missing("page"))?.0.to_owned();
@@ -45,13 +45,13 @@ fn embedded_run_pauses_at_stops(stage: &TestEnvironment<'_>) -> Result<()> {
         Some(GeneratedResponse { name: asked.path.trim_start_matches('/').to_owned(), bytes })
     };
     let site =
-        Website { files: StaticFiles::in_folder(stage.dist_dir()), maker: Box::new(maker), taker: None };
+        Website { files: StaticFiles::in_folder(env.dist_dir()), maker: Box::new(maker), taker: None };
     let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
         .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-    let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!(
         "http://127.0.0.1:{}/article.html",
-        stage.retain_server_until_teardown(server).port()
+        env.retain_server_until_teardown(server).port()
     ))?;
     let at = |name: &str| format!("frames[0].potholes?.locate({})", json!(name));
     for (number, words) in words.iter().enumerate() {
@@ -64,7 +64,7 @@ fn embedded_run_pauses_at_stops(stage: &TestEnvironment<'_>) -> Result<()> {
         };
         page.click(along("x", "w", 0), along("y", "h", 1), crate::browser::page::MouseButton::Left)?;
         page.wait_until(&at(words), PLAYBACK_TIMEOUT, words)?;
-        stage.save_screenshot(&page, &format!("{}", number + 1))?;
+        env.save_screenshot(&page, &format!("{}", number + 1))?;
     }
     Ok(())
 }

@@ -36,10 +36,10 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
 
 const SAMPLE_ASSIGNMENT_MARKDOWN: &str = "---\ntitle: Stop #2 & nobody else\nlab: raft seed=7 nodes=3\nfor: 10s\nfaults: 1\ngoal: down(n2)\n---\nCrash **n2**.\n";
 
-fn submits_assignment_without_https(stage: &TestEnvironment<'_>) -> Result<()> {
-    let (server, handed_in) = start_teacher_server(stage)?;
-    let url = format!("http://class.test:{}/", stage.retain_server_until_teardown(server).port());
-    let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+fn submits_assignment_without_https(env: &TestEnvironment<'_>) -> Result<()> {
+    let (server, handed_in) = start_teacher_server(env)?;
+    let url = format!("http://class.test:{}/", env.retain_server_until_teardown(server).port());
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!("{url}#assignment=homework.md"))?;
     page.wait_until_started()?;
     page.find_element("Stop #2 & nobody else")?;
@@ -51,7 +51,7 @@ fn submits_assignment_without_https(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("To do")?;
     page.find_element("Stop #2 & nobody else")?;
     solve_assignment(&page, "Ada")?;
-    stage.save_screenshot(&page, "hand-in")?;
+    env.save_screenshot(&page, "hand-in")?;
     page.click_on("Send to your teacher")?;
     page.find_element("Taken")?;
     let sent = handed_in.lock().unwrap_or_else(PoisonError::into_inner).clone();
@@ -62,7 +62,7 @@ fn submits_assignment_without_https(stage: &TestEnvironment<'_>) -> Result<()> {
     let shown = "document.getElementById('copy').hidden ? null : document.getElementById('copy-text').value";
     let shown = page.wait_until(shown, ACTION_TIMEOUT, "the link to copy by hand")?;
     ensure(shown == json!(format!("{url}#{link}")), || format!("to copy by hand: {shown}"))?;
-    stage.save_screenshot(&page, "by-hand")
+    env.save_screenshot(&page, "by-hand")
 }
 
 /// Solves the assignment and enters `student_name` in the submission form.
@@ -76,23 +76,23 @@ fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
     page.wait_two_frames()
 }
 
-fn submissions_are_graded(stage: &TestEnvironment<'_>) -> Result<()> {
-    let program = desktop_executable(stage.workspace_root())?;
+fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
+    let program = desktop_executable(env.workspace_root())?;
     let folder = env::temp_dir().join(format!("potholes-class-{}", process::id()));
-    let outcome = collect_and_grade(stage, &program, &folder);
+    let outcome = collect_and_grade(env, &program, &folder);
     // Clean up whatever the result was.
     drop(fs::remove_dir_all(&folder));
     outcome
 }
 
-fn collect_and_grade(stage: &TestEnvironment<'_>, program: &Path, folder: &Path) -> Result<()> {
+fn collect_and_grade(env: &TestEnvironment<'_>, program: &Path, folder: &Path) -> Result<()> {
     let (homework, collected) = (folder.join("homework.md"), folder.join("handed-in"));
     fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
     fs::write(&homework, SAMPLE_ASSIGNMENT_MARKDOWN)
         .map_err(Error::for_file_operation("writing", &homework))?;
     let failed = |error: io::Error| Error::BrowserTestFailed(format!("{}: {error}", program.display()));
     let mut command = Command::new(program);
-    command.arg("serve").arg("--folder").arg(stage.dist_dir()).arg("--collect").arg(&collected);
+    command.arg("serve").arg("--folder").arg(env.dist_dir()).arg("--collect").arg(&collected);
     command.arg("--open").arg(&homework).args(["--host", "127.0.0.1", "--port", "0"]);
     let mut serving = ServerProcess(command.stdout(Stdio::piped()).spawn().map_err(failed)?);
     // Keep the pipe open until the end, because the server exits when its output is closed.
@@ -102,7 +102,7 @@ fn collect_and_grade(stage: &TestEnvironment<'_>, program: &Path, folder: &Path)
     let url = url.trim().replace("127.0.0.1", "class.test");
     ensure(url.starts_with("http://class.test:"), || format!("serve says {url:?}"))?;
     for name in ["Ada", "Ben"] {
-        let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+        let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.navigate_to(&url)?;
         page.wait_until_started()?;
         page.click_on("Start")?;
@@ -148,9 +148,10 @@ fn desktop_executable(root: &Path) -> Result<PathBuf> {
 
 type LatestSubmission = Arc<Mutex<Vec<u8>>>;
 
-/// Starts a localhost server that serves the app and the assignment, and records the latest submission.
-fn start_teacher_server(stage: &TestEnvironment<'_>) -> Result<(Server, LatestSubmission)> {
-    let files = StaticFiles::in_folder(stage.dist_dir());
+/// Starts a localhost server that serves the app and the sample assignment. Returns the server and a shared buffer in which it
+/// stores the body of the latest submission.
+fn start_teacher_server(env: &TestEnvironment<'_>) -> Result<(Server, LatestSubmission)> {
+    let files = StaticFiles::in_folder(env.dist_dir());
     let page = files.clone();
     let maker = move |asked: PageRequest<'_>| match asked.path {
         "/homework.md" => Some(GeneratedResponse {

@@ -28,7 +28,7 @@ const TRIGGER_PANIC_SCRIPT: &str = "(() => { const script = performance.getEntri
                      .find((n) => n.includes('/potholes.js?v=')); \
                      return import(script).then((m) => { try { m.break_on_purpose('on purpose') } catch {} return true }) })()";
 
-/// Clicks a link on the crash screen and waits for the app to restart.
+/// Clicks the link with the DOM ID `id` on the crash screen, and waits for the app to restart.
 fn click_crash_screen_link(page: &Page, id: &str) -> Result<()> {
     let at = page.eval_js(&format!(
         "(({{ x, y, width, height }}) => [x + width / 2, y + height / 2])\
@@ -39,9 +39,9 @@ fn click_crash_screen_link(page: &Page, id: &str) -> Result<()> {
     page.wait_until_started()
 }
 
-fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
+fn restarts_without_crashed_run(env: &TestEnvironment<'_>) -> Result<()> {
     const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies(JS_IS_N2_DOWN)?;
@@ -65,8 +65,8 @@ fn restarts_without_crashed_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.discard_errors()
 }
 
-fn panic_shows_crash_screen(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn panic_shows_crash_screen(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.eval_js(TRIGGER_PANIC_SCRIPT)?;
     let words = page.wait_until(
         "!document.getElementById('crashed').hidden && document.getElementById('crashed').innerText",

@@ -53,7 +53,7 @@ const LESSON_LINK: &str = "lesson=leader-nobody-hears.2";
 const JS_IS_AT_LINKED_STEP: &str = "s.lesson?.name === 'leader-nobody-hears' && s.lesson.step === 1";
 const LESSON_TITLE: &str = "Raft: a partitioned leader";
 
-/// What the host does with a request for the text.
+/// How a [`FaultyStaticHost`] responds to a request for the file whose download is being tested.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TextDownloadBehaviour {
     Stall,
@@ -63,24 +63,26 @@ enum TextDownloadBehaviour {
     ServeFile,
 }
 
-/// A static host that can misbehave when it is asked for the text. It has no service worker, which would hide that.
+/// A static web server for the app that can stall or fail the download of one file, by default the lesson texts. It serves an
+/// empty service worker, because the real one would hide the failure.
 struct FaultyStaticHost {
     server: Rc<Server>,
     behaviour: Arc<Mutex<TextDownloadBehaviour>>,
 }
 
 impl FaultyStaticHost {
-    fn start(stage: &TestEnvironment<'_>, behaviour: TextDownloadBehaviour) -> Result<FaultyStaticHost> {
-        FaultyStaticHost::start_for_file(stage, LAZY_LOADED_TEXTS_FILE, behaviour)
+    fn start(env: &TestEnvironment<'_>, behaviour: TextDownloadBehaviour) -> Result<FaultyStaticHost> {
+        FaultyStaticHost::start_for_file(env, LAZY_LOADED_TEXTS_FILE, behaviour)
     }
 
-    /// A host that misbehaves for this file instead.
+    /// Starts a host that applies `behaviour` to requests for `file`. It serves the app's other files normally, except that the
+    /// service worker is empty.
     fn start_for_file(
-        stage: &TestEnvironment<'_>,
+        env: &TestEnvironment<'_>,
         file: &'static str,
         behaviour: TextDownloadBehaviour,
     ) -> Result<FaultyStaticHost> {
-        let (files, behaviour) = (StaticFiles::in_folder(stage.dist_dir()), Arc::new(Mutex::new(behaviour)));
+        let (files, behaviour) = (StaticFiles::in_folder(env.dist_dir()), Arc::new(Mutex::new(behaviour)));
         let shared = Arc::clone(&behaviour);
         let maker = move |asked: PageRequest<'_>| {
             let behaviour = || *shared.lock().unwrap_or_else(PoisonError::into_inner);
@@ -100,19 +102,19 @@ impl FaultyStaticHost {
         };
         let site = Website {
             maker: Box::new(maker),
-            ..Website::static_only(StaticFiles::in_folder(stage.dist_dir().join("none")))
+            ..Website::static_only(StaticFiles::in_folder(env.dist_dir().join("none")))
         };
         let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
             .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-        Ok(FaultyStaticHost { server: stage.retain_server_until_teardown(server), behaviour })
+        Ok(FaultyStaticHost { server: env.retain_server_until_teardown(server), behaviour })
     }
 
     fn set_behaviour(&self, behaviour: TextDownloadBehaviour) {
         *self.behaviour.lock().unwrap_or_else(PoisonError::into_inner) = behaviour;
     }
 
-    fn open_app(&self, stage: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorCheckedPage> {
-        let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+    fn open_app(&self, env: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorCheckedPage> {
+        let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.navigate_to(&format!("{}#{url_fragment}", self.server.url()))?;
         page.wait_until_started()?;
         Ok(page)
@@ -135,17 +137,17 @@ fn wait_for_text(page: &Page, text: &str) -> Result<()> {
     page.wait_until(&found, ACTION_TIMEOUT, &format!("the text {text:?}")).map(drop)
 }
 
-fn starts_before_lesson_text_downloads(stage: &TestEnvironment<'_>) -> Result<()> {
-    let host = FaultyStaticHost::start(stage, TextDownloadBehaviour::Stall)?;
-    let searcher = host.open_app(stage, "")?;
+fn starts_before_lesson_text_downloads(env: &TestEnvironment<'_>) -> Result<()> {
+    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::Stall)?;
+    let searcher = host.open_app(env, "")?;
     searcher.click_on("Lessons")?;
     searcher.find_element("Loading the lessons…")?;
-    stage.save_screenshot(&searcher, "home")?;
+    env.save_screenshot(&searcher, "home")?;
     searcher.press_key("k", CTRL_MODIFIER)?;
     searcher.type_text("partitioned leader")?;
     searcher.find_element("Loading the lessons, failures and definitions…")?;
 
-    let learner = host.open_app(stage, "")?;
+    let learner = host.open_app(env, "")?;
     learner.click_on("Isolate the leader")?;
     learner.find_element("When is a write safe?")?;
     follow_link(&learner, LESSON_LINK)?;
@@ -157,15 +159,15 @@ fn starts_before_lesson_text_downloads(stage: &TestEnvironment<'_>) -> Result<()
     wait_for_text(&searcher, LESSON_TITLE)
 }
 
-fn retries_failed_text_download(stage: &TestEnvironment<'_>) -> Result<()> {
-    let host = FaultyStaticHost::start(stage, TextDownloadBehaviour::NotFound)?;
-    let browser = host.open_app(stage, "")?;
+fn retries_failed_text_download(env: &TestEnvironment<'_>) -> Result<()> {
+    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::NotFound)?;
+    let browser = host.open_app(env, "")?;
     browser.click_on("Lessons")?;
     browser.find_element("Could not download the lessons. Check your connection.")?;
-    stage.save_screenshot(&browser, "home")?;
+    env.save_screenshot(&browser, "home")?;
 
     host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
-    let learner = host.open_app(stage, "")?;
+    let learner = host.open_app(env, "")?;
     follow_link(&learner, LESSON_LINK)?;
     learner.find_element("Could not download the lesson. Check your connection.")?;
 
@@ -177,10 +179,10 @@ fn retries_failed_text_download(stage: &TestEnvironment<'_>) -> Result<()> {
     browser.discard_errors()
 }
 
-fn keeps_progress_when_download_fails(stage: &TestEnvironment<'_>) -> Result<()> {
+fn keeps_progress_when_download_fails(env: &TestEnvironment<'_>) -> Result<()> {
     let saved = |page: &Page| -> Result<Value> { page.eval_js("localStorage.getItem('potholes')") };
-    let host = FaultyStaticHost::start(stage, TextDownloadBehaviour::ServeFile)?;
-    let page = host.open_app(stage, LESSON_LINK)?;
+    let host = FaultyStaticHost::start(env, TextDownloadBehaviour::ServeFile)?;
+    let page = host.open_app(env, LESSON_LINK)?;
     let lesson = page.app_state()?["lesson"].clone();
     ensure(lesson["step"] == json!(1), || format!("the app started with the lesson {lesson}"))?;
     let is_saved = "JSON.parse(localStorage.getItem('potholes')).lesson?.[1] === 1";
@@ -215,14 +217,14 @@ fn keeps_progress_when_download_fails(stage: &TestEnvironment<'_>) -> Result<()>
     page.discard_errors()
 }
 
-fn text_is_available_offline(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn text_is_available_offline(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.wait_until("navigator.serviceWorker.ready.then(() => true)", LOAD_TIMEOUT, "the page to be cached")?;
     // The browser's own cache would hide a file that the service worker lacks.
     let cached = format!("caches.match('{LAZY_LOADED_TEXTS_FILE}', {{ ignoreSearch: true }}).then(Boolean)");
     page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the text")?;
-    stage.go_offline();
-    page.navigate_to(&format!("{}index.html#{LESSON_LINK}", stage.url()))?;
+    env.go_offline();
+    page.navigate_to(&format!("{}index.html#{LESSON_LINK}", env.url()))?;
     page.wait_until_started()?;
     page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     page.press_key("k", CTRL_MODIFIER)?;
@@ -234,15 +236,15 @@ fn text_is_available_offline(stage: &TestEnvironment<'_>) -> Result<()> {
     page.discard_errors()
 }
 
-fn downloads_source_on_demand(stage: &TestEnvironment<'_>) -> Result<()> {
+fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     const RAFT_SOURCE_FILE: &str = "source-raft.txt";
     const EXPECTED_SOURCE_TEXT: &str = "checks whether this bug is switched on";
-    let host = FaultyStaticHost::start_for_file(stage, RAFT_SOURCE_FILE, TextDownloadBehaviour::Stall)?;
+    let host = FaultyStaticHost::start_for_file(env, RAFT_SOURCE_FILE, TextDownloadBehaviour::Stall)?;
     let run = host
-        .open_app(stage, "")?
+        .open_app(env, "")?
         .eval_js("potholes.run({ lab: 'raft', for: '2s', set: { ack_before_fsync: 'on' } }).link")?;
     let link = format!("{}&panel=settings", run.as_str().unwrap_or_default());
-    let page = host.open_app(stage, &link)?;
+    let page = host.open_app(env, &link)?;
     page.click_on("Show the code")?;
     page.find_element("Loading the source code…")?;
     host.set_behaviour(TextDownloadBehaviour::CaptivePortal);
@@ -250,9 +252,9 @@ fn downloads_source_on_demand(stage: &TestEnvironment<'_>) -> Result<()> {
     host.set_behaviour(TextDownloadBehaviour::ServeFile);
     page.click_on("Try again")?;
     wait_for_text(&page, EXPECTED_SOURCE_TEXT)?;
-    stage.save_screenshot(&page, "code")?;
+    env.save_screenshot(&page, "code")?;
 
-    let page = stage.open_app(EmulatedScreen::DESKTOP, &link)?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, &link)?;
     page.wait_until("navigator.serviceWorker.controller !== null", LOAD_TIMEOUT, "the page to be cached")?;
     let cached = format!("caches.match('{RAFT_SOURCE_FILE}', {{ ignoreSearch: true }}).then(Boolean)");
     let requested = format!(
@@ -262,8 +264,8 @@ fn downloads_source_on_demand(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(!is_early, || "the source code was downloaded before anyone asked for it".to_owned())?;
     page.click_on("Show the code")?;
     page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the source code")?;
-    stage.go_offline();
-    page.navigate_to(&format!("{}index.html#{link}", stage.url()))?;
+    env.go_offline();
+    page.navigate_to(&format!("{}index.html#{link}", env.url()))?;
     page.wait_until_started()?;
     page.click_on("Show the code")?;
     wait_for_text(&page, EXPECTED_SOURCE_TEXT)?;

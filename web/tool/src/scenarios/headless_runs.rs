@@ -23,11 +23,11 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
     },
 ];
 
-fn wasm_run_hashes_match_native(stage: &TestEnvironment<'_>) -> Result<()> {
+fn wasm_run_hashes_match_native(env: &TestEnvironment<'_>) -> Result<()> {
     // The native builds are checked against the same file by `tests/src/hashes.rs`.
-    let path = stage.workspace_root().join("tests").join("hashes.txt");
+    let path = env.workspace_root().join("tests").join("hashes.txt");
     let text = fs::read_to_string(&path).map_err(Error::for_file_operation("reading", &path))?;
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let mut runs = 0;
     let mut differ = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -45,8 +45,8 @@ fn wasm_run_hashes_match_native(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(differ.is_empty(), || format!("{} of {runs} runs differ: {}", differ.len(), differ.join("; ")))
 }
 
-fn validates_run_requests(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn validates_run_requests(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let as_text = page.eval_js(r#"JSON.parse(window.potholes.run('{"lab":"raft","seed":7,"for":"2s"}'))"#)?;
     let as_object = page.eval_js(r#"window.potholes.run({ lab: 'raft', seed: 7, for: '2s' })"#)?;
     ensure(as_text == as_object && as_text["schema"] == json!(1), || format!("{as_text} or {as_object}"))?;

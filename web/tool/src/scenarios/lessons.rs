@@ -27,23 +27,24 @@ pub const SCENARIOS: [BrowserTestScenario; 2] = [
 /// The timeout for a step to play to its next pause.
 const LESSON_STEP_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// A learner's action in a step.
+/// An action that the test performs, as a learner would, to complete one step of a lesson.
 enum LearnerAction {
-    /// Chooses an answer, and confirms it if the step asks for confirmation.
+    /// Clicks the answer with this accessible name, and confirms it if the lesson step asks for confirmation.
     ChooseAnswer(&'static str),
-    /// Presses a button.
+    /// Waits for the button with this accessible name and clicks it.
     PressButton(&'static str),
     /// Presses a key while the app has the focus.
     PressKey(&'static str),
-    /// Clicks something on the canvas.
+    /// Clicks the element on the canvas that has this accessible name.
     ClickOnCanvas(&'static str),
     /// Types into the focused field and presses Enter.
     TypeAndEnter(&'static str),
 }
 
-/// Performs a step's actions, waits until the step is done, and continues to the next one.
+/// Waits for the lesson step at `step_index` (counted from 0), performs `actions` and waits until the step is done. Then clicks
+/// Continue, unless `is_last`.
 fn complete_lesson_step(
-    stage: &TestEnvironment<'_>,
+    env: &TestEnvironment<'_>,
     page: &Page,
     step_index: u64,
     actions: &[LearnerAction],
@@ -76,13 +77,13 @@ fn complete_lesson_step(
         }
     }
     page.find_element_within(if is_last { "Takeaway" } else { "Continue" }, LESSON_STEP_TIMEOUT)?;
-    stage.save_screenshot(page, &format!("step-{}", step_index + 1))?;
+    env.save_screenshot(page, &format!("step-{}", step_index + 1))?;
     if is_last { Ok(()) } else { page.click_on("Continue") }
 }
 
-fn complete_lesson_steps(stage: &TestEnvironment<'_>, page: &Page, steps: &[&[LearnerAction]]) -> Result<()> {
+fn complete_lesson_steps(env: &TestEnvironment<'_>, page: &Page, steps: &[&[LearnerAction]]) -> Result<()> {
     for (step_index, actions) in steps.iter().enumerate() {
-        complete_lesson_step(stage, page, step_index as u64, actions, step_index + 1 == steps.len())?;
+        complete_lesson_step(env, page, step_index as u64, actions, step_index + 1 == steps.len())?;
     }
     Ok(())
 }
@@ -92,8 +93,8 @@ fn raise_playback_speed(page: &Page) -> Result<()> {
     (0..4).try_for_each(|_| page.press_key(".", 0))
 }
 
-fn completes_lost_write_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn completes_lost_write_lesson(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     // Like a real learner, wait until the write of milk is acknowledged before partitioning.
     page.wait_until(
         "(({ playing, moment }) => !playing || moment.time_ns > 6e8)(JSON.parse(window.potholes.state()))",
@@ -103,7 +104,7 @@ fn completes_lost_write_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Isolate the leader")?;
     raise_playback_speed(&page)?;
     complete_lesson_steps(
-        stage,
+        env,
         &page,
         &[
             &[],
@@ -119,14 +120,14 @@ fn completes_lost_write_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(next, || "the end of the first lesson does not lead to the second".to_owned())
 }
 
-fn completes_partitioned_leader_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.click_on("Lessons")?;
     page.click_on("Raft: a partitioned leader")?;
     page.wait_until_app_state_satisfies("s.lesson?.name === 'leader-nobody-hears'")?;
     raise_playback_speed(&page)?;
     complete_lesson_steps(
-        stage,
+        env,
         &page,
         &[
             &[LearnerAction::ClickOnCanvas("Node n1"), LearnerAction::PressKey("x")],

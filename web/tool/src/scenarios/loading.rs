@@ -52,7 +52,8 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
 const EMULATED_BYTES_PER_SECOND: u32 = 1_250_000;
 /// The latency of a typical home connection.
 const EMULATED_LATENCY: Duration = Duration::from_millis(40);
-/// The limits for the first screen. At 10 Mbit/s the bytes take 2.4 s, which leaves 0.6 s of the 3 s target for starting up.
+/// The most that loading the first screen may cost. At 10 Mbit/s, downloading the permitted bytes takes 2.4 s, which leaves 0.6 s
+/// of the 3 s target for the app to start.
 const FIRST_LOAD_BUDGET: FirstLoadCost = FirstLoadCost {
     transferred_bytes: crate::dist::MAX_FIRST_LOAD_BYTES as u64,
     request_count: 8,
@@ -62,9 +63,9 @@ const FIRST_LOAD_BUDGET: FirstLoadCost = FirstLoadCost {
 /// The cost of the first screen, in quantities that do not depend on the machine or its load.
 #[derive(Clone, Copy, Debug)]
 struct FirstLoadCost {
-    /// Bytes transferred.
+    /// The number of bytes downloaded over the network.
     transferred_bytes: u64,
-    /// HTTP requests.
+    /// The number of HTTP requests made.
     request_count: u64,
     /// The size of the WebAssembly memory, in bytes.
     memory_bytes: u64,
@@ -84,8 +85,8 @@ impl FirstLoadCost {
     }
 }
 
-fn page_loads_and_draws(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.wait_two_frames()?;
     let exported = page.eval_js("Object.keys(window.potholes).sort().join()")?;
     ensure(exported == json!("locate,run,state"), || format!("window.potholes has {exported}"))?;
@@ -105,18 +106,18 @@ fn page_loads_and_draws(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(multisampled == json!(false), || "the canvas takes several samples a pixel".to_owned())?;
     let elsewhere = page.eval_js(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
-        json!(stage.url())
+        json!(env.url())
     ))?;
     ensure(elsewhere == json!([]), || format!("the page asked elsewhere: {elsewhere}"))
 }
 
 /// Checks the [`FirstLoadCost`] of a first visit, and prints how long the visitor waits. The times are a benchmark and never fail the
 /// scenario. `app/tests/startup.rs` limits the allocations made on the way to the first frame.
-fn first_load_fits_budget(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+fn first_load_fits_budget(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.throttle_network(EMULATED_BYTES_PER_SECOND, EMULATED_LATENCY)?;
     page.start_cpu_measurement()?;
-    page.navigate_to(stage.url())?;
+    page.navigate_to(env.url())?;
     // The progress bar disappears when the app starts, and the first screen appears one frame later. Use an observer, because
     // polling every frame would force a hundred extra frames and inflate the CPU time.
     let by_the_clock = page.eval_js(
@@ -152,10 +153,10 @@ fn first_load_fits_budget(stage: &TestEnvironment<'_>) -> Result<()> {
     cost.check_within_budget()
 }
 
-fn follows_system_theme(stage: &TestEnvironment<'_>) -> Result<()> {
+fn follows_system_theme(env: &TestEnvironment<'_>) -> Result<()> {
     for (prefers_dark, ground) in [(true, "rgb(15, 20, 25)"), (false, "rgb(243, 245, 248)")] {
-        let page = stage.open_blank_page(EmulatedScreen { prefers_dark, ..EmulatedScreen::DESKTOP })?;
-        page.navigate_to(stage.url())?;
+        let page = env.open_blank_page(EmulatedScreen { prefers_dark, ..EmulatedScreen::DESKTOP })?;
+        page.navigate_to(env.url())?;
         let before = page.eval_js("getComputedStyle(document.body).backgroundColor")?;
         ensure(before == json!(ground), || {
             format!("before the program the ground is {before}, not {ground}")
@@ -167,8 +168,8 @@ fn follows_system_theme(stage: &TestEnvironment<'_>) -> Result<()> {
     Ok(())
 }
 
-fn fills_phone_screen(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::PHONE, "")?;
+fn fills_phone_screen(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::PHONE, "")?;
     let sizes = page.eval_js(
         "(() => { const c = document.getElementById('app').getBoundingClientRect(); \
          return [c.x, c.y, c.width, c.height, document.documentElement.scrollHeight, innerWidth, innerHeight] })()",
@@ -182,8 +183,8 @@ fn fills_phone_screen(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(touch == json!("none"), || format!("touch-action is {touch}: the browser takes gestures"))
 }
 
-fn exposes_canvas_to_screen_readers(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn exposes_canvas_to_screen_readers(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let button = "[...document.querySelectorAll('#mirror [role=button]:not([aria-disabled])')]\
                   .find((e) => e.ariaLabel && window.potholes.locate(e.ariaLabel))";
     page.wait_until(&format!("Boolean({button})"), ACTION_TIMEOUT, "a button in the mirror")?;
@@ -208,9 +209,9 @@ fn exposes_canvas_to_screen_readers(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(named == json!(true), || "something in the mirror has no name".to_owned())
 }
 
-fn reports_missing_webgl(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
-    page.navigate_to(stage.url())?;
+fn reports_missing_webgl(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
+    page.navigate_to(env.url())?;
     let words = page.wait_until(
         "!document.getElementById('no-webgl').hidden && document.getElementById('no-webgl').innerText",
         ACTION_TIMEOUT,

@@ -31,11 +31,11 @@ use crate::workspace::Workspace;
 
 /// One browser test.
 pub struct BrowserTestScenario {
-    /// The name that selects it on the command line.
+    /// The name that selects this scenario on the command line of `cargo web test`.
     pub name: &'static str,
-    /// A sentence that states what it verifies.
+    /// A sentence that states what the scenario verifies.
     pub description: &'static str,
-    /// Flags the browser is started with.
+    /// Extra command-line flags that Chromium is started with for this scenario.
     pub chromium_flags: &'static [&'static str],
     /// The function that runs the test.
     pub run: fn(&TestEnvironment<'_>) -> Result<()>,
@@ -58,8 +58,8 @@ const ALL_SCENARIOS: [&[BrowserTestScenario]; 13] = [
     &deferred_text::SCENARIOS,
 ];
 
-/// The scenarios that look at pixels, or measure drawing. At quick depth the others skip the last step of each frame,
-/// rasterisation, which a machine without a graphics card spends most of its time on. Full depth rasterises everything.
+/// The names of the scenarios that inspect pixels or measure drawing. All others skip WebGL drawing, which takes most of the time
+/// on a machine without a GPU, unless this is a deep test run or screenshots were requested.
 const SCENARIOS_NEEDING_RASTERISATION: [&str; 4] = ["loads", "in-time", "phone", "diagram"];
 
 /// A scenario's environment: a browser, a server and the built web app.
@@ -77,7 +77,7 @@ pub struct TestEnvironment<'a> {
     is_webgl_drawing_enabled: bool,
 }
 
-/// A page whose errors the stage checks when the scenario ends.
+/// A browser tab whose errors (exceptions, console errors and failed requests) fail the scenario when it ends.
 pub type ErrorCheckedPage = Rc<Page>;
 
 impl TestEnvironment<'_> {
@@ -86,7 +86,8 @@ impl TestEnvironment<'_> {
         &self.url
     }
 
-    /// Opens the app as a first-time visitor and waits until it has started. `url_fragment` is the URL fragment.
+    /// Opens the app in a tab with fresh storage and waits until it has started. `url_fragment` is the part of the URL after `#`,
+    /// such as a run link, and may be empty.
     pub fn open_app(&self, screen: EmulatedScreen, url_fragment: &str) -> Result<ErrorCheckedPage> {
         let page = self.open_blank_page(screen)?;
         page.navigate_to(&format!("{}#{url_fragment}", self.url))?;
@@ -121,7 +122,7 @@ impl TestEnvironment<'_> {
         Ok(page)
     }
 
-    /// Saves a screenshot of `page`, if screenshots were requested.
+    /// Saves a screenshot of `page` as `<scenario>-<name>.png`. Does nothing unless screenshots were requested.
     pub fn save_screenshot(&self, page: &Page, name: &str) -> Result<()> {
         let Some((folder, scenario)) = self.screenshot_dir_and_prefix else { return Ok(()) };
         let file = folder.join(format!("{scenario}-{name}.png"));
@@ -141,7 +142,7 @@ impl TestEnvironment<'_> {
         self.server.borrow_mut().take();
     }
 
-    /// Serves another folder at the same address, as after a release.
+    /// Restarts the server on the same port to serve `folder`, which simulates deploying a new version.
     pub fn serve_folder(&self, folder: &Path) -> Result<()> {
         let port = self.port;
         self.server.borrow_mut().take();
@@ -157,7 +158,7 @@ impl TestEnvironment<'_> {
         &self.workspace.root
     }
 
-    /// The folder of the page under test.
+    /// The folder that contains the built web app under test.
     pub fn dist_dir(&self) -> &Path {
         &self.workspace.dist_dir
     }
@@ -241,7 +242,7 @@ fn run_scenario(
     screenshot_dir: Option<&Path>,
 ) -> Result<()> {
     let server = crate::serve_dist(workspace, 0)?;
-    let stage = TestEnvironment {
+    let env = TestEnvironment {
         url: server.url(),
         port: server.port(),
         browser: Browser::start(chromium, scenario.chromium_flags)?,
@@ -254,13 +255,13 @@ fn run_scenario(
             || screenshot_dir.is_some()
             || SCENARIOS_NEEDING_RASTERISATION.contains(&scenario.name),
     };
-    let outcome = (scenario.run)(&stage);
-    for (number, page) in stage.open_pages.borrow().iter().enumerate() {
+    let outcome = (scenario.run)(&env);
+    for (number, page) in env.open_pages.borrow().iter().enumerate() {
         // A failed screenshot must not hide the scenario's own error.
-        let _ = stage.save_screenshot(page, &(number + 1).to_string());
+        let _ = env.save_screenshot(page, &(number + 1).to_string());
     }
     outcome?;
-    let complaints = stage.page_errors()?;
+    let complaints = env.page_errors()?;
     ensure(complaints.is_empty(), || format!("the page complains: {}", complaints.join("; ")))
 }
 

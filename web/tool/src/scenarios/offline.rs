@@ -36,38 +36,38 @@ pub const SCENARIOS: [BrowserTestScenario; 3] = [
     },
 ];
 
-fn works_offline(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn works_offline(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     wait_until_cached(&page)?;
-    stage.go_offline();
+    env.go_offline();
     page.reload()?;
     page.wait_until_started()?;
     let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
     ensure(online == json!(false), || "there still is a network".to_owned())?;
     page.discard_errors()?;
-    let url = format!("{}index.html#elsewhere", stage.url());
-    let other = stage.open_app_sharing_storage(&page, EmulatedScreen::DESKTOP, &url)?;
+    let url = format!("{}index.html#elsewhere", env.url());
+    let other = env.open_app_sharing_storage(&page, EmulatedScreen::DESKTOP, &url)?;
     ensure(!other.is_element_shown("nothing of this name")?, || "it finds what is not there".to_owned())?;
     // The service worker's failed requests are expected.
     page.discard_errors()?;
     other.discard_errors()
 }
 
-fn picks_up_new_version(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn picks_up_new_version(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     wait_until_cached(&page)?;
     let old = page_version(&page)?;
     let new = "00000000deadbeef";
-    let folder = stage.dist_dir().with_file_name(format!("dist-update-{}", std::process::id()));
-    copy_app_as_new_version(stage, &folder, &old, new)?;
-    let outcome = stage.serve_folder(&folder).and_then(|()| {
+    let folder = env.dist_dir().with_file_name(format!("dist-update-{}", std::process::id()));
+    copy_app_as_new_version(env, &folder, &old, new)?;
+    let outcome = env.serve_folder(&folder).and_then(|()| {
         page.reload()?;
         page.wait_until_started()?;
         let now = page_version(&page)?;
         ensure(now == new, || format!("after the release the page is still {now}"))?;
         let ours = "caches.keys().then((all) => all.filter((n) => n.startsWith('potholes ')).map((n) => n.split(' ')[2]).join())";
         page.wait_until(&format!("{ours}.then((v) => v === '{new}')"), LOAD_TIMEOUT, "the old version to be forgotten")?;
-        stage.go_offline();
+        env.go_offline();
         page.reload()?;
         page.wait_until_started()?;
         let kept = page_version(&page)?;
@@ -78,15 +78,15 @@ fn picks_up_new_version(stage: &TestEnvironment<'_>) -> Result<()> {
     page.discard_errors()
 }
 
-fn follows_redirect_to_moved_site(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn follows_redirect_to_moved_site(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     wait_until_cached(&page)?;
-    let new = stage.retain_server_until_teardown(
-        Server::start_on_localhost(stage.dist_dir(), 0)
-            .map_err(Error::for_file_operation("serving", stage.dist_dir()))?,
+    let new = env.retain_server_until_teardown(
+        Server::start_on_localhost(env.dist_dir(), 0)
+            .map_err(Error::for_file_operation("serving", env.dist_dir()))?,
     );
-    stage.go_offline();
-    let redirect = RedirectServer::start(stage.port, new.url())?;
+    env.go_offline();
+    let redirect = RedirectServer::start(env.port, new.url())?;
     page.reload()?;
     page.wait_until_started()?;
     let here = page.eval_js("location.href")?;
@@ -150,14 +150,14 @@ fn page_version(page: &ErrorCheckedPage) -> Result<String> {
 
 /// Copies the web app to `folder` under a new version, to simulate a release.
 fn copy_app_as_new_version(
-    stage: &TestEnvironment<'_>,
+    env: &TestEnvironment<'_>,
     folder: &std::path::Path,
     old_version: &str,
     new_version: &str,
 ) -> Result<()> {
     fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
     let entries =
-        fs::read_dir(stage.dist_dir()).map_err(Error::for_file_operation("reading", stage.dist_dir()))?;
+        fs::read_dir(env.dist_dir()).map_err(Error::for_file_operation("reading", env.dist_dir()))?;
     for entry in entries.flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         if name.ends_with(".br") {

@@ -37,12 +37,13 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
     },
 ];
 
-/// The timeout for a search of a few dozen runs.
+/// The timeout for the app to search a few dozen simulated runs for a failure.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// One runaway program per line: its name, part of the expected error message, and its source code.
+/// Programs that exceed a resource limit, one per line, as `name | part of the expected error message | source code`.
 const RUNAWAY_PROGRAM_TEST_CASES: &str = include_str!("../../../../app/tests/runaways.txt");
-/// How large the page's memory may grow while it runs all of these programs, in bytes. A message storm needs the most.
+/// The maximum size, in bytes, that the page's memory may reach while it runs all of [`RUNAWAY_PROGRAM_TEST_CASES`]. The program
+/// that floods the network with messages needs the most.
 const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;
 
 /// Replaces the editor's text with `program`.
@@ -53,12 +54,12 @@ fn type_program(page: &Page, program: &str) -> Result<()> {
     page.wait_two_frames()
 }
 
-fn editor_indents_and_logs(stage: &TestEnvironment<'_>) -> Result<()> {
+fn editor_indents_and_logs(env: &TestEnvironment<'_>) -> Result<()> {
     const EXPECTED_INDENTED_PROGRAM: &str = "fn request(r) {\n    log(40 + 2);\n}";
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let asked = json!({ "lab": "yours", "set": { "workload": "echo" }, "for": "1s" }).to_string();
     let ran = page.eval_js(&format!("JSON.parse(window.potholes.run({}))", json!(asked)))?;
-    let page = stage.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
     type_program(&page, "fn request(r) {")?;
     for line in ["log(40 + 2);", "}"] {
         page.press_key("Enter", 0)?;
@@ -70,20 +71,20 @@ fn editor_indents_and_logs(stage: &TestEnvironment<'_>) -> Result<()> {
     let logged =
         "[...document.querySelectorAll('#mirror > *')].some((e) => e.ariaLabel?.endsWith('42 (line 2)'))";
     page.wait_until(logged, SEARCH_TIMEOUT, "an entry in the log")?;
-    stage.save_screenshot(&page, "log")?;
+    env.save_screenshot(&page, "log")?;
     page.click_on("Rhai reference")?;
     page.find_element("xs.append(4)")?;
-    stage.save_screenshot(&page, "reference")
+    env.save_screenshot(&page, "reference")
 }
 
-fn completes_programming_challenge(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn completes_programming_challenge(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     run_palette_command(&page, "Your first protocol: an echo server")?;
     page.wait_until_app_state_satisfies("s.lesson?.name === 'first-program'")?;
     page.click_on("A response with no text")?;
     page.click_on("Send “hello”")?;
     page.find_element_within("Continue", SEARCH_TIMEOUT)?;
-    stage.save_screenshot(&page, "broken")?;
+    env.save_screenshot(&page, "broken")?;
     page.click_on("Continue")?;
     type_program(&page, "fn request(r) { reply(r, #{ echo: r.echo };")?;
     page.find_element("Line 1")?;
@@ -93,16 +94,16 @@ fn completes_programming_challenge(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.run.code?.includes('r.echo')")?;
     page.click_on("Try to break it")?;
     page.find_element_within("Continue", SEARCH_TIMEOUT)?;
-    stage.save_screenshot(&page, "passed")?;
+    env.save_screenshot(&page, "passed")?;
     let state = page.app_state()?;
     let link = state["link"].as_str().unwrap_or_default().to_owned();
-    let friend = stage.open_app(EmulatedScreen::DESKTOP, &link)?;
+    let friend = env.open_app(EmulatedScreen::DESKTOP, &link)?;
     let theirs = friend.app_state()?;
     ensure(theirs["run"] == state["run"], || format!("a friend sees {}, not {}", theirs["run"], state["run"]))
 }
 
-fn retry_keeps_program_draft(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn retry_keeps_program_draft(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let prepend = |text: &str| {
         page.click_on("Your program")?;
         page.press_key("Home", CTRL_MODIFIER)?;
@@ -140,12 +141,12 @@ fn retry_keeps_program_draft(stage: &TestEnvironment<'_>) -> Result<()> {
     run_it("/* draft */ /* again */")?;
     page.click_on("Restart this step")?;
     page.wait_until_app_state_satisfies("!s.run.code?.includes('draft')")?;
-    stage.save_screenshot(&page, "taken-back")?;
+    env.save_screenshot(&page, "taken-back")?;
     run_it("/* draft */ /* again */")
 }
 
-fn stops_runaway_programs(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn stops_runaway_programs(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.start_cpu_measurement()?;
     let mut longest = 0.0_f64;
     for line in RUNAWAY_PROGRAM_TEST_CASES.lines() {
@@ -161,7 +162,7 @@ fn stops_runaway_programs(stage: &TestEnvironment<'_>) -> Result<()> {
         ensure(memory <= MAX_PAGE_MEMORY_BYTES, || {
             format!("{name} grows the page's memory to {memory} bytes")
         })?;
-        let friend = stage.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
+        let friend = env.open_app(EmulatedScreen::DESKTOP, ran["link"].as_str().unwrap_or_default())?;
         let told = format!("s.claims.some((claim) => claim.sentence?.includes({}))", json!(words));
         friend.wait_until_app_state_satisfies(&told)?;
         run_palette_command(&friend, "Your first protocol: an echo server")?;

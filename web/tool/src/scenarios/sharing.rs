@@ -50,7 +50,8 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
     },
 ];
 
-/// A script that returns the link of a run in which a pothole and a crash lose an acknowledged write.
+/// A JavaScript expression that returns the link of a Raft run in which an injected bug (`ack_before_fsync`) and a crash lose an
+/// acknowledged write.
 const LOST_WRITE_LINK_SCRIPT: &str = "window.potholes.run({ lab: 'raft', seed: 3, for: '5400ms', \
     set: { nodes: 3, load: 'off', ack_before_fsync: 'on' }, \
     at: ['1s cut n2 for 1.5s', '1s disk n1 slow 100x', '2s put c1 list=tea', '2.3s crash n1 keep 0', \
@@ -60,9 +61,9 @@ const LOST_WRITE_LINK_SCRIPT: &str = "window.potholes.run({ lab: 'raft', seed: 3
 const RECORD_URL_UPDATES_SCRIPT: &str = "(() => { const write = history.replaceState.bind(history); window.writes = []; \
     history.replaceState = (...all) => { window.writes.push(performance.now()); write(...all) }; return true })()";
 
-fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
+fn url_tracks_current_run(env: &TestEnvironment<'_>) -> Result<()> {
     const JS_IS_N2_DOWN: &str = "s.actors.find((a) => a.id === 'n2')?.status === 'down'";
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let steps = page.eval_js("history.length")?;
     page.eval_js(RECORD_URL_UPDATES_SCRIPT)?;
     page.click_on("Node n2")?;
@@ -86,7 +87,7 @@ fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
     let names = format!("location.hash.split('&')[0] === {}", json!(format!("#{link}")));
     page.wait_until(&names, ACTION_TIMEOUT, "the address to name the new moment")?;
     let copied = page.eval_js("location.href")?;
-    let other = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+    let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(copied.as_str().unwrap_or_default())?;
     other.wait_until_started()?;
     other.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
@@ -94,25 +95,25 @@ fn url_tracks_current_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_started()?;
     page.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     // The `?r=` form, which a server can read, opens the same view.
-    let third = stage.open_blank_page(EmulatedScreen::PHONE)?;
-    third.navigate_to(&format!("{}?r={link}", stage.url()))?;
+    let third = env.open_blank_page(EmulatedScreen::PHONE)?;
+    third.navigate_to(&format!("{}?r={link}", env.url()))?;
     third.wait_until_started()?;
     third.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link))).map(drop)
 }
 
-fn failure_link_shows_explanation(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let link = page.eval_js(LOST_WRITE_LINK_SCRIPT)?;
     let link = link.as_str().unwrap_or_default();
     for screen in [EmulatedScreen::DESKTOP, EmulatedScreen::PHONE] {
-        let friend = stage.open_app(screen, link)?;
+        let friend = env.open_app(screen, link)?;
         friend.find_element("The write of “tea” was acknowledged and then lost")?;
         if screen.has_touch_screen {
             friend.click_on("Story")?;
         }
         let crash = "document.querySelector('#mirror [aria-label*=\"n1 crashes\"][role=button]')?.ariaLabel";
         let chapter = friend.wait_until(crash, ACTION_TIMEOUT, "the step that decided")?;
-        stage.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
+        env.save_screenshot(&friend, if screen.has_touch_screen { "phone" } else { "desk" })?;
         friend.click_on(chapter.as_str().unwrap_or_default())?;
         friend.wait_until_app_state_satisfies("s.moment.text.startsWith('2.3')")?;
         if screen.has_touch_screen {
@@ -125,13 +126,13 @@ fn failure_link_shows_explanation(stage: &TestEnvironment<'_>) -> Result<()> {
         )?;
     }
     // The sender's own caption replaces the generated one.
-    let said = stage.open_app(EmulatedScreen::DESKTOP, &format!("{link}&say=We%20lost%20the%20tea"))?;
+    let said = env.open_app(EmulatedScreen::DESKTOP, &format!("{link}&say=We%20lost%20the%20tea"))?;
     said.find_element("We lost the tea").map(drop)
 }
 
-fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
-    let one = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
-    let two = stage.open_app_sharing_storage(&one, EmulatedScreen::DESKTOP, stage.url())?;
+fn two_tabs_merge_progress(env: &TestEnvironment<'_>) -> Result<()> {
+    let one = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
+    let two = env.open_app_sharing_storage(&one, EmulatedScreen::DESKTOP, env.url())?;
     two.click_on("Continue")?;
     step_until_nodes_started(&two)?;
     // Simulate progress saved by a third tab, which neither of these tabs has read.
@@ -156,8 +157,8 @@ fn two_tabs_merge_progress(stage: &TestEnvironment<'_>) -> Result<()> {
     Ok(())
 }
 
-fn reports_full_storage(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn reports_full_storage(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     // Fill the storage to the last byte.
     page.eval_js(
         "(() => { let text = 'x'.repeat(1 << 22); let n = 0; \
@@ -168,8 +169,8 @@ fn reports_full_storage(stage: &TestEnvironment<'_>) -> Result<()> {
     page.find_element("Could not save your progress: the browser's storage for this page is full").map(drop)
 }
 
-fn export_downloads_file(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn export_downloads_file(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let folder = std::env::temp_dir().join(format!("potholes-download-{}", std::process::id()));
     fs::create_dir_all(&folder).map_err(Error::for_file_operation("making", &folder))?;
     let arrived = || -> Result<()> {
@@ -198,12 +199,12 @@ fn export_downloads_file(stage: &TestEnvironment<'_>) -> Result<()> {
     outcome
 }
 
-fn respects_reduced_motion(stage: &TestEnvironment<'_>) -> Result<()> {
+fn respects_reduced_motion(env: &TestEnvironment<'_>) -> Result<()> {
     let switch = "document.querySelector('#mirror [aria-label=\"Reduce motion\"]')";
     for asked in [true, false] {
-        let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+        let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.set_reduced_motion(asked)?;
-        page.navigate_to(stage.url())?;
+        page.navigate_to(env.url())?;
         page.wait_until_started()?;
         page.press_key("?", SHIFT_MODIFIER)?;
         page.find_element("Reduce motion")?;

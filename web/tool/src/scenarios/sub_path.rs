@@ -21,10 +21,10 @@ const HOST_SUB_PATH: &str = "/somebody/potholes/";
 const SAMPLE_LESSON_MARKDOWN: &str = "---\ntitle: Beside the page\nlab: raft 2 seed=7 nodes=3 load=off\n---\n## Stop the first one {#stop}\nStop n1.\n\
                       first: wait 1s\ndo: crash n1\nuntil: down(n1)\nwaiting: n1 stops\n";
 
-fn works_under_sub_path(stage: &TestEnvironment<'_>) -> Result<()> {
-    let server = start_sub_path_host(stage)?;
+fn works_under_sub_path(env: &TestEnvironment<'_>) -> Result<()> {
+    let server = start_sub_path_host(env)?;
     let url = format!("{}{HOST_SUB_PATH}", server.url().trim_end_matches('/'));
-    let page = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+    let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.navigate_to(&format!("{url}#lesson=first.md"))?;
     page.wait_until_started()?;
     page.find_element("Stop the first one")?;
@@ -49,9 +49,9 @@ fn works_under_sub_path(stage: &TestEnvironment<'_>) -> Result<()> {
     page.discard_errors()
 }
 
-/// Starts a host that serves only the app's folder, with one lesson file in it.
-fn start_sub_path_host(stage: &TestEnvironment<'_>) -> Result<Server> {
-    let files = StaticFiles::in_folder(stage.dist_dir());
+/// Starts a localhost server that serves the app and one sample lesson under [`HOST_SUB_PATH`], and nothing outside that path.
+fn start_sub_path_host(env: &TestEnvironment<'_>) -> Result<Server> {
+    let files = StaticFiles::in_folder(env.dist_dir());
     let maker = move |asked: PageRequest<'_>| {
         let name = match asked.path.strip_prefix(HOST_SUB_PATH)? {
             "" => "index.html",
@@ -67,7 +67,7 @@ fn start_sub_path_host(stage: &TestEnvironment<'_>) -> Result<Server> {
     };
     let site = Website {
         maker: Box::new(maker),
-        ..Website::static_only(StaticFiles::in_folder(stage.dist_dir().join("none")))
+        ..Website::static_only(StaticFiles::in_folder(env.dist_dir().join("none")))
     };
     Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
         .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))

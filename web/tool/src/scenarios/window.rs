@@ -76,9 +76,9 @@ pub const SCENARIOS: [BrowserTestScenario; 11] = [
     },
 ];
 
-/// Opens the lab with all its panels, paused a few seconds into the run.
-pub fn open_paused_lab(stage: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorCheckedPage> {
-    let page = stage.open_app(screen, "")?;
+/// Opens the app, leaves the welcome screen for the full lab view, and returns the page with the run paused a few seconds in.
+pub fn open_paused_lab(env: &TestEnvironment<'_>, screen: EmulatedScreen) -> Result<ErrorCheckedPage> {
+    let page = env.open_app(screen, "")?;
     page.click_on("Break something")?;
     page.wait_until_app_state_satisfies("!s.first")?;
     pause_playback(&page)?;
@@ -86,7 +86,7 @@ pub fn open_paused_lab(stage: &TestEnvironment<'_>, screen: EmulatedScreen) -> R
     Ok(page)
 }
 
-/// Steps forward until all nodes have started.
+/// Steps the paused run forward until more than 2 s of simulated time have passed, by which time all nodes have started.
 pub fn step_until_nodes_started(page: &Page) -> Result<()> {
     for _ in 0..60 {
         if page.app_state()?["moment"]["time_ns"].as_f64().is_some_and(|now| now > 2e9) {
@@ -98,7 +98,8 @@ pub fn step_until_nodes_started(page: &Page) -> Result<()> {
     page.wait_until_app_state_satisfies("s.moment.time_ns > 2e9").map(drop)
 }
 
-/// An expression over the state `s` that finds an active partition. Potholes are in the same list, but have no ` | `.
+/// A JavaScript expression that finds an active network partition in the app state `s`. `s.broken` also lists injected bugs, but
+/// their descriptions do not contain ` | `.
 const FIND_ACTIVE_PARTITION_JS: &str = "s.broken.find((b) => b.includes(' | '))";
 
 /// Pauses the run.
@@ -109,7 +110,7 @@ pub fn pause_playback(page: &Page) -> Result<()> {
     page.wait_until_app_state_satisfies("!s.playing").map(drop)
 }
 
-/// The ID of the current leader.
+/// Waits until some node is the leader, and returns its ID, such as `n1`.
 pub fn current_leader(page: &Page) -> Result<String> {
     let name = page.wait_until_app_state_satisfies("s.actors.find((a) => a.role === 'leader')?.id")?;
     Ok(name.as_str().unwrap_or_default().to_owned())
@@ -119,7 +120,8 @@ fn node_rect(page: &Page, node: &str) -> Result<Rect> {
     page.find_element(&format!("Node {node}"))
 }
 
-/// A line that crosses the links from `node` to the other two nodes without touching any node.
+/// Returns the two endpoints of a line that crosses the links from `node` to both `others` without touching any node. Dragging
+/// along it partitions `node` from them.
 fn drag_line_isolating_node(page: &Page, node: &str, others: [&str; 2]) -> Result<[(f64, f64); 2]> {
     let (x, y) = node_rect(page, node)?.center();
     let mut ends = Vec::new();
@@ -137,8 +139,8 @@ fn command_texts(state: &Value) -> Vec<String> {
     all.into_iter().flatten().filter_map(|timed| timed["command"].as_str().map(str::to_owned)).collect()
 }
 
-fn welcome_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn welcome_screen_starts_lesson(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     page.find_element("Three servers store one shopping list. The leader wears the crown.")?;
     page.wait_until_app_state_satisfies("s.first && s.playing")?;
     ensure(!page.is_element_shown("Pause")?, || "the first screen has controls".to_owned())?;
@@ -157,8 +159,8 @@ fn welcome_screen_starts_lesson(stage: &TestEnvironment<'_>) -> Result<()> {
     .map(drop)
 }
 
-fn crashes_and_restarts_node(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.wait_until_app_state_satisfies("s.selection?.actors?.join() === 'n2'")?;
     page.click_on("Crash")?;
@@ -191,8 +193,8 @@ fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     ensure(cuts >= 1, || format!("no cut among {:?}", command_texts(&state)))
 }
 
-fn draws_and_heals_partition(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = stage.open_app(EmulatedScreen::DESKTOP, "")?;
+fn draws_and_heals_partition(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     isolate_leader_by_dragging(&page)?;
     page.click_on("Leave the lesson")?;
     let broken = page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
@@ -200,23 +202,23 @@ fn draws_and_heals_partition(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies(&format!("!({FIND_ACTIVE_PARTITION_JS})")).map(drop)
 }
 
-fn handles_touch_input(stage: &TestEnvironment<'_>) -> Result<()> {
-    let first = stage.open_app(EmulatedScreen::PHONE, "")?;
+fn handles_touch_input(env: &TestEnvironment<'_>) -> Result<()> {
+    let first = env.open_app(EmulatedScreen::PHONE, "")?;
     isolate_leader_by_dragging(&first)?;
-    let page = open_paused_lab(stage, EmulatedScreen::PHONE)?;
+    let page = open_paused_lab(env, EmulatedScreen::PHONE)?;
     page.click_on("Node n2")?;
     page.wait_until_app_state_satisfies("s.selection?.actors?.join() === 'n2'")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
 }
 
-fn zooms_cluster(stage: &TestEnvironment<'_>) -> Result<()> {
+fn zooms_cluster(env: &TestEnvironment<'_>) -> Result<()> {
     let apart = |page: &Page| -> Result<f64> {
         let ((ax, ay), (bx, by)) = (node_rect(page, "n1")?.center(), node_rect(page, "n2")?.center());
         Ok((ax - bx).hypot(ay - by))
     };
     for screen in [EmulatedScreen::PHONE, EmulatedScreen::DESKTOP] {
-        let page = open_paused_lab(stage, screen)?;
+        let page = open_paused_lab(env, screen)?;
         let before = apart(&page)?;
         let middle = page.find_element("Cluster")?.center();
         if screen.has_touch_screen {
@@ -233,8 +235,8 @@ fn zooms_cluster(stage: &TestEnvironment<'_>) -> Result<()> {
     Ok(())
 }
 
-fn rewinds_time(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn rewinds_time(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let time = |page: &Page| -> Result<f64> {
         page.app_state()?["moment"]["time_ns"]
             .as_f64()
@@ -267,8 +269,8 @@ fn rewinds_time(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies("s.past && s.moment.time_ns < 1e9").map(drop)
 }
 
-fn shortcuts_open_command_palette(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn shortcuts_open_command_palette(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let prevented = "window.prevented = []; \
         addEventListener('keydown', (e) => { if (e.ctrlKey) setTimeout(() => window.prevented.push(e.key + e.defaultPrevented)) }, true); true";
     page.eval_js(prevented)?;
@@ -295,13 +297,14 @@ fn shortcuts_open_command_palette(stage: &TestEnvironment<'_>) -> Result<()> {
     })
 }
 
-/// The parts of the state that a link must restore.
+/// Returns the parts of the app's state that opening a shared link must restore: the run, the playback position, the actors, the
+/// active faults and the verdict.
 fn state_restored_by_link(page: &Page) -> Result<Value> {
     page.eval_js("(({ run, moment, actors, broken, verdict }) => ({ run, moment, actors, broken, verdict }))(JSON.parse(window.potholes.state()))")
 }
 
-fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n1")?;
     page.press_key("x", 0)?;
     page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
@@ -319,10 +322,10 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
     let link =
         page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
-    ensure(link.starts_with(&format!("{}#", stage.url())), || format!("the clipboard has {link:?}"))?;
+    ensure(link.starts_with(&format!("{}#", env.url())), || format!("the clipboard has {link:?}"))?;
     let here = state_restored_by_link(&page)?;
 
-    let other = stage.open_blank_page(EmulatedScreen::DESKTOP)?;
+    let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(&link)?;
     other.wait_until_started()?;
     other.wait_until_app_state_satisfies("!s.playing")?;
@@ -330,7 +333,7 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(here == there, || format!("here {here}\nthere {there}"))?;
 
     // The link also works in a page that is already open, where only the fragment changes.
-    let third = stage.open_app(EmulatedScreen::PHONE, "")?;
+    let third = env.open_app(EmulatedScreen::PHONE, "")?;
     third.eval_js(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
     third.wait_until_app_state_satisfies(&format!("!s.first && {FIND_ACTIVE_PARTITION_JS}"))?;
     let third = state_restored_by_link(&third)?;
@@ -343,8 +346,8 @@ fn link_restores_playback_position(stage: &TestEnvironment<'_>) -> Result<()> {
     ensure(still == there, || format!("before {there}\nafter {still}"))
 }
 
-fn state_survives_reload(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn state_survives_reload(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
@@ -354,7 +357,7 @@ fn state_survives_reload(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_started()?;
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     // After opening a link and changing the run, a reload must restore the changes.
-    let other = stage.open_app(EmulatedScreen::DESKTOP, &link)?;
+    let other = env.open_app(EmulatedScreen::DESKTOP, &link)?;
     other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'")?;
     other.click_on("Node n3")?;
     other.click_on("Crash")?;
@@ -371,8 +374,8 @@ fn state_survives_reload(stage: &TestEnvironment<'_>) -> Result<()> {
     other.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n3').status === 'down'").map(drop)
 }
 
-fn command_survives_immediate_reload(stage: &TestEnvironment<'_>) -> Result<()> {
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+fn command_survives_immediate_reload(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.wait_until("location.hash.length > 1", ACTION_TIMEOUT, "a link in the address")?;
     // The page limits how often it writes the address. Stopping this clock keeps it within that limit until the reload.
@@ -386,9 +389,9 @@ fn command_survives_immediate_reload(stage: &TestEnvironment<'_>) -> Result<()> 
     page.wait_until_app_state_satisfies("s.actors.find((a) => a.id === 'n2').status === 'down'").map(drop)
 }
 
-fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
+fn browser_back_restores_run(env: &TestEnvironment<'_>) -> Result<()> {
     const N2_IS_DOWN_EXPRESSION: &str = "!s.first && s.actors.find((a) => a.id === 'n2')?.status === 'down'";
-    let page = open_paused_lab(stage, EmulatedScreen::DESKTOP)?;
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     page.click_on("Node n2")?;
     page.click_on("Crash")?;
     page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION)?;
@@ -412,7 +415,8 @@ fn browser_back_restores_run(stage: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies(N2_IS_DOWN_EXPRESSION).map(drop)
 }
 
-/// Waits until the saved state contains `text`. The app saves every few seconds, so it may already do so.
+/// Waits until some value in the browser's `localStorage` contains `text`. The app saves its state there every few seconds, so
+/// this may return at once.
 fn wait_until_local_storage_contains(page: &Page, text: &str) -> Result<()> {
     let kept = format!("Object.values(localStorage).some((v) => v.includes({}))", json!(text));
     page.wait_until(&kept, ACTION_TIMEOUT, "the window to keep its state").map(drop)
