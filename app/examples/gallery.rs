@@ -144,7 +144,7 @@ fn lesson(ui: &mut Ui) {
         w::glossary_term_pill(ui, "majority", "More than half of the nodes.");
         w::glossary_term_pill(ui, "term", "A number that grows with each election.");
     });
-    w::lesson_waiting_for_row(ui, "Waiting for: c2 reads again");
+    w::waiting_hint_row(ui, "Waiting for: c2 reads again");
     w::checkbox_row(ui, true, "Single-key shortcuts");
     w::checkbox_row(ui, false, "Reduced motion (only the clock is animated)");
     ui.horizontal(|ui| {

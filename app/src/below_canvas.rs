@@ -18,7 +18,7 @@ use crate::whiteboard::{self, OverviewTab};
 pub struct WidgetsBelowCanvas {
     lab_view_panel: LabViewPanel,
     overview_tab: OverviewTab,
-    rules_view: RulesTab,
+    rules_tab: RulesTab,
     time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
 }
@@ -107,7 +107,7 @@ pub fn lab_view_ui(
     } else if state.is_overview_shown() {
         actions.extend(widgets.overview_tab.show(ui, &state.playback, &tabs, &state.selection));
     } else if state.active_view_id() == RULES_TAB_ID {
-        widgets.rules_view.show(ui, state, &tabs, actions);
+        widgets.rules_tab.show(ui, state, &tabs, actions);
     } else if state.is_charts_tab_shown() {
         widgets.timeline.set_displayed_run(
             &state.playback,
@@ -138,7 +138,12 @@ pub(crate) fn overview_ui(
 }
 
 /// Shows the timeline of the main run.
-pub fn timeline_ui(ui: &mut Ui, widgets: &mut WidgetsBelowCanvas, state: &State, actions: &mut Vec<UiAction>) {
+pub fn timeline_ui(
+    ui: &mut Ui,
+    widgets: &mut WidgetsBelowCanvas,
+    state: &State,
+    actions: &mut Vec<UiAction>,
+) {
     playback_timeline_ui(ui, widgets, state, &state.playback, actions);
 }
 

@@ -45,7 +45,7 @@ macro_rules! aliases {
         }
     } };
     (action::panel_actions) => { sim::renamed! {
-        impl LectureAction { Next => PlayToNextCaption; Back => GoToPreviousPausePoint; }
+        impl LectureAction { Next => PlayToNextStop; Back => GoToPreviousStop; }
         impl LessonAction {
             Answer => SubmitAnswer;
             Next => NextStep;
@@ -87,7 +87,7 @@ macro_rules! aliases {
     } };
     (background::forecast) => { sim::renamed! {
         impl BackgroundFailureForecast {
-            fn fate(&self) -> &ForkedFuturesEstimator => estimator;
+            fn fate(&self) -> &FailureForecaster => estimator;
             fn is_working(&self) -> bool => is_running;
         }
     } };
@@ -308,7 +308,7 @@ macro_rules! aliases {
         fn paint(painter: &mut CanvasPainter<'_>, regions: &[FramedActorRegion]) => paint_region_backgrounds;
     } };
     (canvas::text_layout) => { sim::renamed! {
-        const STACK: (Vec2, f32, u32) => QUEUE_BAR_SIZE_SPACING_LIMIT;
+        const STACK: (Vec2, f32, u32) => QUEUE_INDICATOR_GEOMETRY;
         use Ink => TextEmphasis;
         struct Text => PlacedText;
         struct Pill => MessageLabelPill;
@@ -547,7 +547,7 @@ macro_rules! aliases {
     } };
     (panels::lesson) => { sim::renamed! {
         fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_lesson_panel;
-        fn sheet_ui(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_in_phone_sheet;
+        fn sheet_ui(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) => show_lesson_sheet;
         fn wanted_height(ui: &Ui, active_lesson: &ActiveLesson) -> Option<f32> => needed_bottom_sheet_height;
         fn place_ui(ui: &mut Ui, active_lesson: &ActiveLesson) => show_title_and_step;
     } };
@@ -566,7 +566,7 @@ macro_rules! aliases {
     } };
     (panels::shopping_lists) => { sim::renamed! {
         fn picture_rect(area: Rect) -> Rect => cluster_and_shopping_lists_rect;
-        fn canvas_rect(area: Rect) -> Rect => area_left_for_cluster;
+        fn canvas_rect(area: Rect) -> Rect => area_without_list_margin;
         fn show(ui: &mut Ui, lists: &[ShoppingList], area: Rect, locate_actor: impl Fn(ActorId) -> Option<(Pos2, f32)>) => show_shopping_lists;
     } };
     (panels::submission) => { sim::renamed! {
@@ -606,9 +606,9 @@ macro_rules! aliases {
         struct Begin => StartupState;
         const STOPPED: &str => CRASH_RECOVERY_MESSAGE;
         impl StatePersister {
-            fn dare(&mut self) => pre_increment_startup_crash_counter;
+            fn dare(&mut self) => increment_crash_counter;
             fn rest(&mut self) => undo_crash_counter_increment;
-            fn painted(&mut self) -> bool => record_frame_and_needs_more;
+            fn painted(&mut self) -> bool => record_painted_frame;
             fn goes_on(&mut self) -> bool => try_recover_from_panic;
             fn set_aside(&mut self, saved: &SavedState) -> String => back_up_state_after_panic;
             fn forget_aside(&mut self) => delete_backup;
@@ -744,7 +744,7 @@ macro_rules! aliases {
         impl State {
             fn futures(&self) -> Option<&background::BackgroundFailureForecast> => failure_forecast;
             fn futures_are_of_this_run(&self) -> bool => forecast_matches_current_run;
-            fn compared(&self) -> Option<(&str, Option<&TraceDivergence>)> => compared_branch_name_and_divergence;
+            fn compared(&self) -> Option<(&str, Option<&TraceDivergence>)> => branch_comparison_status;
             fn notches(&self) -> Vec<(Time, String)> => timeline_markers;
         }
     } };
@@ -799,7 +799,7 @@ macro_rules! aliases {
         impl State {
             fn model_map(&self) -> Option<&ModelStatusMap> => model_status_map;
             fn models_share(&self) -> f32 => model_check_progress;
-            fn models_scope(&self) -> ModelHistoryKind => history_kind_of_model_map;
+            fn models_scope(&self) -> ModelHistoryKind => displayed_history_kind;
             fn model_chosen(&self) -> Option<&ConsistencyModelWithStatus> => selected_model_entry;
             fn model_proof(&self) -> Vec<OperationId> => selected_model_counterexample;
         }
@@ -818,7 +818,7 @@ macro_rules! aliases {
         struct Choice => FaultMenuItem;
         fn clock_choices(actor: ActorId) -> Vec<FaultMenuItem> => clock_fault_menu;
         fn disk_choices(actor: ActorId) -> Vec<FaultMenuItem> => disk_fault_menu;
-        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => other_faults_menu;
+        fn more_choices(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> => misc_fault_menu;
         fn link_choices(from: ActorId, to: ActorId) -> Vec<FaultMenuItem> => link_fault_menu;
         fn selector(flight: &InFlightMessageView) -> MessageSelector => message_selector;
         fn message_choices(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> => message_fault_menu;
@@ -922,18 +922,18 @@ macro_rules! aliases {
         }
     } };
     (state::lecture) => { sim::renamed! {
-        struct Stop => LecturePausePoint;
+        struct Stop => LectureStop;
         struct Asked => LectureLinkParams;
         fn link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String => lecture_link;
         struct Lecture => ActiveLecture;
         impl LectureLinkParams {
             fn is_any(&self) -> bool => is_any_param_set;
             fn show(&mut self, parts: &str) => set_view_names;
-            fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_captioned_moment;
+            fn stop(&mut self, text: &str) -> Result<(), String> => parse_and_add_stop;
         }
         impl State {
             fn staged_parts(&self) -> [bool; 2] => shows_lab_view_and_timeline;
-            fn has_stops(&self) -> bool => has_lecture_pause_points;
+            fn has_stops(&self) -> bool => has_lecture_stops;
             fn captions(&self) -> impl Iterator<Item = &str> => lecture_captions;
             fn caption(&self) -> &str => current_lecture_caption;
             fn next_stop(&self) -> Option<Time> => next_lecture_stop;
@@ -1026,7 +1026,7 @@ macro_rules! aliases {
             fn short_words(&self) -> String => short_speed_label;
             fn step_factor(&mut self, is_faster: bool) => step_speed_factor;
             fn advance(&mut self, frame_seconds: f64, desired_rate: f64) -> u64 => virtual_ns_for_frame;
-            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => accelerated_rate_while_waiting;
+            fn hurry(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 => fast_forward_rate;
             fn settle(&mut self) => reset_rate_smoothing;
         }
     } };
@@ -1391,7 +1391,7 @@ macro_rules! aliases {
         use moment_row => timed_event_row;
         use promise_row => guarantee_status_row;
         use verdict_line => verdict_heading;
-        use waiting_row => lesson_waiting_for_row;
+        use waiting_row => waiting_hint_row;
     } };
     (widgets::button) => { sim::renamed! {
         impl<'a> Button<'a> {

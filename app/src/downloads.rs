@@ -67,7 +67,7 @@ pub fn receive_text_download(contents: String) {
     if are_downloaded_texts_ready() {
         return;
     }
-    let Some(texts) = split_download_into_named_texts(contents) else {
+    let Some(texts) = parse_text_bundle(contents) else {
         return DOWNLOAD_STATUS.set(LoadState::Failed);
     };
     DOWNLOADED_TEXTS.get_or_init(|| texts);
@@ -77,7 +77,7 @@ pub fn receive_text_download(contents: String) {
 
 /// Splits a downloaded bundle of texts into `(name, text)` pairs. Returns `None` if the bundle is truncated or not in the
 /// expected format.
-fn split_download_into_named_texts(contents: String) -> Option<Vec<(&'static str, &'static str)>> {
+fn parse_text_bundle(contents: String) -> Option<Vec<(&'static str, &'static str)>> {
     let length = contents.strip_suffix("\u{c}end\n").filter(|texts| texts.starts_with('\u{c}'))?.len();
     let contents: &'static str = contents.leak();
     Some(contents[..length].split('\u{c}').filter_map(|text| text.split_once('\n')).collect())

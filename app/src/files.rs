@@ -25,7 +25,7 @@ mod inner {
     }
 
     /// The highest number that is appended to a file name to make it unique.
-    const MAX_FILE_NAME_SUFFIX_NUMBER: u32 = 1_000;
+    const MAX_COPY_NUMBER: u32 = 1_000;
 
     /// The directory for relative file names: the downloads directory if there is one, or else the current directory.
     pub fn download_folder() -> PathBuf {
@@ -50,7 +50,7 @@ mod inner {
             if Path::new(name).is_absolute() { PathBuf::from(name) } else { download_folder().join(name) };
         let cannot =
             |path: &Path, error: &std::io::Error| format!("Could not write {}: {error}", path.display());
-        for number in 1..=MAX_FILE_NAME_SUFFIX_NUMBER {
+        for number in 1..=MAX_COPY_NUMBER {
             let path = with_copy_number(&requested_path, number);
             match OpenOptions::new().write(true).create_new(true).open(&path) {
                 Ok(mut file) => {
@@ -63,7 +63,7 @@ mod inner {
             }
         }
         Err(format!(
-            "{} and {MAX_FILE_NAME_SUFFIX_NUMBER} numbered copies already exist. Choose another name",
+            "{} and {MAX_COPY_NUMBER} numbered copies already exist. Choose another name",
             requested_path.display()
         ))
     }
@@ -120,7 +120,7 @@ mod inner {
 
     /// How long a download's object URL stays valid, in milliseconds. The browser reads it after the click, and may first ask the
     /// user where to save the file.
-    const URL_LIFETIME_MS: i32 = 60_000;
+    const OBJECT_URL_LIFETIME_MS: i32 = 60_000;
 
     /// Detects the page's capabilities from its URL and its `<meta>` tags.
     pub fn platform_capabilities() -> super::PlatformCapabilities {
@@ -162,8 +162,10 @@ mod inner {
         link.set_download(name);
         link.click();
         let forget = Closure::once_into_js(move || web_sys::Url::revoke_object_url(&address));
-        window
-            .set_timeout_with_callback_and_timeout_and_arguments_0(forget.unchecked_ref(), URL_LIFETIME_MS)?;
+        window.set_timeout_with_callback_and_timeout_and_arguments_0(
+            forget.unchecked_ref(),
+            OBJECT_URL_LIFETIME_MS,
+        )?;
         Ok(())
     }
 }

@@ -82,9 +82,9 @@ impl WidthClass {
 
 /// The transient UI state of each panel, such as text being typed or an open menu.
 #[derive(Default)]
-struct TransientPanelUiStates {
+struct PanelStates {
     canvas: Canvas,
-    below_canvas_pane: WidgetsBelowCanvas,
+    lower_panes: WidgetsBelowCanvas,
     inspector: Inspector,
     commands_panel: CommandListPanel,
     settings_panel: SettingsPanel,
@@ -104,7 +104,7 @@ struct TransientPanelUiStates {
     history_view: history::HistoryViewer,
     comparison_panel: comparison::ComparisonPanel,
     comparison_canvas: Canvas,
-    comparison_below_canvas: WidgetsBelowCanvas,
+    comparison_lower_panes: WidgetsBelowCanvas,
     /// Identifies the run that was painted last. See [`State::run_navigation_index`].
     last_painted_run_index: u32,
     divider_offsets: center_column::PaneDividerOffsets,
@@ -112,15 +112,15 @@ struct TransientPanelUiStates {
     hides_spoilers: bool,
 }
 
-impl TransientPanelUiStates {
+impl PanelStates {
     /// Resets zoom and scrolling when a different run has been opened.
     fn reset_view_if_new_run(&mut self, run_index: u32) {
         self.run_index_when_reference_opened.take_if(|opened_over| *opened_over != run_index);
         if std::mem::replace(&mut self.last_painted_run_index, run_index) != run_index {
             self.canvas.reset_view();
             self.comparison_canvas.reset_view();
-            self.below_canvas_pane.reset_timeline();
-            self.comparison_below_canvas.reset_timeline();
+            self.lower_panes.reset_timeline();
+            self.comparison_lower_panes.reset_timeline();
         }
     }
 }
@@ -128,7 +128,7 @@ impl TransientPanelUiStates {
 /// The Potholes application.
 pub struct App {
     state: State,
-    panel_states: TransientPanelUiStates,
+    panel_states: PanelStates,
     /// The time of the previous frame, in seconds on egui's clock.
     last_frame_at_seconds: Option<f64>,
     /// Persists the state between visits. `None` in tests and screenshots.
@@ -167,7 +167,7 @@ impl App {
         theme::install_theme(&cc.egui_ctx);
         cc.egui_ctx.options_mut(|options| options.quit_shortcuts.clear());
         let had_run = startup.saved.has_open_run();
-        persister.pre_increment_startup_crash_counter();
+        persister.increment_crash_counter();
         let mut state = State::restore(startup.saved);
         persister.undo_crash_counter_increment();
         if let Some(link) = link {
@@ -209,7 +209,7 @@ impl App {
     pub fn from_state(state: State) -> App {
         App {
             state,
-            panel_states: TransientPanelUiStates::default(),
+            panel_states: PanelStates::default(),
             last_frame_at_seconds: None,
             persister: None,
             #[cfg(not(target_arch = "wasm32"))]
@@ -234,12 +234,12 @@ impl App {
 
     /// The timeline as it was last painted, for tests.
     pub fn timeline(&self) -> &Timeline {
-        self.panel_states.below_canvas_pane.timeline()
+        self.panel_states.lower_panes.timeline()
     }
 
     /// The state of the Overview tab, which shows the lab's diagram, as of the last frame. For tests.
     pub fn last_painted_overview_tab(&self) -> &crate::whiteboard::OverviewTab {
-        self.panel_states.below_canvas_pane.overview_tab()
+        self.panel_states.lower_panes.overview_tab()
     }
 
     /// The program panel, for tests.
@@ -319,7 +319,7 @@ impl App {
             return;
         }
         if letters {
-            for (number, extends_selection) in pressed_digits_with_shift_state(context) {
+            for (number, extends_selection) in pressed_node_shortcuts(context) {
                 self.state.select_node(number, extends_selection);
             }
         }
@@ -385,7 +385,7 @@ impl App {
         if matches!(action, UiAction::Window(command::Command::SendRequest)) {
             self.panel_states.request_form.request_focus();
         }
-        self.toggle_language_reference_for_action(&action);
+        self.update_reference_visibility(&action);
         self.state.apply_action(action);
     }
 
@@ -407,7 +407,7 @@ impl App {
                 AppShellRequest::OpenExportDialog => self
                     .panel_states
                     .export_dialog
-                    .open(&self.state, self.panel_states.below_canvas_pane.visible_time_range()),
+                    .open(&self.state, self.panel_states.lower_panes.visible_time_range()),
                 AppShellRequest::Export(part) => match export::export_open_run(&self.state, &part) {
                     Ok(bytes) => self.save_file(&part.name, &bytes),
                     Err(refused) => self.state.toasts.show_message(refused),
@@ -441,8 +441,8 @@ impl App {
     fn paint_window(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         self.panel_states.reset_view_if_new_run(self.state.run_navigation_index());
         self.panel_states
-            .below_canvas_pane
-            .sync_time_range_with_url(&mut self.panel_states.comparison_below_canvas, &mut self.state);
+            .lower_panes
+            .sync_time_range_with_url(&mut self.panel_states.comparison_lower_panes, &mut self.state);
         let width_class = WidthClass::from_width(ui.available_width());
         let size = ui.available_size();
         // Only a phone in landscape is this short and wide.
@@ -657,7 +657,7 @@ impl App {
             SidePanelTab::Comparison => panel_states.comparison_panel.show(ui, state, actions),
             SidePanelTab::Lesson => {
                 if let Some(open) = &state.lesson {
-                    lesson::show_in_phone_sheet(ui, state, open, actions);
+                    lesson::show_lesson_sheet(ui, state, open, actions);
                 } else if let Some(telling) = state.visible_summary() {
                     run_summary::show_run_summary_panel(ui, state, telling, actions);
                 }
@@ -665,16 +665,14 @@ impl App {
             SidePanelTab::LabSpecificViews => {
                 let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
                 ui.allocate_ui(size, |ui| {
-                    lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, false, actions)
+                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
                 });
             }
             SidePanelTab::Timeline => {
                 let least = crate::timeline::min_height(state.playback.timeline());
                 let height = preferred_timeline_height(state).min(ui.available_height()).max(least);
                 let size = vec2(ui.available_width(), height);
-                ui.allocate_ui(size, |ui| {
-                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
-                });
+                ui.allocate_ui(size, |ui| timeline_ui(ui, &mut panel_states.lower_panes, state, actions));
             }
             SidePanelTab::Inspector | SidePanelTab::Cluster => {
                 panel_states.inspector.show(ui, state, actions)
@@ -689,14 +687,14 @@ impl App {
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
         let area = if plain { shopping_lists::cluster_and_shopping_lists_rect(rect) } else { rect };
         let canvas_area = if state.is_ui_element_revealed("lists") {
-            shopping_lists::area_left_for_cluster(area)
+            shopping_lists::area_without_list_margin(area)
         } else {
             area
         };
         let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
         let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
         let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
-        let is_tight = rect.height() < MIN_HEIGHT_FOR_NORMAL_CHIPS;
+        let is_tight = rect.height() < MIN_HEIGHT_FOR_CHIP_MARGINS;
         let chips = if is_tight {
             theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
         } else {
@@ -741,17 +739,17 @@ const NARRATION_HEIGHT: f32 = 24.0;
 /// reserves no space for an empty row of status chips.
 const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
 /// The minimum height of the cluster diagram, in points, at which the row of status chips above it has its full margins.
-const MIN_HEIGHT_FOR_NORMAL_CHIPS: f32 = 300.0;
+const MIN_HEIGHT_FOR_CHIP_MARGINS: f32 = 300.0;
 
 impl App {
     /// Runs a frame with crash detection, and saves any changes that it made.
     fn run_frame_detecting_crashes(&mut self, ui: &mut Ui) {
         if let Some(persister) = &mut self.persister {
-            persister.pre_increment_startup_crash_counter();
+            persister.increment_crash_counter();
         }
         self.run_frame_catching_panics(ui, App::run_frame);
         if let Some(persister) = &mut self.persister {
-            if persister.record_frame_and_needs_more() {
+            if persister.record_painted_frame() {
                 ui.ctx().request_repaint();
             }
             persister.save_if_changed(&mut self.state);
@@ -778,7 +776,7 @@ impl App {
         let saved = std::mem::take(&mut self.state.saved).without_run(false);
         let message = panic_recovery_message(self.state.lab());
         self.state.reset_to_welcome_screen(saved);
-        self.panel_states = TransientPanelUiStates::default();
+        self.panel_states = PanelStates::default();
         self.state.offer_backup_recovery(&message, backup);
         ui.ctx().request_repaint();
     }
@@ -788,7 +786,7 @@ impl App {
 /// culprit.
 #[cfg(not(target_arch = "wasm32"))]
 fn panic_recovery_message(lab: &dyn sim::Lab) -> String {
-    let cause = if run::is_external_lab(lab) {
+    let cause = if run::is_third_party_lab(lab) {
         format!("a bug, probably in the lab “{}”,", lab.about().id)
     } else {
         "a bug in Potholes".to_owned()
@@ -883,7 +881,7 @@ fn canvas_ui(
 }
 
 /// The digit keys pressed in this frame, each with whether Shift was held to extend the selection.
-fn pressed_digits_with_shift_state(context: &Context) -> Vec<(u16, bool)> {
+fn pressed_node_shortcuts(context: &Context) -> Vec<(u16, bool)> {
     const DIGIT_KEYS: [Key; 9] =
         [Key::Num1, Key::Num2, Key::Num3, Key::Num4, Key::Num5, Key::Num6, Key::Num7, Key::Num8, Key::Num9];
     context.input(|input| {

@@ -155,13 +155,13 @@ pub fn check_referenced_names(lesson: &Lesson) -> Vec<LessonProblem> {
             });
         }
     }
-    wrong.extend(unknown_step_problems(lesson));
+    wrong.extend(unknown_continue_target_problems(lesson));
     wrong.extend(crate::multi_lab::split_by_lab(lesson).iter().flat_map(unknown_name_problems));
     wrong
 }
 
 /// Reports the `continue` actions that name a step that does not exist. A step in another file cannot be checked from here.
-fn unknown_step_problems(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
+fn unknown_continue_target_problems(lesson: &Lesson) -> impl Iterator<Item = LessonProblem> {
     lesson.steps.iter().filter_map(move |step| {
         let (source, id) = step.continued_lesson_and_step_ids(lesson)?;
         let exists = match crate::find(source) {

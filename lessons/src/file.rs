@@ -772,7 +772,7 @@ impl LessonParser<'_> {
                 self.line_index += 1;
             }
             let (reply, see) = match reply.split_once("see: ") {
-                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_time_of_see_directive(moment)?),
+                Some((reply, moment)) => (reply.trim().to_owned(), self.parse_see_target(moment)?),
                 None => (reply, None),
             };
             if reply.is_empty() {
@@ -801,7 +801,7 @@ impl LessonParser<'_> {
 
     /// Parses the text after `see:` in an answer's feedback, as an expression for the time that "Show me" jumps to. Returns
     /// `None` for a target such as `lab raft`, which refers to further material instead of a time.
-    fn parse_time_of_see_directive(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
+    fn parse_see_target(&self, text: &str) -> Result<Option<Condition>, LessonFileError> {
         if text.starts_with("lab ") { Ok(None) } else { self.parse_time_expression(text).map(Some) }
     }
 }

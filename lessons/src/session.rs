@@ -62,8 +62,8 @@ struct StepStartCheckpoint {
     run: Run,
     /// The parameters in force, which include changes made during the run.
     parameters: sim::Parameters,
-    shown_run_position: RunPosition,
-    first_event_in_condition_scope: EventId,
+    playback_position: RunPosition,
+    conditions_start_event: EventId,
 }
 
 /// The feedback on a learner's answer.
@@ -222,10 +222,7 @@ impl LessonSession {
             return EventsVisibleToCondition::default();
         }
         EventsVisibleToCondition {
-            since: self
-                .checkpoints
-                .get(self.step_index)
-                .map_or(EventId(0), |c| c.first_event_in_condition_scope),
+            since: self.checkpoints.get(self.step_index).map_or(EventId(0), |c| c.conditions_start_event),
         }
     }
 
@@ -252,8 +249,8 @@ impl LessonSession {
         self.checkpoints.push(StepStartCheckpoint {
             run: playback.run().clone(),
             parameters: playback.parameters().clone(),
-            shown_run_position: playback.shown_moment(),
-            first_event_in_condition_scope: playback.view().events,
+            playback_position: playback.shown_moment(),
+            conditions_start_event: playback.view().events,
         });
         self.queued_actions.clear();
         self.wait_action_ends_at = None;
@@ -276,7 +273,7 @@ impl LessonSession {
         if self.step().play.is_none() && !self.is_run_unchanged_this_step(playback) {
             let program = playback.run().parameters.code().cloned();
             self.restore_checkpoint(self.step_index, playback);
-            if self.solution_tests_earlier_program() {
+            if self.solution_uses_learner_program() {
                 playback.set_program(program);
                 while playback.advance_pending_work(MAX_EVENTS_AWAITING_CONDITION)
                     != run::PlaybackProgress::Done
@@ -302,13 +299,13 @@ impl LessonSession {
     /// solution runs the learner's own program, which may never succeed, this is true only until its last action is done.
     pub fn is_solution_playback_in_progress(&self) -> bool {
         // The learner's program may never reach the goal, so the button and the hints return once the actions are done.
-        let may_have_failed = self.queued_actions.is_empty() && self.solution_tests_earlier_program();
+        let may_have_failed = self.queued_actions.is_empty() && self.solution_uses_learner_program();
         self.is_solution_requested && self.phase == StepPhase::AwaitingLearnerAction && !may_have_failed
     }
 
     /// Whether the current step carries over the learner's program from an earlier step (with `continue`), and its recorded
     /// solution runs that program instead of loading another.
-    fn solution_tests_earlier_program(&self) -> bool {
+    fn solution_uses_learner_program(&self) -> bool {
         self.step().continued_lesson_and_step_ids(&self.lesson).is_some()
             && !self.step().is_solved_by_program()
     }
@@ -343,7 +340,7 @@ impl LessonSession {
     }
 
     /// Performs the queued actions that are due at the current time.
-    fn run_due_step_actions(&mut self, playback: &mut Playback) {
+    fn perform_due_actions(&mut self, playback: &mut Playback) {
         while let Some(action) = self.queued_actions.front().cloned() {
             match &action {
                 StepAction::Wait(span) => {
@@ -412,7 +409,7 @@ impl LessonSession {
         playback: &mut Playback,
         until: Time,
     ) -> Option<StepPhaseChange> {
-        self.run_due_step_actions(playback);
+        self.perform_due_actions(playback);
         if let Some(signal) = self.update_phase(playback) {
             return Some(signal);
         }
@@ -420,14 +417,14 @@ impl LessonSession {
             if !playback.step_one_event() {
                 break;
             }
-            self.run_due_step_actions(playback);
+            self.perform_due_actions(playback);
             if let Some(signal) = self.update_phase(playback) {
                 return Some(signal);
             }
         }
         if playback.shown_moment().at < until {
             playback.advance_to(until);
-            self.run_due_step_actions(playback);
+            self.perform_due_actions(playback);
         }
         self.update_phase(playback)
     }
@@ -532,10 +529,10 @@ impl LessonSession {
     fn restore_checkpoint(&self, step_index: usize, playback: &mut Playback) {
         let Some(checkpoint) = self.checkpoints.get(step_index) else { return };
         if checkpoint.run.lab_id() == playback.run().lab_id() {
-            playback.switch_run_keeping_old_branch(checkpoint.run.clone(), checkpoint.shown_run_position);
+            playback.switch_run_keeping_old_branch(checkpoint.run.clone(), checkpoint.playback_position);
         } else {
             *playback = Playback::new(checkpoint.run.clone());
-            playback.jump_to(checkpoint.shown_run_position);
+            playback.jump_to(checkpoint.playback_position);
         }
     }
 
@@ -742,7 +739,7 @@ impl LessonSession {
                 };
                 self.restore_checkpoint(step, playback);
                 // Later events belong to the current step.
-                self.count_condition_events_from_now(playback);
+                self.restart_condition_scope(playback);
             }
         }
         Ok(())
@@ -750,9 +747,9 @@ impl LessonSession {
 
     /// Makes the current step's conditions ignore all events before the playback's current position. Called after the run has
     /// been rewound to an earlier step.
-    fn count_condition_events_from_now(&mut self, playback: &Playback) {
+    fn restart_condition_scope(&mut self, playback: &Playback) {
         if let Some(checkpoint) = self.checkpoints.get_mut(self.step_index) {
-            checkpoint.first_event_in_condition_scope = playback.view().events;
+            checkpoint.conditions_start_event = playback.view().events;
         }
     }
 

@@ -40,12 +40,12 @@ fn extend_vocabulary_from_solution_run(lesson: &LessonHandle, vocabulary: &mut L
     session.treat_solution_searches_as_passed();
     while let Some(step) = lesson.steps.get(session.step_index()) {
         session.play_until_learner_must_act(&mut playback).ok()?;
-        vocabulary.add_playback(&playback);
+        vocabulary.add_names_from_playback(&playback);
         if session.phase() == StepPhase::AwaitingPrediction {
             session.record_answer(LearnerAnswer::NotSure);
         }
         session.perform_actions(&step.solution.iter().collect::<Vec<_>>(), &mut playback).ok()?;
-        vocabulary.add_playback(&playback);
+        vocabulary.add_names_from_playback(&playback);
         session.advance_to_next_step(&mut playback).ok()?.then_some(())?;
     }
     Some(())

@@ -31,7 +31,9 @@ fn fallbacks_without_counterpart(source: &str) -> Vec<&str> {
     let lines: Vec<&str> = source.lines().map(str::trim).collect();
     let conditional_functions: Vec<(&str, &str)> = lines
         .windows(2)
-        .filter_map(|pair| Some((pair[0].strip_prefix("#[cfg(")?.strip_suffix(")]")?, function_name(pair[1])?)))
+        .filter_map(|pair| {
+            Some((pair[0].strip_prefix("#[cfg(")?.strip_suffix(")]")?, function_name(pair[1])?))
+        })
         .collect();
     conditional_functions
         .iter()

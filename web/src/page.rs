@@ -16,7 +16,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 
 use crate::accessibility::{AccessibilityPlugin, SharedAccessibilityState};
-use crate::full_url::{FullUrlPlugin, SharedManualCopyText};
+use crate::full_url::{FullUrlPlugin, ManualCopySlot};
 use crate::shell::{self, WebShell};
 use crate::workbench::PotholesApp;
 use crate::{json_responses, workbench};
@@ -31,7 +31,7 @@ struct RunningApp {
 
 thread_local! {
     /// Text that the user must copy manually, because there is no clipboard.
-    static BY_HAND: SharedManualCopyText = SharedManualCopyText::default();
+    static BY_HAND: ManualCopySlot = ManualCopySlot::default();
     static WINDOW: RefCell<Option<Rc<RunningApp>>> = const { RefCell::new(None) };
 }
 
@@ -39,7 +39,7 @@ fn running_app() -> Option<Rc<RunningApp>> {
     WINDOW.with(|window| window.try_borrow().ok().and_then(|window| window.clone()))
 }
 
-fn with_accessibility_tree<T>(f: impl FnOnce(&mut SharedAccessibilityState) -> T) -> Option<T> {
+fn with_accessibility_state<T>(f: impl FnOnce(&mut SharedAccessibilityState) -> T) -> Option<T> {
     let window = running_app()?;
     let mut shared = window.accessibility.0.try_lock().ok()?;
     Some(f(&mut shared))
@@ -56,7 +56,8 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
     let page_state = shell::SharedPageStateHandle::default();
     let started: Rc<RefCell<Option<egui::Context>>> = Rc::default();
     let create: eframe::AppCreator<'static> = {
-        let (accessibility, page_state, started) = (accessibility.clone(), page_state.clone(), started.clone());
+        let (accessibility, page_state, started) =
+            (accessibility.clone(), page_state.clone(), started.clone());
         Box::new(move |cc| {
             cc.egui_ctx.add_plugin(accessibility);
             let location = &cc.integration_info.web_info.location;
@@ -69,7 +70,7 @@ pub async fn start(canvas: HtmlCanvasElement) -> Result<(), JsValue> {
             let is_secure = window.as_ref().is_some_and(|window| window.is_secure_context());
             cc.egui_ctx.add_plugin(FullUrlPlugin {
                 link_prefix: format!("{page}{}", if cards.is_some() { "?r=" } else { "#" }),
-                clipboard_fallback_text: (!is_secure).then(|| BY_HAND.with(SharedManualCopyText::clone)),
+                clipboard_fallback_text: (!is_secure).then(|| BY_HAND.with(ManualCopySlot::clone)),
             });
             started.replace(Some(cc.egui_ctx.clone()));
             // Read the raw fragment. eframe's copy is already decoded, so a `#` or `&` inside a text would cut it short.
@@ -94,7 +95,7 @@ pub fn run_json(request: &str) -> String {
 #[wasm_bindgen]
 pub fn locate_json(name: &str) -> String {
     json_responses::optional_rect_json(
-        with_accessibility_tree(|shared| shared.nodes.rect_by_name(name)).flatten(),
+        with_accessibility_state(|shared| shared.nodes.rect_by_name(name)).flatten(),
     )
 }
 
@@ -123,7 +124,8 @@ pub fn crash_json() -> Option<String> {
 /// Returns the link to the run as it was before the latest user input. Still works after a panic. Empty if the app never started.
 #[wasm_bindgen]
 pub fn saved_link() -> String {
-    let link = |window: Rc<RunningApp>| Some(window.page_state.try_borrow().ok()?.crash_recovery_link.clone());
+    let link =
+        |window: Rc<RunningApp>| Some(window.page_state.try_borrow().ok()?.crash_recovery_link.clone());
     running_app().and_then(link).unwrap_or_default()
 }
 
@@ -157,7 +159,7 @@ pub fn go_to(place: u32, link: Option<String>) {
     if let Some(window) = running_app()
         && let Ok(mut page_state) = window.page_state.try_borrow_mut()
     {
-        page_state.requested_history_index_and_link = Some((place, link));
+        page_state.pending_navigation = Some((place, link));
     }
     repaint();
 }
@@ -233,10 +235,11 @@ pub fn theme() -> Option<String> {
 /// caller last received.
 #[wasm_bindgen]
 pub fn nodes_json(known_revision: f64) -> Option<String> {
-    with_accessibility_tree(|shared| {
+    with_accessibility_state(|shared| {
         // The revision grows by at most one per frame, so it stays far below 2^53.
         let revision = shared.revision as f64;
-        (revision != known_revision).then(|| json_responses::accessible_nodes_json(&shared.nodes, shared.revision))
+        (revision != known_revision)
+            .then(|| json_responses::accessible_nodes_json(&shared.nodes, shared.revision))
     })
     .flatten()
 }
@@ -244,18 +247,18 @@ pub fn nodes_json(known_revision: f64) -> Option<String> {
 /// Clicks the element whose accessibility node has this ID, as listed by [`nodes_json`].
 #[wasm_bindgen]
 pub fn activate(id: &str) {
-    request_widget_action(id, SharedAccessibilityState::queue_click);
+    queue_accessibility_action(id, SharedAccessibilityState::queue_click);
 }
 
 /// Gives the keyboard focus to the element whose accessibility node has this ID, as listed by [`nodes_json`].
 #[wasm_bindgen]
 pub fn focus(id: &str) {
-    request_widget_action(id, SharedAccessibilityState::queue_focus);
+    queue_accessibility_action(id, SharedAccessibilityState::queue_focus);
 }
 
-fn request_widget_action(id: &str, enqueue: impl FnOnce(&mut SharedAccessibilityState, u64)) {
+fn queue_accessibility_action(id: &str, enqueue: impl FnOnce(&mut SharedAccessibilityState, u64)) {
     if let Ok(id) = id.parse() {
-        with_accessibility_tree(|shared| enqueue(shared, id));
+        with_accessibility_state(|shared| enqueue(shared, id));
         repaint();
     }
 }
@@ -264,7 +267,7 @@ fn request_widget_action(id: &str, enqueue: impl FnOnce(&mut SharedAccessibility
 /// canvas is not focused.
 #[wasm_bindgen]
 pub fn press_palette_key() {
-    with_accessibility_tree(|shared| {
+    with_accessibility_state(|shared| {
         for pressed in [true, false] {
             shared.pending_events.push(egui::Event::Key {
                 key: egui::Key::K,

@@ -41,7 +41,7 @@ pub struct StateSharedWithWebPage {
     pub browser_history_index: u32,
     /// A pending Back or Forward navigation, set by the page's JavaScript: the history index of the requested run, and a link to
     /// open instead if the app no longer has that run.
-    pub requested_history_index_and_link: Option<(u32, Option<String>)>,
+    pub pending_navigation: Option<(u32, Option<String>)>,
 }
 
 /// A shared handle to the [`StateSharedWithWebPage`].
@@ -54,13 +54,13 @@ pub struct WebShell<W> {
     link_saved_at_seconds: f64,
     /// Whether the crash recovery link was saved before the latest user input took effect, so that another frame is needed to
     /// refresh it.
-    needs_link_refresh: bool,
+    is_recovery_link_stale: bool,
     /// Whether a frame has been drawn since the URL fragment was last computed, so that it must be computed again.
     is_url_fragment_stale: bool,
 }
 
 /// The interval for refreshing the crash screen's link while there is no user input, in seconds.
-const LINK_REFRESH_SECONDS: f64 = 1.0;
+const RECOVERY_LINK_REFRESH_SECONDS: f64 = 1.0;
 
 impl<W: Workbench> WebShell<W> {
     /// Wraps `workbench` and initialises `page_state` with its link and run index.
@@ -74,7 +74,7 @@ impl<W: Workbench> WebShell<W> {
             workbench,
             page_state,
             link_saved_at_seconds: 0.0,
-            needs_link_refresh: false,
+            is_recovery_link_stale: false,
             is_url_fragment_stale: true,
         }
     }
@@ -101,7 +101,7 @@ impl<W: Workbench> WebShell<W> {
     pub fn take_url_fragment(&mut self) -> Option<String> {
         let mut exchange = self.page_state.try_borrow_mut().ok()?;
         if exchange.link_to_open.is_some()
-            || exchange.requested_history_index_and_link.is_some()
+            || exchange.pending_navigation.is_some()
             || exchange.browser_history_index != self.workbench.place()
         {
             // The browser's current history entry belongs to another run.
@@ -115,7 +115,7 @@ impl<W: Workbench> WebShell<W> {
     }
 
     fn apply_browser_back_or_forward(&mut self) {
-        let to_go = self.page_state.borrow_mut().requested_history_index_and_link.take();
+        let to_go = self.page_state.borrow_mut().pending_navigation.take();
         if let Some((run_index, link)) = to_go
             && !self.workbench.go_to(run_index)
             && let Some(link) = link
@@ -141,17 +141,17 @@ impl<W: Workbench> WebShell<W> {
         let (now, has_user_input) = ctx.input(|input| (input.time, input.events.iter().any(is_user_input)));
         self.is_url_fragment_stale = true;
         let age = now - self.link_saved_at_seconds;
-        if has_user_input || age >= LINK_REFRESH_SECONDS {
+        if has_user_input || age >= RECOVERY_LINK_REFRESH_SECONDS {
             self.page_state.borrow_mut().crash_recovery_link = self.workbench.link();
             self.link_saved_at_seconds = now;
-            self.needs_link_refresh = has_user_input;
+            self.is_recovery_link_stale = has_user_input;
         }
-        if self.needs_link_refresh {
+        if self.is_recovery_link_stale {
             // The input takes effect only after this frame, and an idle app draws no more frames, so request another. egui
             // forgets the request after each frame and may repaint slightly early, so repeat it until the link has been
             // refreshed.
-            let rest =
-                LINK_REFRESH_SECONDS - (now - self.link_saved_at_seconds).clamp(0.0, LINK_REFRESH_SECONDS);
+            let rest = RECOVERY_LINK_REFRESH_SECONDS
+                - (now - self.link_saved_at_seconds).clamp(0.0, RECOVERY_LINK_REFRESH_SECONDS);
             ctx.request_repaint_after(Duration::from_secs_f64(rest + 0.1));
         }
     }
@@ -291,9 +291,9 @@ mod tests {
         let mut shell = WebShell::new(Fake::default(), exchange);
         frame(&mut shell, &ctx, 0.1, 1);
         frame(&mut shell, &ctx, 0.2, 0);
-        assert!(shell.needs_link_refresh, "the frame in between must ask again");
+        assert!(shell.is_recovery_link_stale, "the frame in between must ask again");
         frame(&mut shell, &ctx, 1.3, 0);
-        assert!(!shell.needs_link_refresh, "then the window rests");
+        assert!(!shell.is_recovery_link_stale, "then the window rests");
     }
 
     #[test]
@@ -303,11 +303,10 @@ mod tests {
         exchange.borrow_mut().link_to_open = Some("run".to_owned());
         frame(&mut shell, &ctx, 0.1, 0);
         assert_eq!(exchange.borrow().browser_history_index, 1);
-        exchange.borrow_mut().requested_history_index_and_link = Some((0, Some("first".to_owned())));
+        exchange.borrow_mut().pending_navigation = Some((0, Some("first".to_owned())));
         frame(&mut shell, &ctx, 0.2, 0);
         assert_eq!((exchange.borrow().browser_history_index, shell.workbench.opened.len()), (0, 1));
-        exchange.borrow_mut().requested_history_index_and_link =
-            Some((7, Some("of an earlier visit".to_owned())));
+        exchange.borrow_mut().pending_navigation = Some((7, Some("of an earlier visit".to_owned())));
         frame(&mut shell, &ctx, 0.3, 0);
         assert_eq!(shell.workbench.opened, ["run", "of an earlier visit"]);
     }

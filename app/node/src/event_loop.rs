@@ -38,7 +38,7 @@ const EVENT_QUEUE_CAPACITY: usize = 4_096;
 const POLL_INTERVAL_NS: u64 = 50_000_000;
 /// If one iteration of the event loop takes longer than this, in nanoseconds, the loop assumes that this process was suspended
 /// (by Ctrl-Z, for example) and does not count the time.
-const LOOP_STALL_MEANING_SUSPENSION_NS: u64 = 1_000_000_000;
+const SUSPENSION_THRESHOLD_NS: u64 = 1_000_000_000;
 /// How long to drain standard error after killing the programs, in nanoseconds.
 const STDERR_DRAIN_TIMEOUT_NS: u64 = 2_000_000_000;
 /// How many queued outputs of the programs the event loop handles before it checks its timers again.
@@ -112,7 +112,7 @@ struct NodeState {
     awaited_setup_reply: Option<AwaitedSetupReply>,
     /// The text of the node's first message, if the node has written it without a terminating newline. It is kept to explain why
     /// setup is stuck.
-    unterminated_output: Option<String>,
+    unterminated_message: Option<String>,
     stderr: StderrLog,
     /// The number of messages that the node has sent.
     sent_message_count: u64,
@@ -156,7 +156,7 @@ pub(crate) struct EventLoop<'a> {
     /// busy.
     request_overdue_since: Option<u64>,
     /// The total time for which all clients were busy while a request was due, in nanoseconds.
-    time_without_idle_client_ns: u64,
+    all_clients_busy_ns: u64,
     /// The number of operations that clients started while the workload was running, excluding final reads. It is used to compute
     /// the achieved request rate.
     started_operation_count: u64,
@@ -170,7 +170,7 @@ pub(crate) struct EventLoop<'a> {
     leader_by_term: LeaderByTerm,
     log_checker: KafkaLogChecker,
     /// The kinds of Kafka log anomaly that already have a finding, so that each kind is reported only once.
-    reported_log_anomalies: BTreeSet<LogAnomaly>,
+    reported_kafka_anomalies: BTreeSet<LogAnomaly>,
     kafka_generator: KafkaGenerator,
     history: HistoryRecorder,
     message_log: MessageLog,
@@ -179,7 +179,7 @@ pub(crate) struct EventLoop<'a> {
     warnings: FindingList,
     /// Traced messages that have not been passed to the progress callback yet. Each holds whether it was sent (true) or received
     /// (false), its time in nanoseconds since the start of the run, and its JSON line.
-    traced_messages_awaiting_flush: Vec<(bool, u64, String)>,
+    unreported_message_traces: Vec<(bool, u64, String)>,
     /// The common prefix of the environment marker that tags every process of this run, so that leftover processes can be found
     /// and killed.
     process_marker_prefix: String,
@@ -216,7 +216,7 @@ impl<'a> EventLoop<'a> {
             scheduled_actions: BinaryHeap::new(),
             phase: RunPhase::SendingInit,
             request_overdue_since: None,
-            time_without_idle_client_ns: 0,
+            all_clients_busy_ns: 0,
             started_operation_count: 0,
             active_fault: None,
             injected_faults: Vec::new(),
@@ -224,13 +224,13 @@ impl<'a> EventLoop<'a> {
             rng: SplitMix64(config.seed),
             leader_by_term: LeaderByTerm::default(),
             log_checker: KafkaLogChecker::default(),
-            reported_log_anomalies: BTreeSet::new(),
+            reported_kafka_anomalies: BTreeSet::new(),
             kafka_generator: KafkaGenerator::new(config.asked),
             history: HistoryRecorder::new(config.workload),
             message_log: MessageLog::new(config.limits.messages),
             findings: FindingList::default(),
             warnings: FindingList::default(),
-            traced_messages_awaiting_flush: Vec::new(),
+            unreported_message_traces: Vec::new(),
             process_marker_prefix: daemons::new_process_marker_prefix(),
             early_end_reason: None,
             program_events: mpsc::sync_channel(EVENT_QUEUE_CAPACITY),
@@ -259,7 +259,7 @@ impl<'a> EventLoop<'a> {
         let (mut next_poll, mut last) = (0, self.elapsed_ns());
         while self.phase != RunPhase::Finished {
             let mut now = self.elapsed_ns();
-            if now - last > LOOP_STALL_MEANING_SUSPENSION_NS {
+            if now - last > SUSPENSION_THRESHOLD_NS {
                 // This process was suspended, by Ctrl-Z or an overloaded machine. Do not count that time against the nodes.
                 self.started_at += Duration::from_nanos(now - last);
                 now = last;
@@ -304,7 +304,7 @@ impl<'a> EventLoop<'a> {
     }
 
     fn flush_traced_messages(&mut self, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {
-        for (sent, at, line) in self.traced_messages_awaiting_flush.drain(..) {
+        for (sent, at, line) in self.unreported_message_traces.drain(..) {
             on_progress(RunProgressEvent::Message { sent, at: Duration::from_nanos(at), line: &line });
         }
     }
@@ -412,18 +412,18 @@ impl<'a> EventLoop<'a> {
             return;
         }
         if matches!(output, ProgramOutput::StdoutLine(_)) {
-            self.nodes[node as usize].unterminated_output = None;
+            self.nodes[node as usize].unterminated_message = None;
         }
         match output {
             ProgramOutput::UnterminatedMessage(text) => {
-                self.nodes[node as usize].unterminated_output = Some(text)
+                self.nodes[node as usize].unterminated_message = Some(text)
             }
             ProgramOutput::StdoutLine(Ok(StdoutMessage { from, to, body })) => {
                 let now = self.elapsed_ns();
                 let writer = &mut self.nodes[node as usize];
                 (writer.last_sent_at, writer.timed_out_request_count) = (now, 0);
                 if let Some(program) = &mut writer.program {
-                    program.release_messages_held_for_init();
+                    program.release_held_messages();
                 }
                 match (self.participant_by_name.get(&from), self.participant_by_name.get(&to)) {
                     (Some(from), Some(to)) => {
@@ -487,7 +487,7 @@ impl<'a> EventLoop<'a> {
             }
             RunPhase::RunningWorkload => {
                 self.heal_fault();
-                self.end_all_clients_busy_interval();
+                self.accumulate_client_busy_time();
                 self.phase = RunPhase::AwaitingConvergence;
                 // Without last reads there is nothing to settle, but open requests may still be answered.
                 let reads = self.config.workload.has_final_reads();

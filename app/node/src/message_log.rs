@@ -70,7 +70,7 @@ pub(crate) struct MessageLog {
 const MAX_MESSAGE_TYPES: usize = 1_000;
 /// The limit on the total size of the recorded message bodies, in bytes. Once it is reached, messages are recorded without their
 /// bodies.
-const MAX_LOGGED_MESSAGE_BODY_BYTES: usize = 64 << 20;
+const MAX_TOTAL_BODY_BYTES: usize = 64 << 20;
 
 impl MessageLog {
     pub(crate) fn new(max_records: usize) -> Self {
@@ -98,7 +98,7 @@ impl MessageLog {
     /// Stores the body of the message that is about to be sent, unless the log has reached its limit on messages or on total body
     /// size.
     pub(crate) fn record_outgoing_message_body(&mut self, body: &Value) {
-        if self.bodies.len() < self.max_records && self.body_bytes < MAX_LOGGED_MESSAGE_BODY_BYTES {
+        if self.bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
             let text = body.to_string();
             self.body_bytes += text.len();
             self.bodies.push(text);

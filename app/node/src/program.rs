@@ -64,7 +64,7 @@ impl RunningProgram {
         command
             .args(options.arguments)
             .current_dir(std::env::temp_dir())
-            .env(daemons::DAEMON_TRACKING_ENV_VAR, options.process_marker);
+            .env(daemons::PROCESS_MARKER_ENV_VAR, options.process_marker);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
@@ -100,7 +100,7 @@ impl RunningProgram {
     ///
     /// Without this delay, a program that starts slowly would receive other messages together with `init`, and one that handles
     /// each line in its own thread could handle them before it knows its ID.
-    pub(crate) fn enqueue_line_once_program_ready(&mut self, line: Vec<u8>) -> u64 {
+    pub(crate) fn enqueue_or_hold_line(&mut self, line: Vec<u8>) -> u64 {
         match &mut self.messages_held_until_first_output {
             Some(early) => {
                 early.push(line);
@@ -112,7 +112,7 @@ impl RunningProgram {
 
     /// Queues the lines that were held back until the program had handled `init`, and stops holding back new ones. It is called
     /// when the program writes a message.
-    pub(crate) fn release_messages_held_for_init(&mut self) {
+    pub(crate) fn release_held_messages(&mut self) {
         for line in self.messages_held_until_first_output.take().into_iter().flatten() {
             self.enqueue_stdin_line(line);
         }

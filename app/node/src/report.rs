@@ -25,7 +25,7 @@ use crate::verdict::{self, HistoryCheckResult};
 const MAX_CONSECUTIVE_BENIGN_REJECTIONS: u64 = 20;
 /// The last words of the finding that reports a missed `--availability` target. The `results.edn` writer recognises that finding
 /// by this suffix.
-pub(crate) const MISSED_AVAILABILITY_MESSAGE_SUFFIX: &str = "% were required";
+pub(crate) const AVAILABILITY_FINDING_SUFFIX: &str = "% were required";
 
 /// The overall verdict of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,7 +154,12 @@ impl FinishedRun {
         let asked = operations.ok + operations.failed + operations.unknown;
         let availability = operations.ok as f64 / asked.max(1) as f64;
         if early_end_reason.is_none() {
-            misbehaviour_findings.extend(availability_findings(config, &functions, availability, duration_ns));
+            misbehaviour_findings.extend(availability_findings(
+                config,
+                &functions,
+                availability,
+                duration_ns,
+            ));
         }
         let report = ClusterRunReport {
             schema: 1,
@@ -171,7 +176,7 @@ impl FinishedRun {
             elements: parsed_history
                 .as_ref()
                 .filter(|_| config.workload.model_name() == "set")
-                .and_then(statistics::set_element_stats),
+                .and_then(statistics::compute_element_stats),
             open: early_end_reason
                 .map(|why| format!("the run ended early: {why}"))
                 .into_iter()
@@ -259,7 +264,7 @@ fn availability_findings(
     if let Some(required) = config.availability.filter(|required| availability < required.0) {
         let (is, due) = (availability * 100.0, required.0 * 100.0);
         sentences.push(format!(
-            "only {is:.1} % of the requests succeeded, but {due:.1} {MISSED_AVAILABILITY_MESSAGE_SUFFIX}"
+            "only {is:.1} % of the requests succeeded, but {due:.1} {AVAILABILITY_FINDING_SUFFIX}"
         ));
     }
     let finding = |sentence| MisbehaviourFinding {

@@ -5,17 +5,15 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use crate::message_log::MessageCounts;
-use crate::report::{ClusterRunReport, MISSED_AVAILABILITY_MESSAGE_SUFFIX, OverallVerdict};
+use crate::report::{AVAILABILITY_FINDING_SUFFIX, ClusterRunReport, OverallVerdict};
 use crate::statistics::{LatencyQuantiles, RequestStats, merge_commit_stats_into_polls};
 
 impl ClusterRunReport {
     /// Formats the report like Maelstrom's `results.edn` file.
     pub fn to_results_edn(&self) -> String {
         let mut text = format!("{{:stats {},\n", self.format_stats());
-        let is_available = !self
-            .findings
-            .iter()
-            .any(|finding| finding.sentence.ends_with(MISSED_AVAILABILITY_MESSAGE_SUFFIX));
+        let is_available =
+            !self.findings.iter().any(|finding| finding.sentence.ends_with(AVAILABILITY_FINDING_SUFFIX));
         // Writing to a String cannot fail.
         let _ =
             writeln!(text, " :availability {{:valid? {is_available}, :ok-fraction {}}},", self.availability);
@@ -27,8 +25,7 @@ impl ClusterRunReport {
             format_message_counts(&net.clients),
             format_message_counts(&net.servers)
         );
-        let _ =
-            writeln!(text, " :workload {{{}}},", self.workload_section_edn_entries().join(",\n            "));
+        let _ = writeln!(text, " :workload {{{}}},", self.workload_edn_entries().join(",\n            "));
         let errors = self.findings.iter().map(|finding| match &finding.node {
             Some(node) => format!("{node} {}", finding.sentence),
             None => finding.sentence.clone(),
@@ -67,7 +64,7 @@ impl ClusterRunReport {
 
     /// Returns the key-value entries of the `:workload` map in `results.edn`: whether the responses were correct, any violations,
     /// and the element statistics of a set workload.
-    fn workload_section_edn_entries(&self) -> Vec<String> {
+    fn workload_edn_entries(&self) -> Vec<String> {
         let mut responses_only = self.clone();
         responses_only.findings.retain(|finding| matches!(finding.kind, "answer" | "model"));
         let mut entries = vec![format!(":valid? {}", format_validity(responses_only.overall_verdict()))];

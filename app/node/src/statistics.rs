@@ -111,12 +111,12 @@ pub struct SetElementStats {
 #[derive(Clone, Copy, Default)]
 struct SetElementVisibilityTimes {
     first_known_at: u64,
-    last_present_at: u64,
+    last_read_with_element_at: u64,
     last_read_without_element_at: u64,
 }
 
 /// Computes the statistics on a set's elements. Returns `None` for a history of another kind.
-pub(crate) fn set_element_stats(imported: &ImportedHistory) -> Option<SetElementStats> {
+pub(crate) fn compute_element_stats(imported: &ImportedHistory) -> Option<SetElementStats> {
     let HistoryContents::Objects(history) = &imported.subject else { return None };
     let operations = || history.operations().iter().zip(&imported.origins);
     let time = |time: Option<i64>| time.and_then(|time| u64::try_from(time).ok()).map_or(0, |time| time + 1);
@@ -139,7 +139,7 @@ pub(crate) fn set_element_stats(imported: &ImportedHistory) -> Option<SetElement
         for (element, seen) in &mut elements {
             while items.next_if(|item| item < element).is_some() {}
             if items.peek() == Some(element) {
-                seen.last_present_at = seen.last_present_at.max(began);
+                seen.last_read_with_element_at = seen.last_read_with_element_at.max(began);
                 seen.first_known_at =
                     if seen.first_known_at == 0 { ended } else { seen.first_known_at.min(ended) };
             } else {
@@ -149,10 +149,12 @@ pub(crate) fn set_element_stats(imported: &ImportedHistory) -> Option<SetElement
     }
     let mut counts = SetElementStats { attempted: elements.len() as u64, ..SetElementStats::default() };
     let mut latencies = Vec::new();
-    for (_, SetElementVisibilityTimes { first_known_at, last_present_at, last_read_without_element_at }) in
-        elements
+    for (
+        _,
+        SetElementVisibilityTimes { first_known_at, last_read_with_element_at, last_read_without_element_at },
+    ) in elements
     {
-        if last_present_at > last_read_without_element_at {
+        if last_read_with_element_at > last_read_without_element_at {
             let latency = last_read_without_element_at.saturating_sub(first_known_at);
             counts.stable += 1;
             counts.stale += u64::from(latency > 0);
@@ -206,7 +208,8 @@ mod tests {
         let text: String = events.into_iter().map(line).collect();
         let options = HistoryReadOptions { model: Some(DataModelName::Set), ..HistoryReadOptions::default() };
         let counted =
-            set_element_stats(&read_history_from_bytes("x.edn", text.as_bytes(), &options).unwrap()).unwrap();
+            compute_element_stats(&read_history_from_bytes("x.edn", text.as_bytes(), &options).unwrap())
+                .unwrap();
         let SetElementStats { attempted, stable, stale, lost, never_read, stable_latency_ms } = counted;
         assert_eq!((attempted, stable, stale, lost, never_read), (4, 2, 1, 1, 1));
         assert_eq!(stable_latency_ms.map(|latency| (latency.min, latency.max)), Some((0.0, 20.0)));

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 /// How many bytes are kept from the beginning of a node's standard error when there is too much to keep in full.
-const MAX_BYTES_KEPT_FROM_START: usize = 12 << 20;
+const MAX_STDERR_HEAD_BYTES: usize = 12 << 20;
 /// How many bytes are kept from the end of a node's standard error when there is too much to keep in full.
 const MAX_STDERR_TAIL_BYTES: usize = 4 << 20;
 
@@ -12,8 +12,8 @@ type TimedLine = (u64, String);
 
 #[derive(Default)]
 pub(crate) struct StderrLog {
-    first_lines: Vec<TimedLine>,
-    first_lines_byte_count: usize,
+    head_lines: Vec<TimedLine>,
+    head_bytes: usize,
     tail_lines: VecDeque<TimedLine>,
     tail_bytes: usize,
     /// The number of lines dropped from the middle of the log to stay within the size limits.
@@ -28,9 +28,9 @@ fn line_memory_footprint_bytes(line: &str) -> usize {
 
 impl StderrLog {
     pub(crate) fn push(&mut self, at: u64, line: String) {
-        if self.first_lines_byte_count < MAX_BYTES_KEPT_FROM_START {
-            self.first_lines_byte_count += line_memory_footprint_bytes(&line);
-            return self.first_lines.push((at, line));
+        if self.head_bytes < MAX_STDERR_HEAD_BYTES {
+            self.head_bytes += line_memory_footprint_bytes(&line);
+            return self.head_lines.push((at, line));
         }
         self.tail_bytes += line_memory_footprint_bytes(&line);
         self.tail_lines.push_back((at, line));
@@ -43,14 +43,14 @@ impl StderrLog {
 
     /// Returns up to `count` of the latest lines, oldest first.
     pub(crate) fn last_lines(&self, count: usize) -> Vec<&str> {
-        let newest_first = self.first_lines.iter().chain(&self.tail_lines).rev().take(count);
+        let newest_first = self.head_lines.iter().chain(&self.tail_lines).rev().take(count);
         let mut lines: Vec<&str> = newest_first.map(|(_, line)| line.as_str()).collect();
         lines.reverse();
         lines
     }
 
     pub(crate) fn into_lines(self) -> Vec<TimedLine> {
-        let Self { first_lines: mut lines, tail_lines, omitted_line_count, .. } = self;
+        let Self { head_lines: mut lines, tail_lines, omitted_line_count, .. } = self;
         if omitted_line_count > 0 {
             let at = lines.last().map_or(0, |(at, _)| *at);
             lines.push((at, format!("[Potholes omitted {omitted_line_count} lines here]")));

@@ -36,9 +36,9 @@ pub enum RunEdit {
 pub enum LectureAction {
     /// Plays until the next stop (a time at which the lecture pauses to show a caption). During playback, it jumps straight
     /// there.
-    PlayToNextCaption,
+    PlayToNextStop,
     /// Seeks back to the previous stop (a time at which the lecture pauses to show a caption), or to the start if there is none.
-    GoToPreviousPausePoint,
+    GoToPreviousStop,
 }
 
 /// A user action in the lesson panel.

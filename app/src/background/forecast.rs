@@ -1,6 +1,6 @@
-//! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::ForkedFuturesEstimator`].
+//! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::FailureForecaster`].
 
-use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
+use run::failure_forecast::{FailureForecaster, ForkPlan};
 
 #[cfg(not(target_arch = "wasm32"))]
 use workers::ReplayWorkerPool;
@@ -8,7 +8,7 @@ use workers::ReplayWorkerPool;
 /// Estimates, in the background, when a run's failure became inevitable, by replaying the run from many points with different
 /// random choices. Dropping it cancels the replays.
 pub struct BackgroundFailureForecast {
-    estimator: ForkedFuturesEstimator,
+    estimator: FailureForecaster,
     is_stopped: bool,
     #[cfg(not(target_arch = "wasm32"))]
     workers: Option<ReplayWorkerPool>,
@@ -17,19 +17,19 @@ pub struct BackgroundFailureForecast {
 }
 
 impl BackgroundFailureForecast {
-    pub fn new(plan: ReseededContinuationsPlan) -> Self {
+    pub fn new(plan: ForkPlan) -> Self {
         Self {
             is_stopped: plan.is_empty(),
             #[cfg(not(target_arch = "wasm32"))]
             workers: (!plan.is_empty()).then(|| ReplayWorkerPool::start(&plan)),
             #[cfg(target_arch = "wasm32")]
             time_slicer: super::spare::TimeSlicer::default(),
-            estimator: ForkedFuturesEstimator::new(plan),
+            estimator: FailureForecaster::new(plan),
         }
     }
 
     /// Returns the estimator, which holds the failure probabilities estimated from the replays finished so far.
-    pub fn estimator(&self) -> &ForkedFuturesEstimator {
+    pub fn estimator(&self) -> &FailureForecaster {
         &self.estimator
     }
 
@@ -77,7 +77,7 @@ mod workers {
     use std::sync::mpsc::{self, Receiver};
     use std::thread;
 
-    use run::failure_forecast::{ForkedFuturesEstimator, ReseededContinuationsPlan};
+    use run::failure_forecast::{FailureForecaster, ForkPlan};
 
     /// Runs a forecast's replays on one thread per core. The threads take the replays in numerical order, so the estimates for
     /// all the fork points (where a replay departs from the original run) improve together.
@@ -87,7 +87,7 @@ mod workers {
     }
 
     impl ReplayWorkerPool {
-        pub fn start(plan: &ReseededContinuationsPlan) -> Self {
+        pub fn start(plan: &ForkPlan) -> Self {
             let (send, replay_outcome_receiver) = mpsc::channel();
             let stop_requested = Arc::new(AtomicBool::new(false));
             let next = Arc::new(AtomicU64::new(0));
@@ -103,8 +103,7 @@ mod workers {
                         }
                         // A panic is a bug in Potholes and says nothing about the run, so the attempt counts as inconclusive.
                         let is_violated =
-                            catch_unwind(AssertUnwindSafe(|| plan.simulate_future_for_violation(number)))
-                                .unwrap_or(None);
+                            catch_unwind(AssertUnwindSafe(|| plan.simulate_future(number))).unwrap_or(None);
                         if send.send((number, is_violated)).is_err() {
                             break;
                         }
@@ -114,7 +113,7 @@ mod workers {
             Self { replay_outcome_receiver, stop_requested }
         }
 
-        pub fn drain_results_into(&self, forecast: &mut ForkedFuturesEstimator) {
+        pub fn drain_results_into(&self, forecast: &mut FailureForecaster) {
             for (number, is_violated) in self.replay_outcome_receiver.try_iter() {
                 forecast.record_result(number, is_violated);
             }

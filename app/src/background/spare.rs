@@ -6,7 +6,7 @@
 use crate::within::Within;
 
 /// The minimum and maximum time spent on background work per frame, in milliseconds.
-const SLICE_RANGE_MS: [f64; 2] = [6.0, 60.0];
+const SLICE_DURATION_RANGE_MS: [f64; 2] = [6.0, 60.0];
 
 /// Limits how long background work runs in each browser frame. A slice of work lasts about as long as the time since the previous
 /// slice ended, so the work and the UI share the thread about equally.
@@ -25,7 +25,8 @@ impl TimeSlicer {
     /// Calls `work_step` repeatedly until it returns true (all done) or this frame's slice is used up.
     pub fn run_slice(&mut self, mut work_step: impl FnMut() -> bool) {
         let began = js_sys::Date::now();
-        let slice_ms = (began - self.last_slice_ended_at_ms).within(SLICE_RANGE_MS[0], SLICE_RANGE_MS[1]);
+        let slice_ms = (began - self.last_slice_ended_at_ms)
+            .within(SLICE_DURATION_RANGE_MS[0], SLICE_DURATION_RANGE_MS[1]);
         while !work_step() && js_sys::Date::now() - began < slice_ms {}
         self.last_slice_ended_at_ms = js_sys::Date::now();
     }

@@ -77,7 +77,7 @@ const CLIENT_CAPTION_SIZE: Vec2 = vec2(92.0, 34.0);
 /// The margin along the canvas's edges that the layout leaves empty, in points.
 const CANVAS_EDGE_MARGIN: f32 = 3.0;
 /// The minimum gap between neighbouring actors, in points, measured from the outside of their timer and selection rings.
-const GAP_BETWEEN_RINGS: f32 = 2.0;
+const GAP_BETWEEN_ACTORS: f32 = 2.0;
 
 /// The outer radius of a disc, including its timer and selection rings.
 pub fn radius_with_status_rings(radius: f32) -> f32 {
@@ -98,9 +98,9 @@ pub fn leader_crown_width(radius: f32) -> f32 {
 /// Returns the height, in points, to leave free above a node's selection ring for a leader's crown icon.
 fn leader_crown_clearance(radius: f32) -> f32 {
     if radius < MIN_RADIUS_FOR_CROWN_ABOVE {
-        GAP_BETWEEN_RINGS
+        GAP_BETWEEN_ACTORS
     } else {
-        0.84 * leader_crown_width(radius) + GAP_BETWEEN_RINGS
+        0.84 * leader_crown_width(radius) + GAP_BETWEEN_ACTORS
     }
 }
 
@@ -197,7 +197,7 @@ impl ActorLayout {
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
         let half = if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates {
-            client_icon_half_side(radius)
+            client_half_side_with_icon(radius)
         } else {
             client_square_half_side(radius)
         };
@@ -285,7 +285,7 @@ impl ActorLayout {
                 let column = if row.is_multiple_of(2) { place % across } else { here - 1 - place % across };
                 let gap = (across - here) as f32 / 2.0;
                 let at = area.min + step * vec2(column as f32 + gap + 0.5, row as f32 + 0.5);
-                let far = side.min(step.x).min(step.y) / 2.0 - GAP_BETWEEN_RINGS / 2.0;
+                let far = side.min(step.x).min(step.y) / 2.0 - GAP_BETWEEN_ACTORS / 2.0;
                 let radius = radius_without_status_rings(far).within(3.0, MAX_DISC_RADIUS);
                 let radius =
                     if actor.is_client() { client_square_half_side(radius).min(radius) } else { radius };
@@ -314,7 +314,7 @@ impl ActorLayout {
         filled.push(actors.iter().copied().filter(|actor| !placed.contains(actor)).collect());
         filled.retain(|column| !column.is_empty());
         // A column that is too tall is split into several, side by side.
-        let rows = ColumnGrid::best_row_count(&filled, area);
+        let rows = ColumnGrid::best_column_capacity(&filled, area);
         let mut pieces: Vec<(u16, &[ActorId])> = Vec::with_capacity(filled.len());
         for (column, number) in filled.iter().zip(0u16..) {
             let size = column.len().div_ceil(column.len().div_ceil(rows));
@@ -372,11 +372,11 @@ impl ActorLayout {
         let nodes = || self.spots.iter().filter(|position| position.actor.is_node());
         let middle = nodes().map(|position| position.at.x).sum::<f32>() / nodes().count().max(1) as f32;
         let under =
-            |position: &ActorPosition| position.at + vec2(0.0, position.radius + SHOPPING_LIST_HALF_EXTENT);
+            |position: &ActorPosition| position.at + vec2(0.0, position.radius + ITEM_LIST_OBSTACLE_RADIUS);
         let left = nodes().filter(|position| position.at.x < middle);
         left.map(|position| ActorPosition {
             at: under(position),
-            radius: SHOPPING_LIST_HALF_EXTENT,
+            radius: ITEM_LIST_OBSTACLE_RADIUS,
             ..*position
         })
         .collect()
@@ -385,7 +385,7 @@ impl ActorLayout {
 
 /// The radius of the circle that links avoid around a node's list of stored items, in points. It is large enough for a list of
 /// three words and their padding.
-const SHOPPING_LIST_HALF_EXTENT: f32 = 36.0;
+const ITEM_LIST_OBSTACLE_RADIUS: f32 = 36.0;
 
 /// Returns the part of the canvas in which actors can be placed: everything except the top `reserved_top` points and the edge
 /// margin. It is never empty, even on a tiny canvas.
@@ -400,7 +400,7 @@ fn client_square_half_side(radius: f32) -> f32 {
 }
 
 /// Returns half the side length of a client's square when the square must hold an icon, given the nodes' `radius`.
-pub(super) fn client_icon_half_side(radius: f32) -> f32 {
+pub(super) fn client_half_side_with_icon(radius: f32) -> f32 {
     (radius * 0.75).max(10.5)
 }
 
@@ -429,7 +429,7 @@ impl ClientGrid {
         label_space: ReservedLabelSpace,
     ) -> Option<Self> {
         let mut caption_size = label_space.client_caption_size();
-        let side = 2.0 * radius_with_status_rings(client_half_side) + GAP_BETWEEN_RINGS;
+        let side = 2.0 * radius_with_status_rings(client_half_side) + GAP_BETWEEN_ACTORS;
         let max_rows = (area.height() / (side + caption_size.y)) as usize;
         // Name plates go between the columns.
         if label_space == ReservedLabelSpace::AlreadyReservedForNamePlates
@@ -470,7 +470,7 @@ impl ClientGrid {
         let apart = self.width / self.column_count as f32;
         let clients_per_column = clients.len().div_ceil(self.column_count).min(self.max_rows).max(1);
         let min_step =
-            2.0 * radius_with_status_rings(self.client_half_side) + GAP_BETWEEN_RINGS + self.caption_size.y;
+            2.0 * radius_with_status_rings(self.client_half_side) + GAP_BETWEEN_ACTORS + self.caption_size.y;
         let step = (area.height() / clients_per_column as f32).within(min_step, 118.0);
         // Captions hang below the squares, so more space is needed below than above.
         let above = radius_with_status_rings(self.client_half_side);
@@ -503,7 +503,7 @@ impl ColumnGrid {
 
     /// Returns how many actors a column should hold before it is split into several, chosen to give the largest nodes up to
     /// `MIN_LEGIBLE_RADIUS`.
-    fn best_row_count(columns: &[Vec<ActorId>], area: Rect) -> usize {
+    fn best_column_capacity(columns: &[Vec<ActorId>], area: Rect) -> usize {
         let tallest = columns.iter().map(Vec::len).max().unwrap_or(1).max(1);
         let radius = |rows: usize| {
             let pieces: usize = columns.iter().map(|column| column.len().div_ceil(rows)).sum();
@@ -516,10 +516,10 @@ impl ColumnGrid {
     /// Returns the largest node radius that fits in a grid cell of size `cell`. It leaves space for a leader's crown icon and a
     /// caption, unless that would make the node too small.
     fn radius_for_cell(cell: Vec2) -> f32 {
-        let across = radius_without_status_rings(cell.x / 2.0 - GAP_BETWEEN_RINGS / 2.0);
+        let across = radius_without_status_rings(cell.x / 2.0 - GAP_BETWEEN_ACTORS / 2.0);
         // Twice the outer radius, plus a crown of 0.7 times the radius.
-        let roomy = ((cell.y - CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_RINGS) / 3.35).min(cell.x * 0.2);
-        let close = radius_without_status_rings((cell.y - GAP_BETWEEN_RINGS) / 2.0)
+        let roomy = ((cell.y - CAPTION_HEIGHT - 2.0 * GAP_BETWEEN_ACTORS) / 3.35).min(cell.x * 0.2);
+        let close = radius_without_status_rings((cell.y - GAP_BETWEEN_ACTORS) / 2.0)
             .min(MIN_RADIUS_FOR_CROWN_ABOVE - 0.1);
         across
             .min(if roomy >= MIN_RADIUS_FOR_CROWN_ABOVE { roomy } else { close })
@@ -625,7 +625,7 @@ impl NodeEllipse {
                 radius,
             })
             .collect();
-        let far = 2.0 * radius_with_status_rings(radius) + GAP_BETWEEN_RINGS;
+        let far = 2.0 * radius_with_status_rings(radius) + GAP_BETWEEN_ACTORS;
         let crown = vec2(
             leader_crown_width(radius) / 2.0,
             radius_with_status_rings(radius) + leader_crown_clearance(radius),

@@ -90,7 +90,7 @@ pub fn partition_commands_for_drawn_line(
 ) -> Vec<Command> {
     let back = to_screen.inverse();
     let line: Vec<Pos2> = line.iter().map(|at| back * *at).collect();
-    if layout.actor_descriptions.declares_connection_topology() {
+    if layout.actor_descriptions.has_declared_connections() {
         return partition_commands_for_sparse_topology(&line, view, geometry, layout);
     }
     let nodes = || view.links.iter().filter(|(_, b)| b.is_node());

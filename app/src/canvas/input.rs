@@ -27,7 +27,7 @@ use crate::theme::{self, TextSize, spacing};
 /// a message label.
 const MIN_TOUCH_TARGET_SIZE: f32 = spacing::TOUCH_CONTROL_HEIGHT;
 /// How close to a link a click must be to hit it, in points: `[mouse, touch]`.
-const MOUSE_AND_TOUCH_HIT_DISTANCES: [f32; 2] = [7.0, 18.0];
+const LINK_HIT_DISTANCE_MOUSE_TOUCH: [f32; 2] = [7.0, 18.0];
 /// How close to a message dot a click must be to hit it, in points: `[mouse, touch]`.
 const MESSAGE_HIT_RADIUS_MOUSE_TOUCH: [f32; 2] = [9.0, 20.0];
 /// At most this many message dots, and this many links, are exposed to screen readers as separate widgets.
@@ -169,7 +169,7 @@ impl Canvas {
                     Role::Button,
                     true,
                     selected,
-                    nodes::accessible_name_with_role_titles(
+                    nodes::accessible_name_for_lab(
                         actor,
                         inputs.version_word,
                         self.lab_names,
@@ -187,7 +187,7 @@ impl Canvas {
                 hovered: (response.hovered() && self.drag.is_none()) || joined,
                 previewed: inputs
                     .preview
-                    .is_some_and(|command| does_command_target_actor(command, position.actor)),
+                    .is_some_and(|command| command_targets_actor(command, position.actor)),
             };
             let now = inputs.view.moment.at;
             let veiled = inputs.lens.is_some_and(|lens| lens.is_dimmed_at(position.actor, now));
@@ -304,7 +304,7 @@ impl Canvas {
             .links
             .iter()
             .map(|link| (link.route.in_screen_space(to_screen).distance_to(at), link.pair))
-            .filter(|(far, _)| *far < MOUSE_AND_TOUCH_HIT_DISTANCES[finger])
+            .filter(|(far, _)| *far < LINK_HIT_DISTANCE_MOUSE_TOUCH[finger])
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let named = self.painted_elements.iter().find_map(|thing| match (thing.what, thing.outline) {
             (PaintedElementKind::Name(actor), ElementOutline::Box(rect)) if rect.contains(at) => Some(actor),
@@ -515,7 +515,7 @@ fn is_clicked_via_accesskit(ui: &Ui, id: Id) -> bool {
 }
 
 /// Whether a previewed command targets exactly this actor.
-fn does_command_target_actor(command: &Command, actor: ActorId) -> bool {
+fn command_targets_actor(command: &Command, actor: ActorId) -> bool {
     let selector = match command {
         Command::Crash { who: selector, .. }
         | Command::Restart(selector)

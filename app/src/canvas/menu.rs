@@ -91,9 +91,9 @@ const NODE_PAUSE_DURATION: Span = Span::millis(300);
 const INJECTED_MESSAGE_DELAY: Span = Span::millis(50);
 const NODE_SLOWDOWN_FACTOR: u32 = 10;
 const INJECTED_CLOCK_STEP_NANOS: i64 = 200_000_000;
-const INJECTED_DRIFT_PPB: i64 = 200_000;
+const INJECTED_CLOCK_DRIFT_PPB: i64 = 200_000;
 const INJECTED_LOSS_BASIS_POINTS: u32 = 1_000;
-const MESSAGE_DUPLICATION_CHANCE_BASIS_POINTS: u32 = 500;
+const INJECTED_DUPLICATION_BASIS_POINTS: u32 = 500;
 
 /// Builds the menu for `target`. It is empty if the target no longer exists.
 pub fn menu_rows(
@@ -125,7 +125,7 @@ fn menu_rows_for_lab(
 
 /// Returns the heading of the menu for `target`.
 pub fn menu_title(target: FaultMenuTarget, view: &ClusterView) -> String {
-    fault_menu_title(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
+    menu_title_for_lab(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
 }
 
 /// The heading for a message: "Vote request from n1 to n2".
@@ -133,7 +133,7 @@ pub(crate) fn message_title(names: DisplayNames, kind: &str, from: ActorId, to: 
     format!("{} from {from} to {to}", capitalized(&names.title(NameKind::Message, kind)))
 }
 
-fn fault_menu_title(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
+fn menu_title_for_lab(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
     match target {
         FaultMenuTarget::Actor(actor) => actor.to_string(),
         FaultMenuTarget::Link(a, b) => format!("Link between {a} and {b}"),
@@ -213,13 +213,13 @@ fn actor_menu_rows(
         [
             ("+200 ms".to_owned(), clock(ClockChange::Step(INJECTED_CLOCK_STEP_NANOS))),
             ("−200 ms".to_owned(), clock(ClockChange::Step(-INJECTED_CLOCK_STEP_NANOS))),
-            ("runs fast".to_owned(), clock(ClockChange::Drift(INJECTED_DRIFT_PPB))),
-            ("runs slow".to_owned(), clock(ClockChange::Drift(-INJECTED_DRIFT_PPB))),
+            ("runs fast".to_owned(), clock(ClockChange::Drift(INJECTED_CLOCK_DRIFT_PPB))),
+            ("runs slow".to_owned(), clock(ClockChange::Drift(-INJECTED_CLOCK_DRIFT_PPB))),
         ],
     ));
     if actor.id.is_node() {
         rows.push(disk_fault_row(actor));
-        rows.extend(lab_specific_rows(actor, lab_entries, names));
+        rows.extend(timer_and_byzantine_rows(actor, lab_entries, names));
     }
     rows
 }
@@ -239,7 +239,7 @@ fn disk_fault_row(actor: &ActorView) -> MenuRow {
     MenuRow::with_choices(Icon::Disk, "Disk", variants)
 }
 
-fn lab_specific_rows(
+fn timer_and_byzantine_rows(
     actor: &ActorView,
     lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
@@ -307,7 +307,7 @@ fn link_menu_rows(a: ActorId, b: ActorId) -> Vec<MenuRow> {
                 (
                     "5 % duplicates".to_owned(),
                     quality(Some(LinkQualityOverrides {
-                        duplicate: Some(MESSAGE_DUPLICATION_CHANCE_BASIS_POINTS),
+                        duplicate: Some(INJECTED_DUPLICATION_BASIS_POINTS),
                         ..LinkQualityOverrides::default()
                     })),
                 ),
@@ -390,7 +390,7 @@ pub(super) fn show_fault_menu_for_lab(
     actions: &mut Vec<UiAction>,
 ) -> bool {
     let rows = menu_rows_for_lab(menu.target, view, lab_entries, names);
-    let title = fault_menu_title(menu.target, view, names);
+    let title = menu_title_for_lab(menu.target, view, names);
     if rows.is_empty() {
         return false;
     }

@@ -116,7 +116,7 @@ impl CanvasPainter<'_> {
     ) -> Vec<(Rect, usize)> {
         let mut found = Vec::new();
         let mut written = Vec::new();
-        self.paint_broadcast_fans(geometry);
+        self.paint_broadcast_lines(geometry);
         let mut pills = texts.pills.iter().peekable();
         for (message, place) in geometry.couriers.iter().zip(0usize..) {
             let Some(flight) = view.flights.get(message.flight) else { continue };
@@ -257,7 +257,7 @@ impl CanvasPainter<'_> {
         }
     }
 
-    fn paint_broadcast_fans(&mut self, geometry: &NetworkGeometry) {
+    fn paint_broadcast_lines(&mut self, geometry: &NetworkGeometry) {
         for fan in &geometry.fans {
             let Some(messages) = geometry.couriers.get(fan.couriers.clone()) else { continue };
             let colour = messages

@@ -70,7 +70,7 @@ use camera::Camera;
 use gesture::DragGesture;
 use labels::LabelCache;
 use menu::{FaultMenuTarget, LabMenuEntries};
-use name_plates::ActorsWithTextSizes;
+use name_plates::NamePlatePlanner;
 use network_geometry::{FirstMessageTimeByLink, NetworkGeometry, NetworkGeometryInputs, PartitionBoundary};
 use nodes::CanvasPainter;
 use overlap::PaintedElement;
@@ -144,7 +144,7 @@ pub struct Canvas {
     actor_layout: ActorLayout,
     layout_cache_key: (Vec<ActorId>, Vec<Vec<ActorId>>, Vec2, f32),
     sites: Vec<sites::SiteGroup>,
-    link_first_use_times: FirstMessageTimeByLink,
+    first_message_times: FirstMessageTimeByLink,
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
     /// The fault command that releasing the current drag would issue (the first, if there are several). It is kept so that the
@@ -240,7 +240,7 @@ impl Canvas {
             story: inputs.story,
             selection: inputs.selection,
             frontiers: &self.partition_boundaries,
-            talked: &self.link_first_use_times.since,
+            talked: &self.first_message_times.since,
         };
         let geometry = NetworkGeometry::new(&scene);
         let preview = self.previewed_partition_boundary(&inputs);
@@ -392,7 +392,7 @@ impl Canvas {
         if !same {
             let mut actors: Vec<ActorId> = inputs.view.actors.iter().map(|actor| actor.id).collect();
             self.layout_cache_key = (actors.clone(), inputs.columns.to_vec(), area, inputs.reserved);
-            self.link_first_use_times = FirstMessageTimeByLink::default();
+            self.first_message_times = FirstMessageTimeByLink::default();
             actors.sort_unstable();
             actors.dedup();
             self.actor_layout = if !places.is_empty() {
@@ -418,7 +418,7 @@ impl Canvas {
             }
         }
         if !inputs.columns.is_empty() {
-            self.link_first_use_times.scan_new_messages(inputs.story);
+            self.first_message_times.scan_new_messages(inputs.story);
         }
         let cuts = || inputs.view.broken.iter().filter(|broken| network_geometry::is_partition(broken));
         let known = same && self.partition_boundaries_cache_key.len() == cuts().count() && {
@@ -450,7 +450,7 @@ impl Canvas {
             _ => 13.5,
         };
         let mut measure = |style, text: &str| self.label_cache.cached_galley(painter, style, text).size();
-        let mut roster = ActorsWithTextSizes::new(&self.actor_descriptions, actors, font, &mut measure);
+        let mut roster = NamePlatePlanner::new(&self.actor_descriptions, actors, font, &mut measure);
         let area = area.shrink2(vec2(2.0, 0.0));
         let mut with_plates = match (self.actor_layout.regions.is_empty(), columns.is_empty()) {
             (true, true) => roster.place_nodes_on_ellipse(area),
@@ -461,7 +461,7 @@ impl Canvas {
             .as_ref()
             .map(|layout| tiers::roster_with_tier_groups(&self.actor_descriptions, columns, layout));
         if let Some(titled) = titled.as_ref().filter(|titled| **titled != self.actor_descriptions) {
-            let with_titles = ActorsWithTextSizes::new(titled, actors, font, &mut measure);
+            let with_titles = NamePlatePlanner::new(titled, actors, font, &mut measure);
             if let Some(layout) = tiers::arrange_in_tiers(&with_titles, columns, area) {
                 (roster, with_plates) = (with_titles, Some(layout));
             }

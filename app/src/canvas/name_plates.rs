@@ -25,7 +25,7 @@ pub(super) const GROUP_FRAME_PADDING: Vec2 = vec2(6.0, 2.0);
 
 /// Lays out the actors' name plates and group frames. It holds the actors, and the measured sizes of their names and group
 /// titles.
-pub(super) struct ActorsWithTextSizes<'a> {
+pub(super) struct NamePlatePlanner<'a> {
     pub actor_descriptions: &'a Roster,
     /// The actors to lay out.
     pub sorted_actor_ids: &'a [ActorId],
@@ -35,7 +35,7 @@ pub(super) struct ActorsWithTextSizes<'a> {
     pub group_title_widths: Vec<f32>,
 }
 
-impl<'a> ActorsWithTextSizes<'a> {
+impl<'a> NamePlatePlanner<'a> {
     /// Measures every actor's name and every group's title with `measure_text`. `font_size` is the size of the names, in points.
     pub fn new(
         actor_descriptions: &'a Roster,

@@ -43,7 +43,7 @@ const CLIENT_LINK_DISPLAY_DURATION: Span = Span::millis(2_000);
 /// newest are used.
 const MAX_RECENT_MESSAGES_SCANNED: usize = 4_000;
 /// One sender must send at least this many messages of one kind at the same instant for them to be drawn as a broadcast.
-const MIN_BROADCAST_MESSAGES: usize = 3;
+const MIN_MESSAGES_PER_BROADCAST: usize = 3;
 /// The gap between an actor's outline and the end of a link, in points.
 const RIM_TO_LINK_GAP: f32 = 4.0;
 
@@ -359,7 +359,7 @@ impl NetworkGeometryInputs<'_> {
         };
         let cast = &self.arrangement.actor_descriptions;
         if self.arrangement.columns {
-            let talking = if cast.declares_connection_topology() {
+            let talking = if cast.has_declared_connections() {
                 self.declared_or_active_links(&busy_links)
             } else {
                 self.communicating_pairs()
@@ -377,7 +377,7 @@ impl NetworkGeometryInputs<'_> {
             let between_nodes = talking.iter().filter(|pair| pair.1.is_node()).count();
             let is_roomy = self.arrangement.name_plates.len() == self.arrangement.spots.len();
             let has_backbone = is_roomy
-                && cast.declares_connection_topology()
+                && cast.has_declared_connections()
                 && between_nodes <= MAX_ALWAYS_DRAWN_LINKS + MAX_FULL_MESH_NODES;
             for pair in talking {
                 let is_shown = busy_links.contains_key(&pair)
@@ -602,7 +602,7 @@ impl NetworkGeometryInputs<'_> {
                 end += 1;
             }
             let from = sender.and_then(|(from, ..)| self.arrangement.position_of(from));
-            if let Some(from) = from.filter(|_| end - start >= MIN_BROADCAST_MESSAGES) {
+            if let Some(from) = from.filter(|_| end - start >= MIN_MESSAGES_PER_BROADCAST) {
                 let sum =
                     messages[start..end].iter().fold(Vec2::ZERO, |sum, message| sum + (message.at - from.at));
                 let label = from.at + sum / (end - start) as f32;

@@ -23,7 +23,7 @@ use super::actor_layout::{
 use super::decorations::{crown_rect, fault_badges, has_leader_crown};
 use super::labels::LabelCache;
 use super::primitives;
-use super::text_layout::{PlacedCanvasTexts, QUEUE_BAR_SIZE_SPACING_LIMIT, TextEmphasis};
+use super::text_layout::{PlacedCanvasTexts, QUEUE_INDICATOR_GEOMETRY, TextEmphasis};
 use crate::icons::{self, Icon};
 use crate::theme::{Palette, blend_colours, spacing};
 use crate::within::Within;
@@ -266,7 +266,7 @@ impl<'a> CanvasPainter<'a> {
             self.shapes.push(labels.galley_shape(text.rect.min, text.galley.clone(), colour));
         }
         for stack in &texts.stacks {
-            let (bar, apart, max_bars) = QUEUE_BAR_SIZE_SPACING_LIMIT;
+            let (bar, apart, max_bars) = QUEUE_INDICATOR_GEOMETRY;
             for place in 0..stack.count.min(max_bars) {
                 let corner = stack.corner - vec2(0.0, apart * place as f32);
                 let rect = Rect::from_min_max(corner - bar, corner);
@@ -376,7 +376,7 @@ pub(crate) fn role_with_article(names: DisplayNames, role: Role) -> String {
 
 /// Returns an actor's accessible name, such as `Node n1, leader, term 1`.
 pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
-    accessible_name_with_role_titles(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
+    accessible_name_for_lab(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
 }
 
 /// Returns the status label for a node that has never been started. It is "not started" at time 0, when the node may be about to
@@ -387,7 +387,7 @@ pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
 
 /// Returns an actor's name for screen readers, like [`accessible_name`], but takes its role's title from the lab's `names`.
 /// `off_label` is the status given for a node that has never been started.
-pub(super) fn accessible_name_with_role_titles(
+pub(super) fn accessible_name_for_lab(
     actor: &ActorView,
     version_word: &str,
     names: DisplayNames,

@@ -30,7 +30,7 @@ use crate::within::Within;
 
 /// The radius of a node's disc, in points, at which its text is drawn at the nominal font size. Text scales with the radius
 /// relative to this.
-const DISC_RADIUS_FOR_UNSCALED_TEXT: f32 = 28.0;
+const NOMINAL_DISC_RADIUS: f32 = 28.0;
 /// The smallest radius, in points, at which a node's disc can hold a caption under its name.
 const MIN_RADIUS_FOR_TWO_LINES: f32 = 21.0;
 /// The maximum length of a node name that is drawn inside the node's disc, in characters. Longer names go beside it.
@@ -43,13 +43,13 @@ const MESSAGE_PILL_PADDING: Vec2 = vec2(9.0, 3.0);
 /// The minimum gap between a text and any other element on the canvas, in points.
 const MIN_TEXT_GAP: f32 = 2.0;
 /// The length, in characters, to which a caption is cut when there is no room for all of it.
-const TRUNCATED_TEXT_CHARS: usize = 9;
+const TRUNCATED_CAPTION_CHARS: usize = 9;
 /// Text avoids the crosses that mark lost messages only while there are at most this many crosses.
-const MAX_LOSS_MARKERS_TO_AVOID: usize = 16;
+const LOSS_MARKER_AVOIDANCE_LIMIT: usize = 16;
 /// The maximum number of broadcasts that get a label at one time. More labels would only hide each other.
 const MAX_BROADCAST_LABELS: usize = 8;
 /// The geometry of the queue indicator: (size of one bar, distance between bars, maximum number of bars).
-pub const QUEUE_BAR_SIZE_SPACING_LIMIT: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
+pub const QUEUE_INDICATOR_GEOMETRY: (Vec2, f32, u32) = (vec2(13.0, 3.5), 5.0, 4);
 
 /// The emphasis with which text is painted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -202,7 +202,7 @@ impl TextPlacer<'_> {
         let losses = &self.inputs.placed.losses;
         let lost = |at: Pos2| wide.expand(4.5).contains(self.inputs.to_screen * at);
         self.inputs.room.contains_rect(rect)
-            && (losses.len() > MAX_LOSS_MARKERS_TO_AVOID || !losses.iter().any(|loss| lost(loss.at)))
+            && (losses.len() > LOSS_MARKER_AVOIDANCE_LIMIT || !losses.iter().any(|loss| lost(loss.at)))
             && !self.placed_texts.things.iter().any(|thing| thing.outline.overlap_depth_with_rect(wide) > 0.0)
     }
 
@@ -292,14 +292,14 @@ impl TextPlacer<'_> {
                 self.place_client_name(&position);
                 continue;
             }
-            let _ = self.buffer_actor_name(position.actor);
+            let _ = self.write_name_to_buffer(position.actor);
             let outside = self.text_buffer.len() > MAX_NAME_CHARS_IN_DISC
                 || position.radius < MIN_DISC_RADIUS_FOR_NAME - 0.5;
             if outside && many && !is_prominent {
                 continue;
             }
-            let points = TextSize::Subtitle.points()
-                * (position.radius / DISC_RADIUS_FOR_UNSCALED_TEXT).within(0.6, 3.0);
+            let points =
+                TextSize::Subtitle.points() * (position.radius / NOMINAL_DISC_RADIUS).within(0.6, 3.0);
             let galley =
                 self.lay_out_text_buffer(LabelStyle::proportional_sized(points, FontWeight::Semibold));
             let of = Some(position.actor);
@@ -376,7 +376,7 @@ impl TextPlacer<'_> {
     }
 
     /// Puts an actor's display name in the text buffer. Returns true if that name is "you" instead of its ID.
-    fn buffer_actor_name(&mut self, actor: ActorId) -> bool {
+    fn write_name_to_buffer(&mut self, actor: ActorId) -> bool {
         self.text_buffer.clear();
         let you = self.inputs.you == Some(actor);
         let _ = if you { write!(self.text_buffer, "you") } else { write!(self.text_buffer, "{actor}") };
@@ -391,7 +391,7 @@ impl TextPlacer<'_> {
         let half = position.radius;
         let points = TextSize::Body.points() * (half / 16.0).within(0.75, 1.25);
         // The "you" client also shows its ID, which is how the rest of the UI refers to it.
-        let also = self.buffer_actor_name(position.actor) && !self.inputs.plain && half >= 18.0;
+        let also = self.write_name_to_buffer(position.actor) && !self.inputs.plain && half >= 18.0;
         let galley = self.lay_out_text_buffer(LabelStyle::proportional_sized(points, FontWeight::Semibold));
         let at = position.at - vec2(0.0, if also { half * 0.34 } else { 0.0 });
         let rect = Rect::from_center_size(at, galley.size());
@@ -500,11 +500,11 @@ impl TextPlacer<'_> {
         }
         let mut one = first;
         if self.free_rect_beside(position, one.size()).is_none()
-            && operation.chars().count() > TRUNCATED_TEXT_CHARS
+            && operation.chars().count() > TRUNCATED_CAPTION_CHARS
         {
             one = self.lay_out_text(
                 LabelStyle::monospace(TextSize::Small),
-                &truncate_with_ellipsis(operation, TRUNCATED_TEXT_CHARS),
+                &truncate_with_ellipsis(operation, TRUNCATED_CAPTION_CHARS),
             );
         }
         if let Some((rect, _)) = self.free_rect_beside(position, one.size()) {
@@ -539,15 +539,14 @@ impl TextPlacer<'_> {
         if text.is_empty() {
             return;
         }
-        let style = LabelStyle::monospace_sized(
-            10.5 * (position.radius / DISC_RADIUS_FOR_UNSCALED_TEXT).within(1.0, 2.0),
-        );
+        let style =
+            LabelStyle::monospace_sized(10.5 * (position.radius / NOMINAL_DISC_RADIUS).within(1.0, 2.0));
         let mut galley = self.lay_out_text(style, &text);
         if self.name_plate_of(position.actor).is_some() {
-            if text.chars().count() > TRUNCATED_TEXT_CHARS
+            if text.chars().count() > TRUNCATED_CAPTION_CHARS
                 && self.free_rect_beside(position, galley.size()).is_none()
             {
-                galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, TRUNCATED_TEXT_CHARS));
+                galley = self.lay_out_text(style, &truncate_with_ellipsis(&text, TRUNCATED_CAPTION_CHARS));
             }
             return self.place_caption(position, galley);
         }
@@ -614,7 +613,7 @@ impl TextPlacer<'_> {
         self.text_buffer.clear();
         let _ = write!(self.text_buffer, "{queue_length}");
         let galley = self.lay_out_text_buffer(LabelStyle::monospace(TextSize::Small));
-        let (bar, apart, max_bars) = QUEUE_BAR_SIZE_SPACING_LIMIT;
+        let (bar, apart, max_bars) = QUEUE_INDICATOR_GEOMETRY;
         let tall = (bar.y + apart * (queue_length.min(max_bars) - 1) as f32).max(galley.size().y);
         let size = vec2(bar.x + 4.0 + galley.size().x, tall);
         let far = radius_with_status_rings(position.radius) * 0.74 + MIN_TEXT_GAP;

@@ -8,15 +8,15 @@ use sim::ActorId;
 use sim::kit::plural;
 use sim::roster::Roster;
 
-use super::actor_layout::{ActorLayout, ActorPosition, client_icon_half_side};
+use super::actor_layout::{ActorLayout, ActorPosition, client_half_side_with_icon};
 use super::name_plate::{NamePlateContents, NamePlateSide};
 use super::name_plates::{
-    self, ActorsWithTextSizes, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT,
+    self, CANDIDATE_DISC_RADII, GROUP_FRAME_PADDING, GROUP_TITLE_HEIGHT, NamePlatePlanner,
 };
 use crate::within::Within;
 
 /// The minimum and maximum horizontal gap between adjacent stacks of actors, in points.
-const GAP_RANGE_BETWEEN_STACKS: [f32; 2] = [5.0, 170.0];
+const STACK_GAP_RANGE: [f32; 2] = [5.0, 170.0];
 /// The minimum and maximum vertical gap between adjacent actors in a stack, in points.
 const ROW_GAP_RANGE: [f32; 2] = [1.0, 44.0];
 
@@ -31,7 +31,7 @@ struct TierLayoutOptions {
     max_actors_per_stack: usize,
     /// Tiers with at least this many actors label them by ID only (`n1` rather than `broker n1`). Unless this is `usize::MAX`,
     /// tiers of clients do so whatever their size.
-    min_tier_size_hiding_names: usize,
+    crowded_tier_threshold: usize,
     /// Whether the IDs of a crowded tier go inside the discs instead of on name plates.
     ids_inside_discs: bool,
     /// Whether to put name plates below their actors, without captions, rather than beside them when there is no room for both a
@@ -43,14 +43,14 @@ struct TierLayoutOptions {
 struct VerticalActorStack {
     tier_index: usize,
     positions: Vec<ActorPosition>,
-    plate_side_and_contents: Option<(NamePlateSide, NamePlateContents)>,
+    plate_style: Option<(NamePlateSide, NamePlateContents)>,
     bounds: Rect,
 }
 
 /// Lays out the actors from left to right in tiers, such as clients, brokers and storage servers, with one tier per entry of
 /// `columns`. Actors in no column form a final tier. Returns `None` if they do not fit in `area`.
 pub(super) fn arrange_in_tiers(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &NamePlatePlanner<'_>,
     columns: &[Vec<ActorId>],
     area: Rect,
 ) -> Option<ActorLayout> {
@@ -73,7 +73,7 @@ pub(super) fn arrange_in_tiers(
     }
     let tallest = tiers.iter().map(Vec::len).max()?;
     let mut best: Option<(f32, Vec<VerticalActorStack>)> = None;
-    for (min_tier_size_hiding_names, ids_inside_discs) in
+    for (crowded_tier_threshold, ids_inside_discs) in
         [(usize::MAX, false), (99, false), (5, false), (5, true), (3, true), (2, true), (1, false), (1, true)]
     {
         for disc_radius in CANDIDATE_DISC_RADII
@@ -92,7 +92,7 @@ pub(super) fn arrange_in_tiers(
                     TierLayoutOptions {
                         disc_radius,
                         max_actors_per_stack,
-                        min_tier_size_hiding_names,
+                        crowded_tier_threshold,
                         ids_inside_discs,
                         prefers_name_plates_below,
                     },
@@ -100,7 +100,7 @@ pub(super) fn arrange_in_tiers(
                     continue;
                 };
                 let score = legibility_score(&stacks, disc_radius, area);
-                if gap_between_stacks(&stacks, area) >= GAP_RANGE_BETWEEN_STACKS[0]
+                if gap_between_stacks(&stacks, area) >= STACK_GAP_RANGE[0]
                     && best.as_ref().is_none_or(|(best, _)| score > *best)
                 {
                     best = Some((score, stacks));
@@ -139,7 +139,7 @@ pub(super) fn roster_with_tier_groups(
 /// Splits each tier of actors into vertical stacks, or returns `None` if a stack is too tall for `area`. A stack holds either
 /// whole groups of actors or part of a single group.
 fn split_into_stacks(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &NamePlatePlanner<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
     area: Rect,
     options: TierLayoutOptions,
@@ -162,10 +162,10 @@ fn split_into_stacks(
                 }
             }
         }
-        let crowded = if tier[0].0.is_client() && options.min_tier_size_hiding_names != usize::MAX {
+        let crowded = if tier[0].0.is_client() && options.crowded_tier_threshold != usize::MAX {
             1
         } else {
-            options.min_tier_size_hiding_names
+            options.crowded_tier_threshold
         };
         let has_component_name = tier.len() < crowded;
         let beside =
@@ -192,18 +192,18 @@ fn split_into_stacks(
 
 /// Stacks the actors vertically and spreads them over the available height. Returns `None` if they do not fit.
 fn try_stack_actors_vertically(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &NamePlatePlanner<'_>,
     tier_index: usize,
     members: &[ActorWithGroupIndex],
-    plate_side_and_contents: Option<(NamePlateSide, NamePlateContents)>,
+    plate_style: Option<(NamePlateSide, NamePlateContents)>,
     radius: f32,
     area: Rect,
 ) -> Option<VerticalActorStack> {
     let (mut positions, mut bounds) = (Vec::new(), Rect::ZERO);
     for (row, (actor, group)) in members.iter().enumerate() {
-        let radius = if actor.is_client() { client_icon_half_side(radius) } else { radius };
+        let radius = if actor.is_client() { client_half_side_with_icon(radius) } else { radius };
         let mut position = ActorPosition { actor: *actor, at: Pos2::ZERO, radius };
-        let name = plate_side_and_contents
+        let name = plate_style
             .map_or(Rect::NOTHING, |(side, form)| measured.name_plate_beside(&position, side, form).rect);
         let mut cell = name_plates::bounds_with_crown(&position).union(name);
         if let Some(index) = *group {
@@ -235,7 +235,7 @@ fn try_stack_actors_vertically(
     name_plates::has_room_for_badges(&positions).then_some(VerticalActorStack {
         tier_index,
         positions,
-        plate_side_and_contents,
+        plate_style,
         bounds,
     })
 }
@@ -243,13 +243,13 @@ fn try_stack_actors_vertically(
 /// Returns the horizontal gap, in points, that spreads the stacks of actors across the width of `area`, up to a maximum.
 fn gap_between_stacks(stacks: &[VerticalActorStack], area: Rect) -> f32 {
     let width: f32 = stacks.iter().map(|stack| stack.bounds.width()).sum();
-    ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(GAP_RANGE_BETWEEN_STACKS[1])
+    ((area.width() - width) / (stacks.len() as f32 - 0.6)).min(STACK_GAP_RANGE[1])
 }
 
 /// Scores a candidate layout; higher is better. The score favours large discs, long links, captions, plates that leave the
 /// links free, and tiers that stay in one stack.
 fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f32 {
-    let cost = |stack: &VerticalActorStack| match stack.plate_side_and_contents {
+    let cost = |stack: &VerticalActorStack| match stack.plate_style {
         Some((_, NamePlateContents { has_caption: false, .. })) => 14.0,
         Some((NamePlateSide::Right, _)) => 10.5,
         _ => 9.0,
@@ -259,7 +259,7 @@ fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f
 }
 
 fn layout_from_stacks(
-    measured: &ActorsWithTextSizes<'_>,
+    measured: &NamePlatePlanner<'_>,
     stacks: &[VerticalActorStack],
     area: Rect,
 ) -> ActorLayout {
@@ -280,9 +280,7 @@ fn layout_from_stacks(
             layout.spots.insert(index, position);
             layout.column_index_per_actor.insert(index, stack.tier_index as u16);
             layout.name_plates.extend(
-                stack
-                    .plate_side_and_contents
-                    .map(|(side, form)| measured.name_plate_beside(&position, side, form)),
+                stack.plate_style.map(|(side, form)| measured.name_plate_beside(&position, side, form)),
             );
         }
         left += stack.bounds.width() + gap;

@@ -8,7 +8,7 @@ use crate::screenshot;
 use crate::state::State;
 
 /// Anybody can request a preview, so its run is limited to this many events.
-const MAX_PREVIEW_SIMULATED_EVENTS: u64 = 300_000;
+const MAX_EVENTS_PER_PREVIEW: u64 = 300_000;
 /// The image size that chat apps expect, in pixels.
 const PREVIEW_SIZE_PIXELS: [f32; 2] = [1_200.0, 630.0];
 
@@ -20,7 +20,7 @@ pub(super) struct LinkPreview {
 }
 
 fn app_state_from_link(link: &str) -> Option<State> {
-    State::from_link(link, MAX_PREVIEW_SIMULATED_EVENTS).ok()
+    State::from_link(link, MAX_EVENTS_PER_PREVIEW).ok()
 }
 
 pub(super) fn render_preview_png(link: &str) -> Option<Vec<u8>> {

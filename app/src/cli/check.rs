@@ -112,8 +112,7 @@ impl CheckOptions {
             Some(_) => Some(NilReadMeaning::UnknownResult),
         };
         // A guarantee that applies to only one model implies that model.
-        let model = model
-            .or_else(|| guarantees.iter().find_map(|guarantee| sole_data_model_for_guarantee(*guarantee)));
+        let model = model.or_else(|| guarantees.iter().find_map(|guarantee| required_data_model(*guarantee)));
         let initial = args.initial.as_deref().map(parse_value);
         let import_options = HistoryReadOptions { format, model, independent, nil_reads, initial };
         let steps = u64::try_from(time_budget.as_millis())
@@ -134,7 +133,7 @@ impl CheckOptions {
 
 /// Returns the data model, such as bank or set, that a history must have for `guarantee` to apply. Returns `None` if the
 /// guarantee applies to several.
-fn sole_data_model_for_guarantee(guarantee: Guarantee) -> Option<DataModelName> {
+fn required_data_model(guarantee: Guarantee) -> Option<DataModelName> {
     match guarantee {
         Guarantee::BalanceConservation | Guarantee::NoNegativeBalance => Some(DataModelName::Bank),
         Guarantee::NoLostOrStaleElement => Some(DataModelName::Set),

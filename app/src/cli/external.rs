@@ -54,7 +54,7 @@ fn resolve_program(program: &Path) -> PathBuf {
 
 /// Sets the run's `fault_model` to the faults that its external program can be expected to tolerate. That excludes duplicated
 /// messages, which Maelstrom never produces. It also excludes crashes, unless a trial run shows that the program uses its disk.
-pub(super) fn select_tolerated_faults(run: &mut Run) -> Result<(), CliError> {
+pub(super) fn select_fault_model(run: &mut Run) -> Result<(), CliError> {
     let mut probe = Run::new(run.lab());
     (probe.parameters, probe.end) = (run.parameters.clone(), DISK_USE_PROBE_DURATION);
     probe.parameters.assign("nodes=1").map_err(CliError::from_display)?;

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ::run::figure::compare::{self, SimulatedVsReferenceValue};
+use ::run::figure::compare::{self, ReferenceComparison};
 use ::run::figure::{FigurePlan, SimulatedCurve, provenance};
 use ::run::report::JSON_SCHEMA_VERSION;
 use eframe::egui::{Theme, Vec2};
@@ -17,7 +17,7 @@ use crate::background::BackgroundFigureComputation;
 use crate::canvas::labels::LabelCache;
 use crate::number_format::format_number;
 use crate::panels::figures::{figure_chart, reference_curve_provenance};
-use crate::plot::svg::svg_with_provenance;
+use crate::plot::svg::chart_to_svg_with_provenance;
 use crate::plot::titles::CurveTitles;
 use crate::raster::{self, ScreenshotOptions};
 use crate::theme::{self, Palette};
@@ -48,11 +48,10 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_, '_>) -
     if let (Some(path), Some(ending)) = (&args.output, ending) {
         let (titles, sources) =
             (CurveTitles::new(lab, figure, &curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) =
-            titles.replace_curve_names_with_titles(figure_chart(figure, &curves), &sources);
+        let (chart, sources) = titles.apply_titles(figure_chart(figure, &curves), &sources);
         let file = match ending {
             ImageFormat::Svg => {
-                svg_with_provenance(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
+                chart_to_svg_with_provenance(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
             }
             ImageFormat::Png => {
                 let theme = if palette.dark { Theme::Dark } else { Theme::Light };
@@ -165,7 +164,7 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
             "without_value": ours.and_then(|curve| curve.spread.as_ref()).map(|spread| spread.runs_without_value_count()),
         })
     };
-    let value = |pair: &SimulatedVsReferenceValue| {
+    let value = |pair: &ReferenceComparison| {
         json!({
             "curve": pair.curve,
             "what": pair.what,
@@ -196,7 +195,7 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
 fn format_reference_comparison(
     lab: &dyn Lab,
     figure: &Figure,
-    pairs: &[SimulatedVsReferenceValue],
+    pairs: &[ReferenceComparison],
     is_complete: bool,
 ) -> String {
     let mut lines =
@@ -226,9 +225,9 @@ fn format_reference_comparison(
 }
 
 /// Summarises how far the simulated values are from the reference values.
-fn summarize_deviation_from_reference(pairs: &[SimulatedVsReferenceValue], is_complete: bool) -> String {
+fn summarize_deviation_from_reference(pairs: &[ReferenceComparison], is_complete: bool) -> String {
     let differences =
-        pairs.iter().filter_map(SimulatedVsReferenceValue::relative_difference).filter(|by| by.is_finite());
+        pairs.iter().filter_map(ReferenceComparison::relative_difference).filter(|by| by.is_finite());
     match differences.map(f64::abs).max_by(f64::total_cmp) {
         _ if !is_complete => "interrupted, so the results are incomplete".to_owned(),
         Some(largest) => format!("the largest difference from a reference value is {:.0} %", largest * 100.0),

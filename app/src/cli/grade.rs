@@ -18,7 +18,7 @@ use rayon::prelude::*;
 use serde_json::json;
 use sim::kit::pluralize;
 
-use super::marking::{AssignmentFile, GradedSubmissionOrReadError};
+use super::marking::{AssignmentFile, GradingResult};
 use super::terminal::Console;
 use super::wording::to_sentence;
 use super::worker::{self, ResourceLimits, WorkerFailure, WorkerJob};
@@ -241,7 +241,7 @@ fn grade_submission(
 }
 
 /// The result for a submission whose child process failed: undecided if it exceeded a limit, and an error if it crashed.
-fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) -> GradedSubmissionOrReadError {
+fn result_for_worker_failure(failure: &WorkerFailure, limits: ResourceLimits) -> GradingResult {
     let why = match failure {
         WorkerFailure::TimeLimitExceeded => {
             format!("grading took more than {} s; raise --time-limit and try again", limits.cpu_seconds)

@@ -14,7 +14,7 @@ use super::terminal::Console;
 use super::{CliError, EXIT_OK, run_spec};
 
 /// The kinds of ID in the `names` array of `potholes lab --json`, with the value of their `kind` key.
-const JSON_LABEL_BY_NAME_KIND: [(NameKind, &str); 9] = [
+const NAME_KIND_JSON_LABELS: [(NameKind, &str); 9] = [
     (NameKind::Fact, "fact"),
     (NameKind::Field, "field"),
     (NameKind::Message, "message"),
@@ -82,7 +82,7 @@ fn lab_json(lab: &dyn Lab, observed: &NamesSeenInSampleRuns) -> Value {
     }
     let names = lab.names();
     let mut entries = Vec::new();
-    for (kind, word) in JSON_LABEL_BY_NAME_KIND {
+    for (kind, word) in NAME_KIND_JSON_LABELS {
         for id in sorted_ids_of_kind(lab, observed, kind) {
             let alias = names.get(kind, id).and_then(Name::alias_word);
             entries.push(json!({ "kind": word, "id": id, "title": names.title(kind, id), "alias": alias }));

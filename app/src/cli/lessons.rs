@@ -38,7 +38,7 @@ enum LessonToCheck {
     /// A built-in or bundled lesson.
     BuiltIn(&'static Lesson),
     /// A file to check: its path as shown in the report, then its contents.
-    FilePathAndText(String, String),
+    File(String, String),
 }
 
 /// A problem in a file, with its line number.
@@ -92,9 +92,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_, 
             LessonToCheck::BuiltIn(lesson) => {
                 (lesson.id.clone(), format!("{}.md", lesson.id), check_lesson((*lesson).into()))
             }
-            LessonToCheck::FilePathAndText(path, text) => {
-                (path.clone(), path.clone(), check_lesson_file(path, text))
-            }
+            LessonToCheck::File(path, text) => (path.clone(), path.clone(), check_lesson_file(path, text)),
         };
         if !errors.is_empty() {
             code = EXIT_VIOLATION;
@@ -237,9 +235,9 @@ fn resolve_lessons_to_check(names: &[String]) -> Result<Vec<LessonToCheck>, CliE
                 .into_iter()
                 .filter(|(name, text)| whole.is_some() && TeachingFileKind::detect(name, text).is_some());
             let told = |file: &str| path.join(file).to_string_lossy().into_owned();
-            targets.extend(ours.map(|(name, text)| LessonToCheck::FilePathAndText(told(&name), text)));
+            targets.extend(ours.map(|(name, text)| LessonToCheck::File(told(&name), text)));
         } else if path.exists() || run_spec::looks_like_file_name(name) {
-            targets.push(LessonToCheck::FilePathAndText(name.clone(), read_lesson_text(path)?));
+            targets.push(LessonToCheck::File(name.clone(), read_lesson_text(path)?));
         } else {
             return Err(unknown_lesson_error(name));
         }
@@ -358,7 +356,7 @@ mod tests {
             let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
             let id = |piece: &LessonToCheck| match piece {
                 LessonToCheck::BuiltIn(lesson) => lesson.id.clone(),
-                LessonToCheck::FilePathAndText(name, _) => name.clone(),
+                LessonToCheck::File(name, _) => name.clone(),
             };
             resolve_lessons_to_check(&names).map_or_else(|_| Vec::new(), |all| all.iter().map(id).collect())
         };

@@ -30,7 +30,7 @@ const PREVIEW_WORKER_LIMITS: ResourceLimits = ResourceLimits { cpu_seconds: 5, m
 struct PreviewCache {
     results_by_link: Mutex<Vec<(String, Vec<u8>)>>,
     /// Held while a preview is generated, so that the machine is not overloaded when many students open links at once.
-    one_job_at_a_time: Mutex<()>,
+    job_lock: Mutex<()>,
 }
 
 impl PreviewCache {
@@ -43,11 +43,8 @@ impl PreviewCache {
     /// another job is running and `should_wait` is false.
     fn get_or_run_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
         let result = self.cached_result(link).or_else(|| {
-            let _running = if should_wait {
-                self.one_job_at_a_time.lock().ok()?
-            } else {
-                self.one_job_at_a_time.try_lock().ok()?
-            };
+            let _running =
+                if should_wait { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
             self.cached_result(link).or_else(|| {
                 let bytes = worker::run_job_with_limits(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
                 let mut results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);

@@ -26,13 +26,10 @@ pub(super) struct AssignmentFile {
 
 /// The assignment's title, the submission's grade, and its fingerprint for detecting copies. The error says why the submission
 /// cannot be read.
-pub(super) type GradedSubmissionOrReadError = Result<(String, Grade, SubmissionFingerprint), String>;
+pub(super) type GradingResult = Result<(String, Grade, SubmissionFingerprint), String>;
 
 /// Grades the text of a submission. This runs the submitted program, so it is called in a child process.
-pub(super) fn grade_submission_text(
-    text: &str,
-    assignment_file: Option<&AssignmentFile>,
-) -> GradedSubmissionOrReadError {
+pub(super) fn grade_submission_text(text: &str, assignment_file: Option<&AssignmentFile>) -> GradingResult {
     let assignment_file = assignment_file.map(|file| Assignment::parse(&file.name, &file.text)).transpose();
     let assignment_file = assignment_file.map_err(|wrong| wrong.to_string())?;
     let ParsedSubmission { submitted_run: ParsedRun { run, shown, warning, .. }, embedded_assignment } =

@@ -63,7 +63,7 @@ pub(super) fn build_run(options: &RunOptions, lab_or_source: &str) -> Result<Run
     }
     super::external::attach_program(&options.program, &mut run)?;
     if is_new_program && !is_set("fault_model") {
-        super::external::select_tolerated_faults(&mut run)?;
+        super::external::select_fault_model(&mut run)?;
     }
     let (locations, commands): (Vec<String>, Vec<TimedCommand>) = script.into_iter().unzip();
     let before = run.commands.len();
@@ -103,7 +103,7 @@ enum ScriptFileContents {
 
 impl ScriptFileContents {
     /// Wraps a run that was read from the script file at `path`. Fails if it is a run of a lab other than `lab`.
-    fn from_run_of_lab(path: &Path, run: Run, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
+    fn try_from_run(path: &Path, run: Run, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
         let (path, actual_lab, expected_lab) = (path.display(), run.lab_id(), lab.about().id);
         if actual_lab != expected_lab {
             return Err(CliError::Other(format!(
@@ -116,7 +116,7 @@ impl ScriptFileContents {
     fn read(path: &Path, lab: &dyn Lab) -> Result<ScriptFileContents, CliError> {
         let text = read_text_file(path)?;
         if let Some(run) = parse_exercise_initial_run(path, &text)? {
-            return ScriptFileContents::from_run_of_lab(path, run, lab);
+            return ScriptFileContents::try_from_run(path, run, lab);
         }
         let lines = text.lines().map(str::trim);
         let mut lines =
@@ -125,7 +125,7 @@ impl ScriptFileContents {
             let run = Run::parse(&text, catalog::labs())
                 .map_err(|error| CliError::Other(format!("{}: {error}", path.display())))?
                 .run;
-            return ScriptFileContents::from_run_of_lab(path, run, lab);
+            return ScriptFileContents::try_from_run(path, run, lab);
         }
         let commands = lines.map(|(number, line): (u32, _)| {
             let location = format!("{}, line {number}", path.display());

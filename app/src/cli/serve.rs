@@ -35,7 +35,7 @@ const ACCEPTS_SUBMISSIONS_META_TAG: &str = "<meta name=\"potholes-collects\" con
 /// Serves the page until Ctrl-C.
 pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> Result<u8, CliError> {
     let files = find_web_app(args.folder.as_deref())?;
-    let LandingPageContent { url_fragment, extra_file_names_and_texts } = args
+    let LandingPageContent { url_fragment, supporting_files } = args
         .open
         .as_deref()
         .map(|file_or_link| load_landing_content(file_or_link, out))
@@ -45,7 +45,7 @@ pub(crate) fn run_serve_command(args: &ServeArgs, out: &mut Console<'_, '_>) -> 
     let collector =
         args.collect.as_deref().map(|folder| SubmissionCollector::new(folder, outcome_sender)).transpose()?;
     let site = Website {
-        maker: handler_for_generated_pages(files.clone(), extra_file_names_and_texts, collector.is_some()),
+        maker: generated_response_handler(files.clone(), supporting_files, collector.is_some()),
         taker: collector.map(|collector| -> Box<server::SubmissionHandler> {
             Box::new(move |request| collector.accept_submission(request))
         }),
@@ -103,7 +103,7 @@ fn print_submission_outcomes(
 #[derive(Default)]
 struct LandingPageContent {
     url_fragment: String,
-    extra_file_names_and_texts: Vec<(String, String)>,
+    supporting_files: Vec<(String, String)>,
 }
 
 fn load_landing_content(
@@ -116,7 +116,7 @@ fn load_landing_content(
     let Some(own) = own else {
         return Ok(LandingPageContent {
             url_fragment: format!("#{}", run_spec::open_run_with_link(file_or_link)?.1),
-            extra_file_names_and_texts: Vec::new(),
+            supporting_files: Vec::new(),
         });
     };
     Ok(match own {
@@ -125,7 +125,7 @@ fn load_landing_content(
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             LandingPageContent {
                 url_fragment: format!("#assignment={}", percent_encode(&name)),
-                extra_file_names_and_texts: vec![(name, assignment.text)],
+                supporting_files: vec![(name, assignment.text)],
             }
         }
         UserLessonContent::Lessons(folder) => {
@@ -140,14 +140,14 @@ fn load_landing_content(
             }
             LandingPageContent {
                 url_fragment: format!("#lesson={}", percent_encode(&first)),
-                extra_file_names_and_texts: extra_files,
+                supporting_files: extra_files,
             }
         }
     })
 }
 
 /// Returns the handler for generated responses: link previews, lesson files and the page that accepts submissions.
-fn handler_for_generated_pages(
+fn generated_response_handler(
     files: StaticFiles,
     extra_files: Vec<(String, String)>,
     accepts_submissions: bool,

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use ::run::Run;
 use serde::Deserialize;
-use server::{SubmissionReplyMessage, SubmissionRequest};
+use server::{SubmissionOutcome, SubmissionRequest};
 
 use super::CliError;
 use super::receipt::SubmissionReceipt;
@@ -67,7 +67,7 @@ impl SubmissionCollector {
     }
 
     /// Validates and saves one submission. The result's message is shown to the student.
-    pub(super) fn accept_submission(&self, request: SubmissionRequest<'_>) -> SubmissionReplyMessage {
+    pub(super) fn accept_submission(&self, request: SubmissionRequest<'_>) -> SubmissionOutcome {
         if request.path != SUBMISSION_URL_PATH {
             return Err("This address does not accept submissions".to_owned());
         }

@@ -237,7 +237,7 @@ fn internal_bug_violation(
     sentence: String,
 ) -> SweepViolationRecord {
     let lab = plan.base_run.lab();
-    let blame = if ::run::is_external_lab(lab) {
+    let blame = if ::run::is_third_party_lab(lab) {
         format!("This is probably a bug in the lab “{}”.", lab.about().id)
     } else {
         "This is a bug in Potholes. Please report it and include this output.".to_owned()
@@ -356,10 +356,10 @@ fn violated_property_id(violation: &SweepViolationRecord) -> &'static str {
 
 /// Returns the text that reports nondeterminism or a panic, as `(name of the check, description of the failure)`. Returns `None`
 /// if `id` is an ordinary guarantee or invariant.
-fn internal_bug_title_and_headline(lab: &dyn Lab, id: &str) -> Option<(&'static str, &'static str)> {
+fn internal_bug_labels(lab: &dyn Lab, id: &str) -> Option<(&'static str, &'static str)> {
     match id {
         DETERMINISM_INVARIANT_ID => Some(("Determinism", "Two runs with the same seed differ")),
-        NO_PANIC_INVARIANT_ID if ::run::is_external_lab(lab) => Some(("No panics", "The lab panicked")),
+        NO_PANIC_INVARIANT_ID if ::run::is_third_party_lab(lab) => Some(("No panics", "The lab panicked")),
         NO_PANIC_INVARIANT_ID => Some(("No panics", "Potholes panicked")),
         _ => None,
     }
@@ -367,7 +367,7 @@ fn internal_bug_title_and_headline(lab: &dyn Lab, id: &str) -> Option<(&'static 
 
 fn violation_json(lab: &dyn Lab, violation: &SweepViolationRecord) -> Result<serde_json::Value, CliError> {
     let mut document = serde_json::to_value(violation)?;
-    match internal_bug_title_and_headline(lab, violated_property_id(violation)) {
+    match internal_bug_labels(lab, violated_property_id(violation)) {
         Some((title, _)) => document["title"] = title.into(),
         None => wording::add_guarantee_title_to_json(&mut document, lab, violated_property_id(violation)),
     }

@@ -202,14 +202,14 @@ fn format_report(
     };
     let mut lines =
         vec![verdict, format!("The search tried {effort}, using both random and targeted faults.")];
-    table_of_potholes_causing_violation(base_run, goal)
+    suggested_potholes_table(base_run, goal)
         .append_to(&mut lines, "To see a violation, enable one of these potholes (planted bugs)");
     lines.join("\n")
 }
 
 /// Returns a table of the potholes (planted bugs) that could cause the violation being searched for, each with the `--set` option
 /// that enables it. The table is empty if one of them is already enabled.
-fn table_of_potholes_causing_violation(base_run: &Run, goal: SearchGoal) -> Table {
+fn suggested_potholes_table(base_run: &Run, goal: SearchGoal) -> Table {
     let known: Vec<_> = relevant_potholes::potholes_able_to_violate(base_run, goal).collect();
     let mut table = Table::new();
     if !known.iter().any(|pothole| relevant_potholes::is_pothole_enabled(base_run, pothole)) {

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 
 use sim::rules::SourceFile;
 
-use super::{LoadState, split_download_into_named_texts};
+use super::{LoadState, parse_text_bundle};
 
 type SourceDownload = LoadState<&'static [SourceFile]>;
 
@@ -50,7 +50,7 @@ pub fn next_lab_to_download() -> Option<&'static str> {
 /// Parses and stores a lab's downloaded file. Invalid contents, such as an empty string or a proxy's error page, count as a
 /// failed download.
 pub fn receive_source_download(lab_id: &str, contents: String) {
-    let Some(texts) = split_download_into_named_texts(contents) else {
+    let Some(texts) = parse_text_bundle(contents) else {
         return set_download_status(lab_id, LoadState::Failed);
     };
     let files: Vec<SourceFile> = texts.iter().map(|(path, text)| SourceFile::new(path, text)).collect();

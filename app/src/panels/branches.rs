@@ -103,7 +103,7 @@ impl BranchMenu {
 
 /// Shows where the compared branch diverges from the current one.
 fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    let Some((name, difference)) = state.compared_branch_name_and_divergence() else { return };
+    let Some((name, difference)) = state.branch_comparison_status() else { return };
     widgets::full_width_separator(ui);
     let Some(difference) = difference else {
         ui.label(theme::secondary_text(ui, format!("No difference from “{name}” so far")));

@@ -58,7 +58,7 @@ pub struct ProgramPanel {
     line_to_scroll_to: Option<u32>,
     /// The source line of the program error that has stopped a node, if any. The editor scrolls to the line only when this value
     /// changes.
-    line_where_node_stopped: Option<u32>,
+    runtime_error_line: Option<u32>,
     deferred_keys: DeferredKeyBuffer,
 }
 
@@ -240,13 +240,13 @@ impl ProgramPanel {
         let stopped = state.program_error().filter(|_| is_running);
         let first_line = self.executed_lines.highlight_lines_of_selected_event(state, is_running);
         let stopped_at = stopped.as_ref().map(|error| error.line);
-        let has_stopped = std::mem::replace(&mut self.line_where_node_stopped, stopped_at) != stopped_at;
+        let has_stopped = std::mem::replace(&mut self.runtime_error_line, stopped_at) != stopped_at;
         let reveal = self.line_to_scroll_to.take().or(stopped_at.filter(|_| has_stopped)).or(first_line);
         let error = buffer.syntax_error.clone().or(stopped);
         let status = match (&error, self.executed_lines.caption()) {
             (Some(error), _) => error.text.clone(),
             (None, Some(caption)) => caption.to_owned(),
-            (None, None) if show_hint => editor_status_text(state, is_running),
+            (None, None) if show_hint => editor_hint_text(state, is_running),
             (None, None) => String::new(),
         };
         let (size, colour) = match error {
@@ -338,7 +338,7 @@ fn show_program_menu(
     save.clicked().then_some(EditorButtonAction::SaveToFile)
 }
 
-fn editor_status_text(state: &State, is_running: bool) -> String {
+fn editor_hint_text(state: &State, is_running: bool) -> String {
     if !is_running {
         return "The nodes are still running the previous version. Press “Run it” to apply your changes."
             .to_owned();

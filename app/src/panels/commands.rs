@@ -59,7 +59,7 @@ impl CommandListPanel {
         }
         let commands = &state.playback.run().commands;
         let names = state.lab().names();
-        let text = format_command_line(names, timed);
+        let text = format_timed_command(names, timed);
         ui.horizontal(|ui| {
             let mut on = !timed.disabled;
             let name = format!("Enable {text}");
@@ -141,7 +141,7 @@ impl CommandListPanel {
         }
         ui.horizontal(|ui| {
             if Button::primary("Apply").show(ui).clicked() || entered {
-                match parse_command_line(state, &text) {
+                match parse_and_validate_command(state, &text) {
                     Ok(timed) => {
                         let commands = &state.playback.run().commands;
                         let edited = edit_and_sort_commands(commands, |list| match list.get_mut(index) {
@@ -165,12 +165,12 @@ impl CommandListPanel {
 }
 
 /// Formats a timed command as the command list shows it, using user-facing names: `1.5s partition n1 | n2 n3`.
-fn format_command_line(names: DisplayNames, timed: &TimedCommand) -> String {
+fn format_timed_command(names: DisplayNames, timed: &TimedCommand) -> String {
     format!("{} {}", timed.at, names.format_with_aliases(&timed.command))
 }
 
 /// Parses a timed command, such as `1.5s partition n1 | n2 n3`, and checks that it is valid for the open run.
-fn parse_command_line(state: &State, text: &str) -> Result<TimedCommand, String> {
+fn parse_and_validate_command(state: &State, text: &str) -> Result<TimedCommand, String> {
     let mut timed = run::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
     state.lab().names().resolve_aliases(&mut timed.command);
     state.playback.validate_command(&timed.command).map_err(|error| error.to_string())?;

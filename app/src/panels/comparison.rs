@@ -47,10 +47,7 @@ impl ComparisonPanel {
         Popup::menu(&picker).show(|ui| {
             for pothole in state.lab().potholes() {
                 if ui.button(pothole.title).clicked() {
-                    compare(ComparedRunDifference::Setting(assignment_that_toggles_pothole(
-                        state,
-                        pothole.set,
-                    )));
+                    compare(ComparedRunDifference::Setting(pothole_toggle_setting(state, pothole.set)));
                     ui.close();
                 }
             }
@@ -97,7 +94,7 @@ impl ComparisonPanel {
 
 /// Returns the `name=value` setting that toggles a pothole (a planted bug). `pothole_setting` is the setting that enables it; if
 /// the open run already has that value, the result restores the default instead.
-fn assignment_that_toggles_pothole(state: &State, pothole_setting: &str) -> String {
+fn pothole_toggle_setting(state: &State, pothole_setting: &str) -> String {
     let Some((id, value)) = pothole_setting.split_once('=') else { return pothole_setting.to_owned() };
     let parameters = &state.playback.run().parameters;
     let Some(parameter) = state.lab().parameters().iter().find(|parameter| parameter.id == id) else {

@@ -37,7 +37,7 @@ const MAX_MODEL_BOX_WIDTH: f32 = 140.0;
 /// The vertical distance between rows of the consistency model diagram, in points.
 const MAP_LAYER_SPACING: f32 = 60.0;
 /// The height, in points, of the timeline that shows a counterexample to a consistency model.
-const PROOF_TIMELINE_HEIGHT: f32 = 210.0;
+const COUNTEREXAMPLE_TIMELINE_HEIGHT: f32 = 210.0;
 
 /// The UI state of the consistency models page: the timeline that shows a counterexample, and the cached layout of the model
 /// diagram.
@@ -60,7 +60,7 @@ impl ConsistencyModelsPage {
         show_summary_and_legend(ui, state, map, actions);
         ui.add_space(spacing::STANDARD_GAP);
         let available_width = ui.available_width();
-        let scope = state.history_kind_of_model_map();
+        let scope = state.displayed_history_kind();
         let selected = state.selected_model_entry();
         if available_width < MIN_MAP_WIDTH {
             show_model_explanation(ui, state, selected);
@@ -147,7 +147,7 @@ impl ConsistencyModelsPage {
             ..timeline::TimelineInputs::new(story, moment, end, &none)
         };
         let asked = ui
-            .allocate_ui(vec2(ui.available_width(), PROOF_TIMELINE_HEIGHT), |ui| {
+            .allocate_ui(vec2(ui.available_width(), COUNTEREXAMPLE_TIMELINE_HEIGHT), |ui| {
                 self.counterexample_timeline.show(ui, shown)
             })
             .inner;
@@ -217,7 +217,7 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
         let scopes = [ModelHistoryKind::SingleObjectOperations, ModelHistoryKind::Transactions];
-        let at = scopes.iter().position(|scope| *scope == state.history_kind_of_model_map()).unwrap_or(0);
+        let at = scopes.iter().position(|scope| *scope == state.displayed_history_kind()).unwrap_or(0);
         if let Some(at) = widgets::segmented_control(ui, &["single-object", "transactional"], at) {
             actions.push(UiAction::Models(action::ConsistencyMapAction::Show(scopes[at])));
         }

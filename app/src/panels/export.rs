@@ -17,7 +17,7 @@ pub struct ExportDialog {
     /// The index of the chosen format in [`ExportFormat::ALL`].
     format_index: usize,
     time_range_text: String,
-    only_causal_events: bool,
+    only_causes_and_effects: bool,
     file_name: String,
     /// The time range that was visible on the timeline when the dialog opened.
     visible_time_range_text: Option<String>,
@@ -39,7 +39,7 @@ impl ExportDialog {
         self.visible_time_range_text = visible_range
             .filter(|(from, to)| from < to)
             .map(|(from, to)| format_time_range(from, to.min(end)));
-        self.only_causal_events = state.highlighted_causal_cone().is_some();
+        self.only_causes_and_effects = state.highlighted_causal_cone().is_some();
         self.reset_file_name(state);
     }
 
@@ -123,12 +123,12 @@ impl ExportDialog {
         if state.highlighted_causal_cone().is_some()
             && widgets::checkbox_row(
                 ui,
-                self.only_causal_events,
+                self.only_causes_and_effects,
                 "Only the causes and effects of the selection",
             )
             .clicked()
         {
-            self.only_causal_events = !self.only_causal_events;
+            self.only_causes_and_effects = !self.only_causes_and_effects;
         }
     }
 
@@ -142,7 +142,12 @@ impl ExportDialog {
         let named = ExportFormat::from_file_name(name).is_ok_and(|format| format == self.format());
         let name = if named { name.to_owned() } else { format!("{name}{}", self.format().file_extension()) };
         let window = self.time_range_text.clone();
-        Ok(action::ExportRequest { format: self.format(), window, causes: self.only_causal_events, name })
+        Ok(action::ExportRequest {
+            format: self.format(),
+            window,
+            causes: self.only_causes_and_effects,
+            name,
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use eframe::egui::{CornerRadius, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
 use run::failure_forecast::{
-    DEFAULT_FUTURES_PER_FORK, FailureProbabilityEstimate, FailureProbabilityJump, ForkedFuturesEstimator,
+    DEFAULT_FUTURES_PER_FORK, FailureForecaster, FailureProbabilityEstimate, FailureProbabilityJump,
     PointOfNoReturn,
 };
 use sim::Time;
@@ -80,7 +80,7 @@ fn format_percent(fraction: f64) -> String {
 /// just before and just after it.
 fn show_forecast_conclusion(
     ui: &mut Ui,
-    analysis: &ForkedFuturesEstimator,
+    analysis: &FailureForecaster,
     conclusion: PointOfNoReturn,
     is_running: bool,
     actions: &mut Vec<UiAction>,
@@ -149,7 +149,7 @@ fn show_forecast_conclusion(
 fn show_failure_rate_chart(
     ui: &mut Ui,
     state: &State,
-    analysis: &ForkedFuturesEstimator,
+    analysis: &FailureForecaster,
     jump: Option<FailureProbabilityJump>,
     actions: &mut Vec<UiAction>,
 ) {

@@ -2,7 +2,7 @@
 //! measure over many runs of the open scenario.
 
 use eframe::egui::{Align, Grid, Label, Layout, Popup, ProgressBar, ScrollArea, Ui, vec2};
-use run::figure::compare::{self, SimulatedVsReferenceValue};
+use run::figure::compare::{self, ReferenceComparison};
 use run::figure::distribution::EmpiricalDistribution;
 use run::figure::provenance;
 use sim::Lab;
@@ -66,8 +66,7 @@ impl FiguresPage {
         let simulated_curves = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
         let (titles, sources) =
             (CurveTitles::new(lab, figure, simulated_curves), reference_curve_provenance(lab, figure));
-        let (chart, sources) =
-            titles.replace_curve_names_with_titles(figure_chart(figure, simulated_curves), &sources);
+        let (chart, sources) = titles.apply_titles(figure_chart(figure, simulated_curves), &sources);
         chart.show_with_provenance(ui, &mut self.label_cache, CHART_HEIGHT, &sources);
         ui.add_space(spacing::WIDE_GAP);
         show_comparison_table(
@@ -98,7 +97,7 @@ impl FiguresPage {
         let told = "Repeat the current run, with the same settings and commands, using many different seeds.";
         ui.label(theme::body_text(told));
         ui.add_space(spacing::TIGHT_GAP);
-        show_sweep_form(ui, state, &form, actions);
+        show_custom_figure_form(ui, state, &form, actions);
         ui.add_space(spacing::TIGHT_GAP);
         show_compute_buttons(ui, &[], computed, "Start sweep", actions);
         ui.add_space(spacing::STANDARD_GAP);
@@ -348,7 +347,7 @@ fn show_compute_buttons(
 }
 
 /// Shows the form that defines a custom figure, which plots a measure over many runs of the open scenario.
-fn show_sweep_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, actions: &mut Vec<UiAction>) {
+fn show_custom_figure_form(ui: &mut Ui, state: &State, form: &CustomFigureForm, actions: &mut Vec<UiAction>) {
     let mut filled = form.clone();
     ui.horizontal_wrapped(|ui| {
         let lab = state.lab();
@@ -453,7 +452,7 @@ fn show_comparison_table(
     ui: &mut Ui,
     names: names::DisplayNames,
     figure: &Figure,
-    pairs: &[SimulatedVsReferenceValue],
+    pairs: &[ReferenceComparison],
 ) {
     let mut curves: Vec<&str> = Vec::new();
     let mut whats: Vec<&str> = Vec::new();
@@ -502,16 +501,15 @@ fn show_comparison_table(
 }
 
 /// Shows three cells: the reference value, the simulated value and their relative difference.
-fn show_comparison_cells(ui: &mut Ui, pair: Option<&SimulatedVsReferenceValue>) {
+fn show_comparison_cells(ui: &mut Ui, pair: Option<&ReferenceComparison>) {
     let told = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), format_three_significant_figures);
     let soft = theme::palette(ui).soft;
     show_right_aligned(ui, theme::mono_text(told(pair.and_then(|pair| pair.published))).color(soft));
     show_right_aligned(ui, theme::mono_text(told(pair.and_then(|pair| pair.ours))));
-    let words =
-        pair.and_then(SimulatedVsReferenceValue::relative_difference).map_or_else(String::new, |by| {
-            let sign = if by > 0.0 { "+" } else { "" };
-            format!("{sign}{:.0} %", by * 100.0)
-        });
+    let words = pair.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
+        let sign = if by > 0.0 { "+" } else { "" };
+        format!("{sign}{:.0} %", by * 100.0)
+    });
     ui.label(theme::mono_text(words).color(soft));
 }
 
@@ -563,8 +561,7 @@ mod tests {
             let figure = &lab.figures()[0];
             let (titles, sources) =
                 (CurveTitles::new(lab, figure, &[]), reference_curve_provenance(lab, figure));
-            let (chart, sources) =
-                titles.replace_curve_names_with_titles(figure_chart(figure, &[]), &sources);
+            let (chart, sources) = titles.apply_titles(figure_chart(figure, &[]), &sources);
             chart.reference_legend_entries(&sources)
         };
         assert_eq!(entries("raft"), ["reference (published)"]);

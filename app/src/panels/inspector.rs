@@ -313,7 +313,7 @@ const FAULT_BUTTON_COMMANDS: &[Key] = &[
 ];
 
 /// The minimum panel width, in points, at which three fault buttons fit in a row without truncating a label such as "Reconnect".
-const MIN_THREE_COLUMN_WIDTH: f32 = 380.0;
+const MIN_WIDTH_FOR_THREE_COLUMNS: f32 = 380.0;
 
 /// Shows the fault buttons with their shortcuts, two or three per row.
 fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
@@ -324,7 +324,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         .copied()
         .filter(|key| fault_command_for_shortcut(*key, state, actor).is_some())
         .collect();
-    let columns = if ui.available_width() < MIN_THREE_COLUMN_WIDTH { 2 } else { 3 };
+    let columns = if ui.available_width() < MIN_WIDTH_FOR_THREE_COLUMNS { 2 } else { 3 };
     let width = ((ui.available_width() - gap * (columns - 1) as f32) / columns as f32).floor();
     for row in keys.chunks(columns) {
         ui.horizontal(|ui| {
@@ -349,7 +349,7 @@ fn show_fault_buttons(ui: &mut Ui, state: &State, actor: &ActorView, actions: &m
         ui.add_space(gap - ui.spacing().item_spacing.y);
     }
     let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
-    attach_fault_menu(&more, faults::other_faults_menu(actor.id, lab), state, actions);
+    attach_fault_menu(&more, faults::misc_fault_menu(actor.id, lab), state, actions);
 }
 
 fn fault_command_for_shortcut(key: Key, state: &State, actor: &ActorView) -> Option<Command> {

@@ -7,7 +7,7 @@ use crate::state::State;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 /// The maximum fraction of the window's height for the caption bar. A smaller font is chosen if the bar would be taller.
-const MAX_WINDOW_HEIGHT_FRACTION: f32 = 0.24;
+const MAX_CAPTION_HEIGHT_FRACTION: f32 = 0.24;
 
 fn caption_text(caption: &str, size: TextSize) -> RichText {
     RichText::new(caption)
@@ -25,7 +25,7 @@ fn bar_height_for_font(ui: &Ui, state: &State, size: TextSize) -> f32 {
 }
 
 fn fitting_font_size(ui: &Ui, state: &State) -> TextSize {
-    let max_height = ui.ctx().content_rect().height() * MAX_WINDOW_HEIGHT_FRACTION;
+    let max_height = ui.ctx().content_rect().height() * MAX_CAPTION_HEIGHT_FRACTION;
     let fits = |size: &TextSize| bar_height_for_font(ui, state, *size) <= max_height;
     [TextSize::Headline, TextSize::Title, TextSize::Body].into_iter().find(fits).unwrap_or(TextSize::Body)
 }

@@ -46,7 +46,7 @@ pub fn show_lesson_panel(
 }
 
 /// Shows the lesson in the phone layout's bottom sheet. The title is omitted because the top bar shows it.
-pub fn show_in_phone_sheet(
+pub fn show_lesson_sheet(
     ui: &mut Ui,
     state: &State,
     active_lesson: &ActiveLesson,
@@ -199,7 +199,7 @@ impl LessonStepRenderer<'_> {
             StepPhase::Done => self.show_step_outcome(ui, actions),
         }
         if active_lesson.lesson().is_review_lesson() {
-            recap::show_summary_toggle(ui, active_lesson);
+            recap::show_path_summary_toggle(ui, active_lesson);
         } else if !state.is_beginner_mode() {
             show_glossary_terms(ui, state, active_lesson);
         }
@@ -392,7 +392,7 @@ impl LessonStepRenderer<'_> {
     fn show_primary_action(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
         let Self { state, active_lesson, .. } = *self;
         if recap::is_path_summary_shown(ui, active_lesson) {
-            return recap::show_summary_toggle(ui, active_lesson);
+            return recap::show_path_summary_toggle(ui, active_lesson);
         }
         let Some(main) = active_lesson.main(&state.saved) else {
             let session = active_lesson.session();
@@ -411,7 +411,7 @@ impl LessonStepRenderer<'_> {
                 (_, Some(waiting)) => format!("Waiting for: {waiting}"),
                 (_, None) => return,
             };
-            let row = widgets::lesson_waiting_for_row(ui, &words);
+            let row = widgets::waiting_hint_row(ui, &words);
             ui.ctx().accesskit_node_builder(row.id, |node| node.set_live(Live::Polite));
             return;
         };
@@ -434,7 +434,7 @@ impl LessonStepRenderer<'_> {
             active_lesson.phase(),
             active_lesson.session().step_waiting_message(),
         ) {
-            widgets::lesson_waiting_for_row(ui, &format!("Waiting for: {waiting}"));
+            widgets::waiting_hint_row(ui, &format!("Waiting for: {waiting}"));
         }
     }
 }

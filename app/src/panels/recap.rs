@@ -45,7 +45,7 @@ pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<
     }
 }
 
-fn summary_expanded_flag_id(active_lesson: &ActiveLesson) -> Id {
+fn path_summary_open_id(active_lesson: &ActiveLesson) -> Id {
     Id::unique(("path summary", active_lesson.lesson_id()))
 }
 
@@ -54,19 +54,19 @@ fn summary_expanded_flag_id(active_lesson: &ActiveLesson) -> Id {
 pub(super) fn is_path_summary_shown(ui: &Ui, active_lesson: &ActiveLesson) -> bool {
     active_lesson.lesson().is_review_lesson()
         && ui
-            .data(|data| data.get_temp(summary_expanded_flag_id(active_lesson)))
+            .data(|data| data.get_temp(path_summary_open_id(active_lesson)))
             .unwrap_or(active_lesson.step_index() == 0)
 }
 
 /// Shows the button that switches between a review lesson's summary and its questions.
-pub(super) fn show_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
+pub(super) fn show_path_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson) {
     let is_open = is_path_summary_shown(ui, active_lesson);
     let switch = match is_open {
         true => Button::primary("Go to the questions").show(ui),
         false => widgets::wrapped_link(ui, "Show this path's rules and terms"),
     };
     if switch.clicked() {
-        ui.data_mut(|data| data.insert_temp(summary_expanded_flag_id(active_lesson), !is_open));
+        ui.data_mut(|data| data.insert_temp(path_summary_open_id(active_lesson), !is_open));
     }
 }
 
@@ -92,7 +92,7 @@ pub(super) fn show_link_to_teaching_step(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<UiAction>,
 ) {
-    let Some((lesson, step)) = active_lesson.current_step().original_step_being_reviewed() else { return };
+    let Some((lesson, step)) = active_lesson.current_step().step_under_review() else { return };
     if widgets::wrapped_link(ui, &format!("Revisit “{}” in “{}”", step.title, lesson.title)).clicked()
     {
         actions.push(UiAction::Lesson(action::LessonAction::Begin(

@@ -15,7 +15,7 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, Button};
 
 /// The indent of the text below a checkbox, in points, which aligns it with the checkbox's label.
-const CHECKBOX_WIDTH: f32 = 24.0;
+const CHECKBOX_LABEL_INDENT: f32 = 24.0;
 
 /// The state of the settings panel: the uncommitted text of each field.
 #[derive(Default)]
@@ -87,7 +87,8 @@ impl SettingsPanel {
                 }
             }
         }
-        let indent = if matches!(parameter.kind, ParameterKind::Switch) { CHECKBOX_WIDTH } else { 0.0 };
+        let indent =
+            if matches!(parameter.kind, ParameterKind::Switch) { CHECKBOX_LABEL_INDENT } else { 0.0 };
         let usage = format!(
             "{}: {}",
             names.alias_or_id(NameKind::Setting, parameter.id),
@@ -179,7 +180,7 @@ fn show_branch_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 
 fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     for pothole in state.lab().potholes() {
-        let Some((assignment, on)) = toggling_assignment_and_is_on(state, pothole.set) else { continue };
+        let Some((assignment, on)) = pothole_toggle_assignment(state, pothole.set) else { continue };
         let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
             actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
@@ -188,12 +189,12 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         if let Some(parameter) =
             state.lab().parameters().iter().find(|spec| spec.pothole && spec.id == pothole.id)
         {
-            widgets::indented_label(ui, CHECKBOX_WIDTH, theme::secondary_text(ui, parameter.doc));
+            widgets::indented_label(ui, CHECKBOX_LABEL_INDENT, theme::secondary_text(ui, parameter.doc));
         }
         show_setting_syntax_help(
             ui,
             state,
-            CHECKBOX_WIDTH,
+            CHECKBOX_LABEL_INDENT,
             pothole.id,
             state.lab().names().assignment_with_aliases(pothole.set),
         );
@@ -220,11 +221,8 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
         RichText::new(usage).font(theme::mono_font(TextSize::Small)).color(soft),
     )
     .on_hover_text("Use this name in commands, run files and on the command line.");
-    if let Some(counterpart) = state
-        .lab()
-        .names()
-        .get(NameKind::Setting, id)
-        .and_then(|name| name.equivalent_setting_in_real_system())
+    if let Some(counterpart) =
+        state.lab().names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting())
     {
         let text = match counterpart.split_once(": ") {
             Some((system, setting)) => format!("Corresponds to {setting} ({system})"),
@@ -241,13 +239,12 @@ fn show_setting_syntax_help(ui: &mut Ui, state: &State, indent: f32, id: &str, u
 /// Returns the edit that toggles a pothole. `pothole_setting` is the assignment that enables it, such as `ack_before_fsync=on`.
 /// Returns `None` if it names no setting of the open lab.
 pub fn pothole_toggle_edit(state: &State, pothole_setting: &str) -> Option<RunEdit> {
-    toggling_assignment_and_is_on(state, pothole_setting)
-        .map(|(assignment, _)| RunEdit::Parameter(assignment))
+    pothole_toggle_assignment(state, pothole_setting).map(|(assignment, _)| RunEdit::Parameter(assignment))
 }
 
 /// Returns the `name=value` assignment that toggles a pothole, and whether the pothole is currently on. `pothole_setting` is the
 /// assignment that enables it, such as `ack_before_fsync=on`. Returns `None` if it names no setting of the open lab.
-fn toggling_assignment_and_is_on(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
+fn pothole_toggle_assignment(state: &State, pothole_setting: &str) -> Option<(String, bool)> {
     let (id, value) = pothole_setting.split_once('=')?;
     let parameter = state.lab().parameters().iter().find(|parameter| parameter.id == id)?;
     let on = parameter.format_value(current_value(state, parameter)) == value;

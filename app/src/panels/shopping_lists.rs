@@ -25,7 +25,7 @@ pub fn cluster_and_shopping_lists_rect(area: Rect) -> Rect {
 }
 
 /// Returns `area` without the margin on its right that is reserved for shopping lists. The cluster is drawn in the result.
-pub fn area_left_for_cluster(area: Rect) -> Rect {
+pub fn area_without_list_margin(area: Rect) -> Rect {
     area.with_max_x((area.right() - RIGHT_MARGIN).max(area.left() + 80.0))
 }
 

@@ -46,11 +46,11 @@ const WIDTH_RESERVED_RIGHT_OF_TITLE: f32 = 490.0;
 const MIN_LAB_PICKER_WIDTH: f32 = 96.0;
 
 /// The widths of the "Go to latest" button, in points: with its full label, and with the short label "Latest".
-const LATEST_BUTTON_LONG_SHORT_WIDTHS: [f32; 2] = [108.0, 70.0];
+const GO_TO_LATEST_BUTTON_WIDTHS: [f32; 2] = [108.0, 70.0];
 
 /// The width of the "Go to latest" button, or zero if it is hidden.
 fn go_to_latest_button_width(state: &State) -> f32 {
-    if state.playback.is_showing_past() { LATEST_BUTTON_LONG_SHORT_WIDTHS[0] } else { 0.0 }
+    if state.playback.is_showing_past() { GO_TO_LATEST_BUTTON_WIDTHS[0] } else { 0.0 }
 }
 
 /// Returns how many points wider than [`SHORT_VERDICT_BADGE_WIDTH`] the verdict badge is with its current short label, or zero if
@@ -307,11 +307,11 @@ fn show_lab_picker(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec
         - MIN_TOP_BAR_WIDTH
         - pace
         - search
-        - LATEST_BUTTON_LONG_SHORT_WIDTHS[0]
+        - GO_TO_LATEST_BUTTON_WIDTHS[0]
         - FULL_BADGE_LABELS_EXTRA_WIDTH;
     let whole = widgets::dropdown_width(ui, about.title, about.subtitle);
     let max_width =
-        (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - LATEST_BUTTON_LONG_SHORT_WIDTHS[1])
+        (ui.available_width() - WIDTH_RESERVED_RIGHT_OF_TITLE - search - GO_TO_LATEST_BUTTON_WIDTHS[1])
             .max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {

@@ -34,7 +34,7 @@ pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, action
     match (state.playback.main_verdict(), breach) {
         // The proof from the clients' history is more informative than the name of a violated guarantee.
         (LiveVerdict::Broken { at, event, .. }, breach)
-            if breach.is_none() || lab_guarantees_checked_consistency_model(state) =>
+            if breach.is_none() || lab_claims_checked_model(state) =>
         {
             let moment = state.playback.moment_after_event(*event).unwrap_or(RunPosition::end_of(*at));
             show_history_violation(ui, state, &headline, moment, actions);
@@ -61,7 +61,7 @@ fn prefix_actor_ids_with_roles(state: &State, text: &str) -> String {
 }
 
 /// Whether the lab guarantees the consistency model that the history is checked against.
-fn lab_guarantees_checked_consistency_model(state: &State) -> bool {
+fn lab_claims_checked_model(state: &State) -> bool {
     state.playback.main_guarantee_and_whether_claimed().1
 }
 
@@ -254,7 +254,7 @@ fn show_history_violation(
 }
 
 fn show_violation_cause(ui: &mut Ui, state: &State) {
-    if !lab_guarantees_checked_consistency_model(state) {
+    if !lab_claims_checked_model(state) {
         let explanation =
             "This is not guaranteed with the current settings. The guarantees that apply are listed below.";
         ui.label(theme::muted_text(ui, explanation));

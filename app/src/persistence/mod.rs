@@ -154,7 +154,7 @@ impl StatePersister {
     }
 
     /// Increments the crash counter before the state is first used or painted, so that the next start can detect a crash.
-    pub fn pre_increment_startup_crash_counter(&mut self) {
+    pub fn increment_crash_counter(&mut self) {
         if self.painted_frame_count < FRAMES_UNTIL_STATE_DEEMED_SAFE && !self.is_crash_counter_incremented {
             self.is_crash_counter_incremented = true;
             // If the store is not writable, it cannot save a state that would crash the next start either.
@@ -163,7 +163,7 @@ impl StatePersister {
         }
     }
 
-    /// Undoes [`StatePersister::pre_increment_startup_crash_counter`], so that closing a window before it is painted does not count as a crash.
+    /// Undoes [`StatePersister::increment_crash_counter`], so that closing a window before it is painted does not count as a crash.
     pub fn undo_crash_counter_increment(&mut self) {
         self.is_crash_counter_incremented = false;
         if self.consecutive_crash_count == 0 {
@@ -175,7 +175,7 @@ impl StatePersister {
 
     /// Counts a painted frame, and clears the crash counter once enough frames have been painted without a crash. Returns true if
     /// more frames are still needed.
-    pub fn record_frame_and_needs_more(&mut self) -> bool {
+    pub fn record_painted_frame(&mut self) -> bool {
         if self.painted_frame_count >= FRAMES_UNTIL_STATE_DEEMED_SAFE {
             return false;
         }
@@ -306,7 +306,7 @@ pub(crate) mod tests {
             begin.saved.progress.get("lost-write").is_some_and(|lesson| lesson.finished),
             "progress stays"
         );
-        keeper.pre_increment_startup_crash_counter();
+        keeper.increment_crash_counter();
         (keeper, begin)
     }
 
@@ -327,7 +327,7 @@ pub(crate) mod tests {
         assert_eq!(begin.saved.preferences.text_scale, 1.0);
         assert_eq!(SavedState::from_json(&begin.aside.unwrap()).unwrap(), saved(RUN));
         // This start succeeds, so the next visit is normal. The backup is still available.
-        while keeper.record_frame_and_needs_more() {}
+        while keeper.record_painted_frame() {}
         let mut state = State::restore(begin.saved);
         keeper.save(&mut state);
         drop(keeper);

@@ -103,7 +103,7 @@ const BOTTOM_MARGIN: f32 = 40.0;
 /// The target distance between ticks, in points: `[x-axis, y-axis]`.
 const X_AND_Y_TICK_SPACING: [f32; 2] = [64.0, 34.0];
 /// The maximum number of simulated curves that a chart draws without number badges. With more, every simulated curve gets one.
-const MAX_CURVES_WITHOUT_NUMBER_LABELS: usize = 2;
+const MAX_UNNUMBERED_CURVES: usize = 2;
 /// The radius of the badge that shows a curve's number.
 const NUMBER_BADGE_RADIUS: f32 = 7.5;
 /// The fraction of a category's width on the x-axis that its group of bars may fill.
@@ -224,7 +224,7 @@ impl Chart<'_> {
 
     /// Whether the simulated curves carry number badges.
     pub fn curves_need_number_badges(&self) -> bool {
-        self.series.iter().filter(|series| !series.published).count() > MAX_CURVES_WITHOUT_NUMBER_LABELS
+        self.series.iter().filter(|series| !series.published).count() > MAX_UNNUMBERED_CURVES
     }
 
     /// Returns the centre of each curve's number badge, or `None` for a curve without one. The badges are spread out so that they

@@ -15,18 +15,18 @@ const CHAR_WIDTH: f32 = 6.4;
 
 /// Returns the chart as an SVG document. `size` covers the plot and its axes; the legend is added below.
 pub fn chart_to_svg(chart: &Chart<'_>, size: Vec2, palette: &Palette) -> String {
-    svg_with_provenance(chart, size, palette, &[])
+    chart_to_svg_with_provenance(chart, size, palette, &[])
 }
 
 /// Like [`chart_to_svg`], but also labels each reference curve with where its data comes from, as listed in `sources`.
-pub fn svg_with_provenance(
+pub fn chart_to_svg_with_provenance(
     chart: &Chart<'_>,
     size: Vec2,
     palette: &Palette,
     sources: ProvenanceByCurve<'_>,
 ) -> String {
     let layout = chart.lay_out(Rect::from_min_size(Pos2::ZERO, size));
-    let legend = legend_markup_and_height(chart, size, palette, sources);
+    let legend = render_legend(chart, size, palette, sources);
     let height = size.y + legend.1;
     let mut markup = String::new();
     let ground = hex_colour(palette.canvas);
@@ -185,7 +185,7 @@ fn write_number_badge(markup: &mut String, at: Pos2, series_index: usize, palett
 
 /// Returns the SVG markup of the chart's legend and the legend's height in pixels. Returns an empty string and zero if the chart
 /// needs no legend.
-fn legend_markup_and_height(
+fn render_legend(
     chart: &Chart<'_>,
     size: Vec2,
     palette: &Palette,

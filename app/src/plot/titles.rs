@@ -10,7 +10,7 @@ use super::chart::{Chart, ProvenanceByCurve};
 /// The title of each curve of one figure.
 pub(crate) struct CurveTitles {
     /// Pairs of a curve's stable name and its display title.
-    curve_names_and_titles: Vec<(String, String)>,
+    titles_by_name: Vec<(String, String)>,
 }
 
 impl CurveTitles {
@@ -21,7 +21,7 @@ impl CurveTitles {
             (name, title)
         };
         Self {
-            curve_names_and_titles: compare::curve_names(figure, simulated_curves)
+            titles_by_name: compare::curve_names(figure, simulated_curves)
                 .into_iter()
                 .map(with_title)
                 .collect(),
@@ -29,12 +29,12 @@ impl CurveTitles {
     }
 
     fn title_of<'a>(&'a self, name: &'a str) -> &'a str {
-        self.curve_names_and_titles.iter().find(|(known, _)| known == name).map_or(name, |(_, title)| title)
+        self.titles_by_name.iter().find(|(known, _)| known == name).map_or(name, |(_, title)| title)
     }
 
     /// Returns `chart` and `sources` with each curve's stable name replaced by its display title. `sources` says where each
     /// reference curve's numbers come from.
-    pub(crate) fn replace_curve_names_with_titles<'a>(
+    pub(crate) fn apply_titles<'a>(
         &'a self,
         mut chart: Chart<'a>,
         sources: ProvenanceByCurve<'a>,

@@ -122,7 +122,7 @@ struct EdgeFunction {
     constant_term: i64,
     /// The smallest value of the edge function at which a pixel is inside the triangle: 0 for a top or left edge, and 1
     /// otherwise.
-    inside_triangle_threshold: i64,
+    min_inside_value: i64,
 }
 
 impl EdgeFunction {
@@ -133,7 +133,7 @@ impl EdgeFunction {
             x_coeff: -dy,
             y_coeff: dx,
             constant_term: dy * from.x - dx * from.y,
-            inside_triangle_threshold: if is_top_or_left { 0 } else { 1 },
+            min_inside_value: if is_top_or_left { 0 } else { 1 },
         }
     }
 
@@ -145,8 +145,8 @@ impl EdgeFunction {
     }
 
     /// Narrows the span `left..right` of row `y` to the pixels on the inside of this edge.
-    fn clip_row_span_to_inside(&self, y: i64, left: &mut i64, right: &mut i64) {
-        let missing = self.inside_triangle_threshold - self.evaluate_at(0, y);
+    fn clip_span(&self, y: i64, left: &mut i64, right: &mut i64) {
+        let missing = self.min_inside_value - self.evaluate_at(0, y);
         let step = self.x_coeff * SUBPIXELS_PER_PIXEL;
         match step.cmp(&0) {
             std::cmp::Ordering::Greater => *left = (*left).max(-(-missing).div_euclid(step)),
@@ -208,7 +208,7 @@ pub(super) fn draw_triangle(
     for y in top..bottom {
         let (mut left, mut right) = (clip.left as i64, clip.right as i64);
         for edge in &edges {
-            edge.clip_row_span_to_inside(y, &mut left, &mut right);
+            edge.clip_span(y, &mut left, &mut right);
         }
         if left >= right {
             continue;

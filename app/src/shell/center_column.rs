@@ -46,7 +46,7 @@ impl App {
         }
         let tabs = if shared { theme::control_height(ui) + spacing::TIGHT_GAP } else { 0.0 };
         let mut heights = pane_heights_for(&self.state, area.height() - tabs, logs, time);
-        self.panel_states.divider_offsets.resize_panes_by_drag(&mut heights);
+        self.panel_states.divider_offsets.apply_to_heights(&mut heights);
         let mut top = area.top();
         let mut take = |height: f32| {
             let rect = Rect::from_min_size(pos2(area.left(), top), vec2(area.width(), height));
@@ -75,14 +75,14 @@ impl App {
             let rect = take(heights.lab_view);
             ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
             with_clipped_ui(ui, rect, "strip", |ui| {
-                lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, time, actions)
+                lab_view_ui(ui, &mut panel_states.lower_panes, state, time, actions)
             });
         }
         if time {
             let rect = take(heights.timeline);
             ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
             with_clipped_ui(ui, rect, "time", |ui| {
-                timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
+                timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
             });
         }
         panel_states.divider_offsets.drag_dividers_ui(ui, area, heights);
@@ -109,7 +109,12 @@ pub(super) fn pane_heights_for(
         return heights_with_overview(height, time.unwrap_or(0.0));
     }
     let min_timeline_height = timeline::min_height(state.playback.timeline());
-    split_height(height, has_lab_view.then(|| preferred_lab_view_height(state)), time, min_timeline_height)
+    heights_without_overview(
+        height,
+        has_lab_view.then(|| preferred_lab_view_height(state)),
+        time,
+        min_timeline_height,
+    )
 }
 
 /// Divides `height` among the three panes so that the lab's overview diagram is the largest. `timeline_height` is the timeline's
@@ -126,7 +131,7 @@ fn heights_with_overview(height: f32, timeline_height: f32) -> PaneHeights {
 /// Divides `height` so that the cluster diagram keeps at least two fifths, and the lab's view and the timeline share the rest.
 /// `lab_view` and `timeline_height` are their preferred heights, or `None` if hidden. The lab's view shrinks if the timeline
 /// would otherwise be too short to show all its lanes.
-fn split_height(
+fn heights_without_overview(
     height: f32,
     lab_view: Option<f32>,
     timeline_height: Option<f32>,
@@ -155,7 +160,7 @@ pub(super) struct PaneDividerOffsets([f32; 2]);
 
 impl PaneDividerOffsets {
     /// Applies the dragged offsets to the heights, without shrinking any part below [`MIN_DRAGGED_PANE_HEIGHT`].
-    fn resize_panes_by_drag(&mut self, heights: &mut PaneHeights) {
+    fn apply_to_heights(&mut self, heights: &mut PaneHeights) {
         let shift = |by: &mut f32, above: &mut f32, below: &mut f32| {
             if *above > 0.0 && *below > 0.0 {
                 *by = by.within(
@@ -196,17 +201,17 @@ mod tests {
     #[test]
     fn the_canvas_keeps_its_share() {
         assert_eq!(
-            split_height(756.0, None, None, 200.0),
+            heights_without_overview(756.0, None, None, 200.0),
             PaneHeights { canvas: 756.0, lab_view: 0.0, timeline: 0.0 }
         );
-        let desk = split_height(756.0, Some(140.0), Some(268.0), 200.0);
+        let desk = heights_without_overview(756.0, Some(140.0), Some(268.0), 200.0);
         assert_eq!(desk, PaneHeights { canvas: 348.0, lab_view: 140.0, timeline: 268.0 });
-        let narrow = split_height(724.0, Some(260.0), Some(276.0), 229.0);
+        let narrow = heights_without_overview(724.0, Some(260.0), Some(276.0), 229.0);
         assert!(narrow.timeline >= 229.0 && narrow.lab_view > 180.0, "{narrow:?}");
-        let low = split_height(300.0, Some(140.0), Some(268.0), 200.0);
+        let low = heights_without_overview(300.0, Some(140.0), Some(268.0), 200.0);
         assert!(low.canvas >= 120.0 && low.timeline > 100.0, "{low:?}");
         assert_eq!(low.canvas + low.lab_view + low.timeline, 300.0);
-        assert_eq!(split_height(0.0, Some(1.0), None, 200.0).canvas, 0.0);
+        assert_eq!(heights_without_overview(0.0, Some(1.0), None, 200.0).canvas, 0.0);
     }
 
     #[test]
@@ -220,7 +225,7 @@ mod tests {
     #[test]
     fn a_dragged_divider_leaves_every_part_in_view() {
         let mut shares = PaneHeights { canvas: 231.0, lab_view: 310.0, timeline: 215.0 };
-        PaneDividerOffsets([-500.0, 40.0]).resize_panes_by_drag(&mut shares);
+        PaneDividerOffsets([-500.0, 40.0]).apply_to_heights(&mut shares);
         assert_eq!(shares, PaneHeights { canvas: MIN_DRAGGED_PANE_HEIGHT, lab_view: 481.0, timeline: 175.0 });
     }
 }

@@ -27,7 +27,7 @@ const MIN_CENTER_WIDTH: f32 = 220.0;
 pub(super) const MIN_WIDTH_FOR_LESSON_COLUMN: f32 = 1_000.0;
 /// The default height of the pane below the editor, as a fraction of the column's height: first when it shows the log, then when
 /// it shows any other tab.
-const DEFAULT_LOG_PANEL_HEIGHT_FRACTIONS: [f32; 2] = [0.21, 0.48];
+const DEFAULT_LOWER_PANE_FRACTIONS: [f32; 2] = [0.21, 0.48];
 const MIN_EDITOR_HEIGHT: f32 = 170.0;
 /// How far from its line, in points, the editor column's divider can be grabbed. A drag that missed it would start on the cluster
 /// diagram and partition the network.
@@ -40,7 +40,7 @@ const DIVIDER_ARROW_KEY_STEP: f32 = 24.0;
 pub(super) struct EditorColumnSizes {
     width: Option<f32>,
     /// The height of the lower pane when it shows the log, and when it shows a side panel.
-    log_and_side_panel_heights: [Option<f32>; 2],
+    lower_pane_heights: [Option<f32>; 2],
 }
 
 impl App {
@@ -110,8 +110,8 @@ impl App {
         };
         let kind = usize::from(active_tab != SidePanelTab::CodeEditor);
         let header = theme::control_height(ui) + spacing::STANDARD_GAP;
-        let height = self.panel_states.editor_column_sizes.log_and_side_panel_heights[kind]
-            .unwrap_or(whole.height() * DEFAULT_LOG_PANEL_HEIGHT_FRACTIONS[kind]);
+        let height = self.panel_states.editor_column_sizes.lower_pane_heights[kind]
+            .unwrap_or(whole.height() * DEFAULT_LOWER_PANE_FRACTIONS[kind]);
         let height = height.min(whole.height() - MIN_EDITOR_HEIGHT).max(header).round();
         let (upper, lower) = whole.split_top_bottom_at_y(whole.bottom() - height);
         let margin = vec2(12.0, 0.0);
@@ -125,7 +125,7 @@ impl App {
         let (tabs, body) = lower.shrink2(margin).split_top_bottom_at_y(lower.top() + header);
         let tabs = tabs.with_min_y(tabs.top() + spacing::TIGHT_GAP);
         with_clipped_ui(ui, tabs, "pane tabs", |ui| {
-            self.pane_tabs_ui(ui, active_tab, has_lesson_tab, actions)
+            self.lower_pane_tabs_ui(ui, active_tab, has_lesson_tab, actions)
         });
         if body.height() >= 1.0 {
             with_clipped_ui(ui, body, "pane", |ui| match active_tab {
@@ -144,11 +144,11 @@ impl App {
             "Resize the pane below the editor",
             line,
             height,
-            &mut self.panel_states.editor_column_sizes.log_and_side_panel_heights[kind],
+            &mut self.panel_states.editor_column_sizes.lower_pane_heights[kind],
         );
     }
 
-    fn pane_tabs_ui(
+    fn lower_pane_tabs_ui(
         &self,
         ui: &mut Ui,
         active_tab: SidePanelTab,
@@ -195,7 +195,7 @@ impl App {
 
     /// Opens the Rhai language reference if `action` asks for it, and closes it if `action` shows something that the reference
     /// would cover.
-    pub(super) fn toggle_language_reference_for_action(&mut self, action: &UiAction) {
+    pub(super) fn update_reference_visibility(&mut self, action: &UiAction) {
         match action {
             UiAction::Window(Command::ShowRhaiReference) => {
                 self.panel_states.run_index_when_reference_opened = Some(self.state.run_navigation_index());

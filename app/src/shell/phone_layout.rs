@@ -19,14 +19,14 @@ use crate::within::Within;
 /// the bottom sheet.
 #[derive(Clone, Copy)]
 struct PanesWithOwnArea {
-    shows_cluster_pane: bool,
+    has_cluster: bool,
     has_timeline: bool,
 }
 
 /// The height of the row of tabs at the top of the bottom sheet, in points.
 const SHEET_TAB_ROW_HEIGHT: f32 = spacing::TOUCH_CONTROL_HEIGHT + 4.0;
 /// The sum of the margins above and below the bottom sheet's content, in points.
-const SHEET_MARGIN: f32 = 8.0;
+const SHEET_VERTICAL_MARGIN: f32 = 8.0;
 /// The minimum height of the cluster diagram on a phone when no timeline is shown below it, in points.
 const MIN_CLUSTER_HEIGHT: f32 = 210.0;
 /// The minimum height of the cluster diagram on a phone when the timeline is shown below it, in points.
@@ -61,13 +61,13 @@ impl App {
             let is_editing = self.state.saved.layout.sheet == SidePanelTab::CodeEditor
                 && self.state.program_text().is_some();
             let areas = PanesWithOwnArea {
-                shows_cluster_pane: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
+                has_cluster: whole.height() > MIN_HEIGHT_FOR_CLUSTER_PANE && !is_editing,
                 has_timeline: whole.height() > MIN_HEIGHT_FOR_TIMELINE_PANE && !is_tab && !is_editing,
             };
             if self.state.beside.is_some() && self.is_overview_in_bottom_sheet(areas) {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
-            if !areas.shows_cluster_pane {
+            if !areas.has_cluster {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
             let sheet = self.bottom_sheet_height(ui, whole.height(), areas);
@@ -102,7 +102,7 @@ impl App {
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 let Self { state, panel_states, .. } = self;
                 with_clipped_ui(ui, rect, "time", |ui| {
-                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
+                    timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
                 });
             }
             let rect = Rect::from_min_max(pos2(whole.left(), canvas.bottom() + time), whole.max);
@@ -134,14 +134,14 @@ impl App {
                 if time {
                     let Self { state, panel_states, .. } = self;
                     with_clipped_ui(ui, below, "time", |ui| {
-                        timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
+                        timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
                     });
                 }
             }
             self.bottom_sheet_ui(
                 ui,
                 right,
-                PanesWithOwnArea { shows_cluster_pane: true, has_timeline: false },
+                PanesWithOwnArea { has_cluster: true, has_timeline: false },
                 actions,
             );
             ui.painter().vline(right.left(), right.y_range(), theme::divider_stroke(ui));
@@ -176,8 +176,9 @@ impl App {
         let usual = (available_height * part).max(190.0).min(available_height * 0.42);
         if tab == Some(SidePanelTab::Timeline) {
             // Show all lanes if possible.
-            let all =
-                timeline::min_height(self.state.playback.timeline()) + SHEET_TAB_ROW_HEIGHT + SHEET_MARGIN;
+            let all = timeline::min_height(self.state.playback.timeline())
+                + SHEET_TAB_ROW_HEIGHT
+                + SHEET_VERTICAL_MARGIN;
             return all.min(available_height - MIN_CLUSTER_HEIGHT).max(usual);
         }
         let layout = &self.state.saved.layout;
@@ -186,7 +187,8 @@ impl App {
             return usual;
         };
         let tabs = if self.state.is_beginner_mode() { 0.0 } else { SHEET_TAB_ROW_HEIGHT };
-        (wanted + tabs + SHEET_MARGIN).within(120.0, (available_height - MIN_CLUSTER_HEIGHT).max(usual))
+        (wanted + tabs + SHEET_VERTICAL_MARGIN)
+            .within(120.0, (available_height - MIN_CLUSTER_HEIGHT).max(usual))
     }
 
     /// Shows the tabbed sheet of a small window in `rect`. `areas` says which panes are displayed elsewhere and so need no tab.
@@ -207,11 +209,16 @@ impl App {
         let is_asked = self.state.is_prediction_pending()
             && rect.height() < MIN_FULL_LAYOUT_HEIGHT
             && tabs.get(index).is_some_and(|t| t.0 == SidePanelTab::Lesson);
-        let alone = areas.shows_cluster_pane && (self.state.is_beginner_mode() || is_asked);
+        let alone = areas.has_cluster && (self.state.is_beginner_mode() || is_asked);
         if let (Some(open), true) = (&self.state.lesson, alone) {
-            return with_clipped_ui(ui, rect.shrink2(vec2(16.0, SHEET_MARGIN / 2.0)), "sheet", |ui| {
-                lesson::show_in_phone_sheet(ui, &self.state, open, actions);
-            });
+            return with_clipped_ui(
+                ui,
+                rect.shrink2(vec2(16.0, SHEET_VERTICAL_MARGIN / 2.0)),
+                "sheet",
+                |ui| {
+                    lesson::show_lesson_sheet(ui, &self.state, open, actions);
+                },
+            );
         }
         let head =
             Rect::from_min_size(rect.min, vec2(rect.width(), SHEET_TAB_ROW_HEIGHT)).shrink2(vec2(12.0, 0.0));
@@ -230,7 +237,7 @@ impl App {
         if self.is_overview_in_bottom_sheet(areas) {
             return with_clipped_ui(ui, body, "picture", |ui| self.bottom_sheet_overview_ui(ui, actions));
         }
-        with_clipped_ui(ui, body.shrink2(vec2(16.0, SHEET_MARGIN / 2.0)), "sheet", |ui| match tab {
+        with_clipped_ui(ui, body.shrink2(vec2(16.0, SHEET_VERTICAL_MARGIN / 2.0)), "sheet", |ui| match tab {
             // These scroll by themselves, so that their buttons stay in view.
             SidePanelTab::Lesson | SidePanelTab::CodeEditor => self.side_panel_tab_ui(ui, tab, actions),
             _ => scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
@@ -256,7 +263,7 @@ impl App {
             let frame = Frame::new().inner_margin(Margin { left: 16, right: 16, top: 6, bottom: 0 });
             frame.show(ui, |ui| ui.label(theme::heading_text(summary.headline())));
         }
-        lab_view_ui(ui, &mut self.panel_states.below_canvas_pane, &self.state, false, actions);
+        lab_view_ui(ui, &mut self.panel_states.lower_panes, &self.state, false, actions);
     }
 
     /// The tab to show: the selected one if it is in `tabs`, or else the first.
@@ -274,7 +281,7 @@ impl App {
         } else if self.state.visible_summary().is_some() {
             tabs.push((SidePanelTab::Lesson, "Story"));
         }
-        if !areas.shows_cluster_pane {
+        if !areas.has_cluster {
             tabs.push((SidePanelTab::Cluster, "Cluster"));
         }
         if !areas.has_timeline && layout.time {
@@ -304,7 +311,7 @@ impl App {
         };
         tabs.extend(extra.map(|name| (layout.sheet, name)));
         if layout.sheet == SidePanelTab::CodeEditor
-            && !areas.shows_cluster_pane
+            && !areas.has_cluster
             && self.state.program_text().is_some()
         {
             // Six tabs do not fit on a phone. These two come back when the editor is left.

@@ -35,7 +35,7 @@ impl App {
                 if presents { self.narration_bar_ui(ui) } else { self.embed_bar_ui(ui, actions) }
             });
         });
-        if self.state.has_lecture_pause_points() {
+        if self.state.has_lecture_stops() {
             let height = lecture::caption_bar_height(ui, &self.state);
             Panel::top("told")
                 .exact_size(height)
@@ -74,14 +74,14 @@ impl App {
                 let rect = Rect::from_min_max(below, pos2(whole.right(), above_time));
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 with_clipped_ui(ui, rect, "strip", |ui| {
-                    lab_view_ui(ui, &mut panel_states.below_canvas_pane, state, has_time, actions)
+                    lab_view_ui(ui, &mut panel_states.lower_panes, state, has_time, actions)
                 });
             }
             if has_time {
                 let rect = Rect::from_min_max(pos2(whole.left(), above_time), whole.max);
                 ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
                 with_clipped_ui(ui, rect, "time", |ui| {
-                    timeline_ui(ui, &mut panel_states.below_canvas_pane, state, actions)
+                    timeline_ui(ui, &mut panel_states.lower_panes, state, actions)
                 });
             }
         });
@@ -95,7 +95,7 @@ impl App {
         if self.state.next_lecture_stop().is_some() {
             ui.add_space(spacing::STANDARD_GAP);
             if widgets::Button::primary("Next").tooltip("Continue to the next caption").show(ui).clicked() {
-                actions.push(UiAction::Lecture(LectureAction::PlayToNextCaption));
+                actions.push(UiAction::Lecture(LectureAction::PlayToNextStop));
             }
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -140,7 +140,7 @@ impl App {
         if stage == WindowLayoutMode::AllPanels || is_covered || context.text_edit_focused() {
             return;
         }
-        let has_stops = self.state.has_lecture_pause_points();
+        let has_stops = self.state.has_lecture_stops();
         // In an embedded run, a focused control keeps all keys but Page Up and Page Down.
         let is_free =
             stage == WindowLayoutMode::Presentation || context.memory(|memory| memory.focused().is_none());
@@ -149,12 +149,8 @@ impl App {
             context.input_mut(|input| keys.iter().any(|key| input.consume_key(Modifiers::NONE, *key)))
         };
         for (keys, action, event) in [
-            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextCaption, Command::NextKeyEvent),
-            (
-                &PREVIOUS_LECTURE_STOP_KEYS[..],
-                LectureAction::GoToPreviousPausePoint,
-                Command::PreviousKeyEvent,
-            ),
+            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextStop, Command::NextKeyEvent),
+            (&PREVIOUS_LECTURE_STOP_KEYS[..], LectureAction::GoToPreviousStop, Command::PreviousKeyEvent),
         ] {
             if pressed(keys) {
                 self.state.apply_action(if has_stops {

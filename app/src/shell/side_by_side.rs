@@ -28,8 +28,8 @@ impl App {
         };
         let names = comparison.run_titles();
         let canvases = [
-            (&mut panel_states.canvas, &mut panel_states.below_canvas_pane),
-            (&mut panel_states.comparison_canvas, &mut panel_states.comparison_below_canvas),
+            (&mut panel_states.canvas, &mut panel_states.lower_panes),
+            (&mut panel_states.comparison_canvas, &mut panel_states.comparison_lower_panes),
         ];
         for (side_index, (canvas, lower)) in canvases.into_iter().enumerate() {
             let playback = if side_index == 0 { &state.playback } else { comparison.variant_playback() };
@@ -47,7 +47,7 @@ impl App {
                 Rect::from_min_max(head.left_bottom(), pos2(rect.right(), rect.bottom() - time - picture));
             let before = actions.len();
             with_clipped_ui(ui, cluster, &format!("canvas {side_index}"), |ui| {
-                canvas_of_compared_run_ui(ui, canvas, state, playback, actions);
+                compared_canvas_ui(ui, canvas, state, playback, actions);
             });
             compared_run_header_ui(
                 ui,
@@ -71,7 +71,7 @@ impl App {
                 });
             }
             if side_index == 1 {
-                drop_actions_with_trace_ids(actions, before);
+                remove_run_specific_actions(actions, before);
             }
         }
         if narrow {
@@ -87,8 +87,8 @@ impl App {
         let Some(comparison) = &state.beside else { return };
         let (above, below) = area.split_top_bottom_at_fraction(0.5);
         let sides = [
-            (above, &state.playback, &mut panel_states.below_canvas_pane),
-            (below, comparison.variant_playback(), &mut panel_states.comparison_below_canvas),
+            (above, &state.playback, &mut panel_states.lower_panes),
+            (below, comparison.variant_playback(), &mut panel_states.comparison_lower_panes),
         ];
         for (side_index, ((rect, playback, lower), name)) in
             sides.into_iter().zip(comparison.run_titles()).enumerate()
@@ -107,7 +107,7 @@ impl App {
                 below_canvas::overview_ui(ui, lower, state, playback, actions)
             });
             if side_index == 1 {
-                drop_actions_with_trace_ids(actions, before);
+                remove_run_specific_actions(actions, before);
             }
         }
     }
@@ -130,7 +130,7 @@ fn compared_run_header_ui(
 
 /// Removes the actions in `actions[start_index..]` that refer to an event, message, operation or violation by ID. They come from
 /// the second run of a comparison, whose IDs would mean something else in the main run.
-fn drop_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
+fn remove_run_specific_actions(actions: &mut Vec<UiAction>, start_index: usize) {
     let has_id = |action: &mut UiAction| {
         use Selection::{Event, Message, Operation, Violation};
         matches!(
@@ -144,7 +144,7 @@ fn drop_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) 
 }
 
 /// Shows the cluster of one of the compared runs. A fault injected into either applies to both.
-fn canvas_of_compared_run_ui(
+fn compared_canvas_ui(
     ui: &mut Ui,
     canvas: &mut Canvas,
     state: &State,

@@ -12,7 +12,7 @@ use super::toast::ToastQueue;
 #[derive(Default)]
 pub(super) struct AlertsAlreadyShown {
     /// The violating events at which playback has paused.
-    paused_violation_events: SortedSet<EventId>,
+    reported_violations: SortedSet<EventId>,
     pub has_warned_version_mismatch: bool,
     pub has_warned_stopped_program: bool,
 }
@@ -55,10 +55,10 @@ impl AlertsAlreadyShown {
         let event = invariants
             .chain(verdict)
             .filter(|event| {
-                *event >= since_event && *event < shown && !self.paused_violation_events.contains(event)
+                *event >= since_event && *event < shown && !self.reported_violations.contains(event)
             })
             .min()?;
-        self.paused_violation_events.insert(event);
+        self.reported_violations.insert(event);
         Some(event)
     }
 }
@@ -93,7 +93,7 @@ impl State {
         let Some(event) = self.shown_alerts.take_new_violation(&self.playback, since_event) else { return };
         let lesson_waits =
             self.lesson.as_ref().is_some_and(|course| course.phase() != lessons::StepPhase::Done);
-        if lesson_waits || self.has_lecture_pause_points() {
+        if lesson_waits || self.has_lecture_stops() {
             add_violation_to_field_guide(&mut self.saved, &self.playback);
             return;
         }
@@ -109,7 +109,7 @@ impl State {
     /// Call this after the run has been edited. It lets violations pause playback again, re-enables the warning about a stopped
     /// program, and resets the smoothing of the playback speed.
     pub(super) fn reset_after_run_edit(&mut self) {
-        self.shown_alerts.paused_violation_events.clear();
+        self.shown_alerts.reported_violations.clear();
         self.shown_alerts.has_warned_stopped_program = false;
         self.pace.reset_rate_smoothing();
     }

@@ -3,7 +3,7 @@
 
 use run::Playback;
 use run::compare::{RunComparison, TraceDivergence};
-use run::failure_forecast::ReseededContinuationsPlan;
+use run::failure_forecast::ForkPlan;
 use sim::{RunPosition, Time};
 
 use super::State;
@@ -65,21 +65,17 @@ impl AlternativeRunsState {
 impl State {
     pub(super) fn apply_alternatives_action(&mut self, action: action::AlternativeRunsAction) {
         match action {
-            action::AlternativeRunsAction::Begin(futures) => {
-                match ReseededContinuationsPlan::new(&self.playback, futures) {
-                    _ if self.is_prediction_pending() => {
-                        self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
-                    }
-                    Some(plan) => {
-                        self.pause_playback();
-                        self.alternative_runs.failure_forecast =
-                            Some(background::BackgroundFailureForecast::new(plan));
-                    }
-                    None => {
-                        self.toasts.show_message("No guarantee has been violated at this point in the run")
-                    }
+            action::AlternativeRunsAction::Begin(futures) => match ForkPlan::new(&self.playback, futures) {
+                _ if self.is_prediction_pending() => {
+                    self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE)
                 }
-            }
+                Some(plan) => {
+                    self.pause_playback();
+                    self.alternative_runs.failure_forecast =
+                        Some(background::BackgroundFailureForecast::new(plan));
+                }
+                None => self.toasts.show_message("No guarantee has been violated at this point in the run"),
+            },
             action::AlternativeRunsAction::StopForecast => {
                 if let Some(futures) = &mut self.alternative_runs.failure_forecast {
                     futures.stop();
@@ -155,7 +151,7 @@ impl State {
 
     /// Does one frame's work on the failure forecast, the branch comparison and the search for the faults that caused a
     /// violation. Returns whether more work remains.
-    pub(super) fn advance_what_if_analyses(&mut self) -> bool {
+    pub(super) fn advance_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
             && self.working.is_none()
             && !self.is_welcome_screen()
@@ -182,7 +178,7 @@ impl State {
     }
 
     /// The name of the compared branch, and its first difference from the current branch once that is known.
-    pub fn compared_branch_name_and_divergence(&self) -> Option<(&str, Option<&TraceDivergence>)> {
+    pub fn branch_comparison_status(&self) -> Option<(&str, Option<&TraceDivergence>)> {
         let comparison = self.alternative_runs.branch_comparison.as_ref()?;
         Some((comparison.branch_name.as_str(), comparison.run_comparison.divergence()))
     }
@@ -195,7 +191,7 @@ impl State {
             return Vec::new();
         }
         let parts = self
-            .compared_branch_name_and_divergence()
+            .branch_comparison_status()
             .and_then(|(name, difference)| Some((difference?.at, format!("diverges from “{name}”"))));
         let analysis = self
             .failure_forecast()

@@ -20,7 +20,7 @@ impl State {
     /// Updates the state in response to a user action, then refreshes the highlighting.
     pub fn apply_action(&mut self, action: UiAction) {
         self.crash_link_refresher.force_refresh_next_frame();
-        self.leave_home_on_run_action(&action);
+        self.leave_home_if_run_affected(&action);
         self.dispatch_action(action);
         self.update_highlight();
     }

@@ -18,7 +18,7 @@ pub struct ActiveAssignment {
     definition: Assignment,
     status: GradingStatus,
     /// The last run that failed grading, so that it is not graded again.
-    last_run_failing_grading: Option<Run>,
+    last_failed_run: Option<Run>,
     unmet_requirements: Vec<String>,
 }
 
@@ -38,7 +38,7 @@ impl ActiveAssignment {
         ActiveAssignment {
             definition: assignment,
             status: GradingStatus::Unsolved,
-            last_run_failing_grading: None,
+            last_failed_run: None,
             unmet_requirements: Vec::new(),
         }
     }
@@ -93,10 +93,10 @@ impl ActiveAssignment {
                     return (true, false);
                 }
                 self.unmet_requirements.clone_from(&mark.why);
-                self.last_run_failing_grading = Some(run);
+                self.last_failed_run = Some(run);
                 (false, false)
             }
-            _ if self.last_run_failing_grading.as_ref() == Some(playback.run())
+            _ if self.last_failed_run.as_ref() == Some(playback.run())
                 || !self.definition.is_run_worth_grading(playback) =>
             {
                 (false, false)

@@ -81,7 +81,7 @@ impl State {
 
     /// If a programming exercise is open, returns the run from which to search for violations: the exercise's own settings with
     /// the learner's program.
-    pub(super) fn exercise_search_base_run(&self) -> Option<Run> {
+    pub(super) fn base_run_for_exercise(&self) -> Option<Run> {
         match (&self.assignment, &self.lesson) {
             (Some(open), _) => open.definition().base_run_for_survival_search(self.playback.run()),
             (None, Some(course)) => course.session().base_run_for_program_search(self.playback.run()),
@@ -92,8 +92,7 @@ impl State {
     /// Prepares regression tests for the learner's current program: replays of the run on screen, if it has a violation, and then
     /// of this exercise's earlier failing runs.
     pub(super) fn regression_replays(&self, failures: &ExerciseFailingRuns) -> RegressionReplays {
-        let (Some(challenge), Some(exercise_id)) = (self.exercise_search_base_run(), self.exercise_id())
-        else {
+        let (Some(challenge), Some(exercise_id)) = (self.base_run_for_exercise(), self.exercise_id()) else {
             return RegressionReplays::default();
         };
         let on_screen = self.playback.has_violation().then_some(self.playback.run());
@@ -154,7 +153,7 @@ mod tests {
         for lesson in testkit::every_nth_unless_deep(["one-copy", "tell-everybody"], 2) {
             let mut state = at_challenge(lesson);
             let (settings, starter) =
-                (state.exercise_search_base_run().unwrap(), state.program_text().unwrap().to_owned());
+                (state.base_run_for_exercise().unwrap(), state.program_text().unwrap().to_owned());
             search_with(&mut state, &starter);
             assert_ne!(state.playback.run().parameters, settings.parameters, "the failure was shrunk");
             let failure = state.playback.run().commands.clone();
@@ -163,7 +162,7 @@ mod tests {
             let (found, ..) = state.search.latest_search().unwrap().best_failure().unwrap();
             assert_eq!(found.commands, failure, "the earlier failure is found first");
             assert_eq!(
-                state.exercise_search_base_run().unwrap().parameters.non_default_assignments(),
+                state.base_run_for_exercise().unwrap().parameters.non_default_assignments(),
                 settings.parameters.non_default_assignments()
             );
         }

@@ -10,7 +10,7 @@ use super::playback_speed::PlaybackDirection;
 use super::saved_state::SavedProgram;
 
 /// Loading a new program starts playback if the current simulated time is earlier than this. Otherwise playback is left as it is.
-const MAX_TIME_FOR_AUTOPLAY: Time = Time::millis(1_000);
+const AUTOPLAY_CUTOFF_TIME: Time = Time::millis(1_000);
 
 impl State {
     /// The program that the nodes run, or `None` if the lab is not programmable.
@@ -54,7 +54,7 @@ impl State {
         self.save_program();
         self.apply_alternatives_action(crate::action::AlternativeRunsAction::Compare(Some(before)));
         // There is nothing to see this early in the run, so start playing.
-        if self.playback.shown_moment().at < MAX_TIME_FOR_AUTOPLAY {
+        if self.playback.shown_moment().at < AUTOPLAY_CUTOFF_TIME {
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }

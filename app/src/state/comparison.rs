@@ -178,7 +178,7 @@ impl State {
     /// remains.
     pub(super) fn advance_comparison(&mut self) -> bool {
         let Some(beside) = &mut self.beside else { return false };
-        beside.catch_up_variant_with_original(&self.playback).unwrap_or_else(|error| {
+        beside.sync_variant(&self.playback).unwrap_or_else(|error| {
             self.toasts.show_message(error);
             self.beside = None;
             false
@@ -207,7 +207,7 @@ impl SideBySideComparison {
 
     /// Applies any edits of the original run to the variant run, and moves the variant to the same playback time. Returns whether
     /// more work remains, or an error message if the variant can no longer be derived.
-    fn catch_up_variant_with_original(&mut self, playback: &Playback) -> Result<bool, String> {
+    fn sync_variant(&mut self, playback: &Playback) -> Result<bool, String> {
         if *playback.run() != self.original_run {
             self.rebuild_variant_from_original(playback.run())?;
         }

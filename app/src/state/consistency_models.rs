@@ -54,7 +54,7 @@ impl ModelStatusSource {
 pub struct ConsistencyModelsPage {
     /// The trace hash and the event count of the run when `model_status_source` was created. If either changes, the check starts
     /// again.
-    checked_digest_and_event_count: Option<(u64, EventId)>,
+    checked_trace_key: Option<(u64, EventId)>,
     model_status_source: Option<ModelStatusSource>,
     selected_model: Option<Model>,
     selected_history_kind: Option<ModelHistoryKind>,
@@ -74,8 +74,8 @@ impl ConsistencyModelsPage {
     /// whether more work remains.
     pub(super) fn advance_check(&mut self, playback: &Playback) -> bool {
         let current = (playback.trace_digest(), playback.shown_event_count());
-        if self.checked_digest_and_event_count != Some(current) {
-            self.checked_digest_and_event_count = Some(current);
+        if self.checked_trace_key != Some(current) {
+            self.checked_trace_key = Some(current);
             self.model_status_source = Some(ModelStatusSource::for_playback(playback, current.1));
         }
         match &mut self.model_status_source {
@@ -110,7 +110,7 @@ impl State {
 
     /// Whether the consistency models page shows the models for single-object operations or those for transactions. The user's
     /// choice overrides the default for the open history.
-    pub fn history_kind_of_model_map(&self) -> ModelHistoryKind {
+    pub fn displayed_history_kind(&self) -> ModelHistoryKind {
         let usual = || match (&self.history, &self.models.model_status_source) {
             (Some(history), _) => history.history_kind(),
             (None, Some(ModelStatusSource::FromLabGuarantees(_))) => ModelHistoryKind::Transactions,
@@ -162,7 +162,7 @@ mod tests {
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
-        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::SingleObjectOperations);
+        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::SingleObjectOperations);
         let map = state.model_status_map().unwrap();
         assert_eq!(map.entry(Model::Linearizable).standing, ModelStatus::Violated);
         assert_eq!(map.entry(Model::StrictSerializable).standing, ModelStatus::Violated);
@@ -191,11 +191,11 @@ mod tests {
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
         state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
-        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::Transactions);
+        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::Transactions);
         assert!(state.model_status_map().is_some());
         state.apply_action(UiAction::Models(action::ConsistencyMapAction::Show(
             ModelHistoryKind::SingleObjectOperations,
         )));
-        assert_eq!(state.history_kind_of_model_map(), ModelHistoryKind::SingleObjectOperations);
+        assert_eq!(state.displayed_history_kind(), ModelHistoryKind::SingleObjectOperations);
     }
 }

@@ -80,7 +80,7 @@ impl State {
     /// Replaces the starter program with the learner's own on entering a lesson step that builds on an earlier one. A program
     /// that does not compile is not run, and appears only in the editor.
     pub(super) fn load_previous_step_program(&mut self) {
-        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_learner_program_load_flag) {
+        if !self.lesson.as_mut().is_some_and(ActiveLesson::take_program_load_request) {
             return;
         }
         let program = self.saved_draft().or_else(|| self.program_from_previous_step());
@@ -178,7 +178,7 @@ mod tests {
         state.apply_action(UiAction::Lesson(LessonAction::NextStep));
         assert_eq!(state.program_text(), Some(MINE));
         assert_eq!(
-            state.exercise_search_base_run().unwrap().parameters.code().map(ProgramSource::text),
+            state.base_run_for_exercise().unwrap().parameters.code().map(ProgramSource::text),
             Some(MINE)
         );
 

@@ -175,7 +175,7 @@ pub fn disk_fault_menu(actor: ActorId) -> Vec<FaultMenuItem> {
 
 /// Returns the items of an actor's menu of miscellaneous faults, such as special crashes, timers, timed pauses, held messages and
 /// Byzantine behaviour. Clock and disk faults have their own menus.
-pub fn other_faults_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
+pub fn misc_fault_menu(actor: ActorId, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     let mut choices = Vec::new();
     let me = || actor_selector(actor);
     if actor.is_node() {

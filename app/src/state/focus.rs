@@ -7,7 +7,7 @@ use super::State;
 use crate::action::TimelineAutoFitTarget;
 
 /// How far back from the event of interest, in nanoseconds, the timeline looks for commands that may have caused it.
-const MAX_CAUSING_COMMAND_AGE_NS: u64 = 8_000_000_000;
+const COMMAND_LOOKBACK_NS: u64 = 8_000_000_000;
 /// When an event violates an invariant or a guarantee, the timeline keeps at most this many recipients of that event's messages
 /// in view.
 const MAX_RECIPIENTS_KEPT_IN_VIEW: usize = 2;
@@ -15,10 +15,10 @@ const MAX_RECIPIENTS_KEPT_IN_VIEW: usize = 2;
 /// an instant.
 const MIN_AUTO_FIT_RANGE_NS: u64 = 5_000_000;
 
-/// Returns a time range that ends at `to`. It starts at the earliest command within [`MAX_CAUSING_COMMAND_AGE_NS`] of `to` or, if
+/// Returns a time range that ends at `to`. It starts at the earliest command within [`COMMAND_LOOKBACK_NS`] of `to` or, if
 /// there is none, at the last command before that.
 fn range_since_recent_commands(playback: &Playback, to: Time) -> (Time, Time) {
-    let recent = Time(to.0.saturating_sub(MAX_CAUSING_COMMAND_AGE_NS));
+    let recent = Time(to.0.saturating_sub(COMMAND_LOOKBACK_NS));
     let given = playback.run().commands.iter().filter(|timed| !timed.disabled).map(|timed| timed.at.at);
     // Commands at the very start set the scene.
     let given = given.filter(|at| *at > Time::ZERO && at.0.saturating_add(MIN_AUTO_FIT_RANGE_NS) < to.0);
@@ -83,7 +83,7 @@ impl State {
             focus.range = focus.range.or(Some(range_since_recent_commands(playback, opened_at)));
         }
         // The range does not jump while the run plays, or in front of an audience.
-        let is_steady = !self.pace.is_playing() && !self.has_lecture_pause_points();
+        let is_steady = !self.pace.is_playing() && !self.has_lecture_stops();
         focus.range =
             focus.range.filter(|(from, to)| is_steady && to.since(*from).0 >= MIN_AUTO_FIT_RANGE_NS);
         focus

@@ -61,7 +61,7 @@ impl State {
         // The web app has no background threads, so its search needs frames to make progress.
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
-        busy |= self.advance_what_if_analyses();
+        busy |= self.advance_alternative_runs();
         let shows_figures = self.page == Some(AppPage::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
@@ -76,7 +76,7 @@ impl State {
             && self.lesson.as_ref().is_some_and(ActiveLesson::is_waiting_on_simulation)
             || self.is_playing_what_if();
         if waits {
-            wanted = self.pace.accelerated_rate_while_waiting(frame_seconds, wanted, self.playback.view());
+            wanted = self.pace.fast_forward_rate(frame_seconds, wanted, self.playback.view());
         }
         let nanos = self.pace.virtual_ns_for_frame(frame_seconds, wanted);
         if self.pace.motion == PlaybackDirection::Backwards {

@@ -99,7 +99,7 @@ pub struct GalleryEntry {
     pub(super) topics: &'static str,
     /// A few words for what goes wrong, from the file's `result:` line. Used when the failure shows in a metric instead of
     /// violating a guarantee.
-    symptom_label_if_measured: &'static str,
+    metric_symptom_label: &'static str,
     /// The run that reproduces the failure, in the text format that `Run::parse` reads.
     run_text: &'static str,
 }
@@ -141,7 +141,7 @@ impl GalleryEntry {
             _ => return None,
         };
         let line = |key| lines.clone().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
-        let (also, topics, symptom_label_if_measured) = (line("also: "), line("topics: "), line("result: "));
+        let (also, topics, metric_symptom_label) = (line("also: "), line("topics: "), line("result: "));
         Some(GalleryEntry {
             title,
             told,
@@ -149,7 +149,7 @@ impl GalleryEntry {
             outcome,
             also,
             topics,
-            symptom_label_if_measured,
+            metric_symptom_label,
             run_text: &text[offset..],
         })
     }
@@ -166,7 +166,7 @@ impl GalleryEntry {
     pub fn symptom_label(&self) -> Cow<'static, str> {
         match (self.outcome, catalog::lab(self.lab_id())) {
             (FailureSymptom::Breaks(id), Some(lab)) => guarantees::describe_guarantee(lab, id).violation_name,
-            _ => Cow::Borrowed(self.symptom_label_if_measured),
+            _ => Cow::Borrowed(self.metric_symptom_label),
         }
     }
 

@@ -100,7 +100,7 @@ impl VerdictHeadline {
             };
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
-        if let Some(words) = lost_write_quorum_headline(playback) {
+        if let Some(words) = quorum_loss_headline(playback) {
             return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
         }
         // The weakest violated isolation level is the most informative, and labs list the strictest first.
@@ -116,7 +116,7 @@ impl VerdictHeadline {
 }
 
 /// Returns a headline if replica groups have lost their write quorum, whether or not any client has tried to write.
-fn lost_write_quorum_headline(playback: &Playback) -> Option<&'static str> {
+fn quorum_loss_headline(playback: &Playback) -> Option<&'static str> {
     let quorums = playback.lab().write_quorums(&playback.run().parameters);
     match quorums.iter().filter(|quorum| !is_quorum_reachable(quorum, playback.view())).count() {
         0 => None,

@@ -47,7 +47,7 @@ pub(super) struct ActorCausalView {
     trace_version: u64,
     causal_cone: CausalCone,
     /// The playback position for which `cluster_view_known_to_actor` was computed.
-    known_view_moment: RunPosition,
+    view_computed_at: RunPosition,
     cluster_view_known_to_actor: ClusterView,
 }
 
@@ -73,7 +73,7 @@ impl HighlightMode {
                 if (causes.explained_event_range, causes.trace_version)
                     == (explained_event_range, trace_version) =>
             {
-                causes.cone.add_new_events_to_future(trace);
+                causes.cone.extend_causal_future(trace);
             }
             (_, Some(explained_event_range)) => {
                 let cone = CausalCone::of_message(trace, explained_event_range.0, explained_event_range.1);
@@ -112,11 +112,11 @@ impl ActorCausalView {
     fn compute(playback: &Playback, actor: ActorId, cached: Option<Box<Self>>) -> Option<Box<Self>> {
         playback.view().actor(actor)?;
         let last_event = latest_shown_event_of_actor(playback, actor)?;
-        let (trace_version, known_view_moment) = (playback.trace_version(), playback.shown_moment());
+        let (trace_version, view_computed_at) = (playback.trace_version(), playback.shown_moment());
         let causal_cone = match cached
             .filter(|cached| (cached.last_event, cached.trace_version) == (last_event, trace_version))
         {
-            Some(cached) if cached.known_view_moment == known_view_moment => return Some(cached),
+            Some(cached) if cached.view_computed_at == view_computed_at => return Some(cached),
             Some(cached) => cached.causal_cone,
             None => CausalCone::with_causal_past_only(playback.trace(), last_event),
         };
@@ -125,7 +125,7 @@ impl ActorCausalView {
             last_event,
             trace_version,
             causal_cone,
-            known_view_moment,
+            view_computed_at,
             cluster_view_known_to_actor,
         }))
     }

@@ -183,7 +183,7 @@ impl State {
     }
 
     /// Leaves the home page if this action affects the run, so that the user sees its effect.
-    pub(super) fn leave_home_on_run_action(&mut self, action: &UiAction) {
+    pub(super) fn leave_home_if_run_affected(&mut self, action: &UiAction) {
         let of_the_run = match action {
             UiAction::Window(
                 Key::StartPresentation | Key::NextLabView | Key::ToggleNodePointOfView | Key::ToggleInspector,

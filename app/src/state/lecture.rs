@@ -22,7 +22,7 @@ const MAX_CAPTION_CHARS: usize = 160;
 
 /// A time at which the run pauses, and the caption to show there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LecturePausePoint {
+pub struct LectureStop {
     at: Time,
     caption: String,
 }
@@ -33,7 +33,7 @@ pub struct LectureLinkParams {
     /// The comma-separated names of the views to show below the canvas, such as `logs,time`, as in a lesson's `show:` line.
     /// `None` shows only the timeline.
     views_shown_below_canvas: Option<String>,
-    stops: Vec<LecturePausePoint>,
+    stops: Vec<LectureStop>,
 }
 
 impl LectureLinkParams {
@@ -51,7 +51,7 @@ impl LectureLinkParams {
     ///
     /// # Errors
     /// A message for the user, if the value does not start with a time or there are too many stops.
-    pub fn parse_and_add_captioned_moment(&mut self, text: &str) -> Result<(), String> {
+    pub fn parse_and_add_stop(&mut self, text: &str) -> Result<(), String> {
         let (at, caption) = run::text_format::split_first_word(text.trim());
         let at: RunPosition = at.parse().map_err(|error| {
             format!("Each “stop=” parameter in a link needs a time followed by a caption: {error}")
@@ -62,7 +62,7 @@ impl LectureLinkParams {
             ));
         }
         let index = self.stops.partition_point(|stop| stop.at <= at.at);
-        self.stops.insert(index, LecturePausePoint { at: at.at, caption: clean_caption(caption) });
+        self.stops.insert(index, LectureStop { at: at.at, caption: clean_caption(caption) });
         Ok(())
     }
 
@@ -94,7 +94,7 @@ pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String 
         .stops
         .iter()
         .take(MAX_LECTURE_STOPS)
-        .map(|(at, caption)| LecturePausePoint { at: *at, caption: clean_caption(caption) });
+        .map(|(at, caption)| LectureStop { at: *at, caption: clean_caption(caption) });
     let params = LectureLinkParams {
         views_shown_below_canvas: (!show.is_empty()).then(|| show.join(",")),
         stops: stops.collect(),
@@ -124,8 +124,7 @@ impl State {
         if !params.is_any_param_set() {
             return;
         }
-        let (view_id, shows_timeline) =
-            self.parse_view_and_timeline_visibility(params.views_shown_below_canvas.as_deref());
+        let (view_id, shows_timeline) = self.resolve_view_names(params.views_shown_below_canvas.as_deref());
         let (captioned_run, opening_caption) =
             (self.playback.run().clone(), clean_caption(caption.lines().next().unwrap_or_default()));
         let end = captioned_run.end;
@@ -143,7 +142,7 @@ impl State {
 
     /// Resolves the comma-separated view names of a link's `show=` parameter, and reports unknown ones in a toast. Returns the ID
     /// of the view to show below the canvas, if any, and whether to show the timeline.
-    fn parse_view_and_timeline_visibility(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
+    fn resolve_view_names(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
             self.displayed_view().strips.iter().map(|strip| strip.title).collect();
@@ -205,12 +204,12 @@ impl State {
         self.active_lecture()?.view_id.as_deref()
     }
 
-    fn lecture_stops(&self) -> &[LecturePausePoint] {
+    fn lecture_stops(&self) -> &[LectureStop] {
         self.active_lecture().map_or(&[], |lecture| &lecture.params.stops)
     }
 
     /// Whether a lecture is active and has at least one stop, where the run pauses to show a caption.
-    pub fn has_lecture_pause_points(&self) -> bool {
+    pub fn has_lecture_stops(&self) -> bool {
         !self.lecture_stops().is_empty()
     }
 
@@ -245,12 +244,12 @@ impl State {
         let next = self.next_lecture_stop();
         match request {
             // A second press during playback jumps straight to the stop.
-            action::LectureAction::PlayToNextCaption => match next {
+            action::LectureAction::PlayToNextStop => match next {
                 Some(stop) if self.pace.is_playing() => self.seek(RunPosition::end_of(stop)),
                 _ if self.is_playback_at_end() => {}
                 _ => self.run_ui_command(Key::PlayOrPause),
             },
-            action::LectureAction::GoToPreviousPausePoint => {
+            action::LectureAction::GoToPreviousStop => {
                 let shown = self.seek_target_or_current();
                 let before = self.lecture_stops().iter().rfind(|stop| RunPosition::end_of(stop.at) < shown);
                 let to = before.map_or(Time::ZERO, |stop| stop.at);
@@ -326,19 +325,19 @@ mod tests {
             (4_000, "n2 is gone & nobody minds"),
         ];
         for step in steps {
-            press(&mut state, action::LectureAction::PlayToNextCaption);
+            press(&mut state, action::LectureAction::PlayToNextStop);
             assert_eq!(seen(&state), step);
         }
-        press(&mut state, action::LectureAction::PlayToNextCaption);
+        press(&mut state, action::LectureAction::PlayToNextStop);
         assert!(state.toasts.visible_toasts().is_empty(), "a clicker may be pressed once too often");
         for step in [steps[1], steps[0], (0, "Raft"), (0, "Raft")] {
-            press(&mut state, action::LectureAction::GoToPreviousPausePoint);
+            press(&mut state, action::LectureAction::GoToPreviousStop);
             assert_eq!(seen(&state), step);
         }
         // A second press jumps to the stop.
-        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextCaption));
+        state.apply_action(UiAction::Lecture(action::LectureAction::PlayToNextStop));
         state.tick(0.01);
-        press(&mut state, action::LectureAction::PlayToNextCaption);
+        press(&mut state, action::LectureAction::PlayToNextStop);
         assert_eq!(seen(&state), steps[0]);
         // A reload restores the lecture. Changing the run removes its captions, and returning to the workbench removes its stops.
         let saved = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
@@ -350,7 +349,7 @@ mod tests {
         state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.current_lecture_caption(), "");
         state.apply_action(UiAction::Stage(WindowLayoutMode::AllPanels));
-        assert!(!state.has_lecture_pause_points() && !state.url_fragment().unwrap().contains("stop="));
+        assert!(!state.has_lecture_stops() && !state.url_fragment().unwrap().contains("stop="));
     }
 
     #[test]

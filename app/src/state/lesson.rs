@@ -96,7 +96,7 @@ impl ActiveLesson {
 
     /// Whether to load the learner's own program in place of the lesson's starter code now. It is true once each time the learner
     /// enters a step that continues the program from an earlier step.
-    pub(super) fn take_learner_program_load_flag(&mut self) -> bool {
+    pub(super) fn take_program_load_request(&mut self) -> bool {
         let is_new = self.last_step_that_loaded_program.replace(self.step_index()) != Some(self.step_index());
         is_new
             && self.phase() != StepPhase::Done
@@ -105,8 +105,8 @@ impl ActiveLesson {
 
     /// Records that the learner issued a command while working on the step's goal, and schedules the next pause. Returns true if
     /// the run should play now, and false if it should pause for another command.
-    pub(super) fn should_play_after_recording_command(&mut self, playback: &Playback) -> bool {
-        self.pause_scheduler.count_command_and_check_autoplay(self.session.step(), playback)
+    pub(super) fn record_learner_command(&mut self, playback: &Playback) -> bool {
+        self.pause_scheduler.schedule_pause_after_command(self.session.step(), playback)
     }
 
     /// Resumes a lesson at a step. The earlier steps are replayed from their recorded solutions, so that every checkpoint exists.

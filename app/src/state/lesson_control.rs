@@ -138,7 +138,7 @@ impl State {
         else {
             return;
         };
-        if !active_lesson.should_play_after_recording_command(&self.playback) {
+        if !active_lesson.record_learner_command(&self.playback) {
             self.pause_playback();
         } else if !self.is_welcome_screen() && !self.is_playback_at_end() {
             self.start_playing(PlaybackDirection::Forwards);

@@ -24,13 +24,13 @@ pub(super) struct LessonPauseScheduler {
 #[derive(Clone, Debug)]
 struct ScheduledPlaybackPause {
     earliest_pause_at: Time,
-    pause_condition_and_scope: Option<(Condition, EventsVisibleToCondition)>,
+    pause_condition: Option<(Condition, EventsVisibleToCondition)>,
 }
 
 impl LessonPauseScheduler {
     /// Counts a command that the learner gave in `step`, and schedules a pause for when the step's solution would give its next
     /// command. Returns true if the run should play now, and false if that pause is already due.
-    pub fn count_command_and_check_autoplay(&mut self, step: &LessonStep, playback: &Playback) -> bool {
+    pub fn schedule_pause_after_command(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;
         let is_command = |action: &StepAction| matches!(action, StepAction::Command(_));
@@ -39,15 +39,13 @@ impl LessonPauseScheduler {
         if !step.button.is_empty() || self.learner_commands_in_step + 1 >= gaps.len() {
             return true;
         }
-        let mut pause = ScheduledPlaybackPause {
-            earliest_pause_at: playback.shown_moment().at,
-            pause_condition_and_scope: None,
-        };
+        let mut pause =
+            ScheduledPlaybackPause { earliest_pause_at: playback.shown_moment().at, pause_condition: None };
         for action in gaps[self.learner_commands_in_step] {
             match action {
                 StepAction::Wait(span) => pause.earliest_pause_at += *span,
                 StepAction::Until(condition) => {
-                    pause.pause_condition_and_scope = Some((
+                    pause.pause_condition = Some((
                         condition.clone(),
                         EventsVisibleToCondition { since: playback.shown_event_count() },
                     ))
@@ -71,7 +69,7 @@ impl LessonPauseScheduler {
         let is_due = |pause: &mut ScheduledPlaybackPause| {
             playback.shown_moment().at >= pause.earliest_pause_at
                 && pause
-                    .pause_condition_and_scope
+                    .pause_condition
                     .as_ref()
                     .is_none_or(|(condition, scope)| condition.holds(playback, *scope))
         };
@@ -93,21 +91,21 @@ mod tests {
         let (_, mut playback) = LessonSession::begin(lesson.clone()).unwrap();
         let (mut pace, step) = (LessonPauseScheduler::default(), &lesson.steps[0]);
         playback.issue_command(sim::command::parse_command("crash n1").unwrap()).unwrap();
-        assert!(!pace.count_command_and_check_autoplay(step, &playback), "the next command follows at once");
-        assert!(pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback));
+        assert!(!pace.schedule_pause_after_command(step, &playback), "the next command follows at once");
+        assert!(pace.schedule_pause_after_command(step, &playback) && !pace.take_due_pause(&playback));
         let due = pace.clamp_to_pending_pause(&playback, Time::millis(20_000));
         assert_eq!(due, playback.shown_moment().at + Span::secs(2));
         playback.advance_to(due);
         assert!(pace.take_due_pause(&playback) && !pace.take_due_pause(&playback));
         assert!(
-            pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback),
+            pace.schedule_pause_after_command(step, &playback) && !pace.take_due_pause(&playback),
             "n1 is still down"
         );
         playback.issue_command(sim::command::parse_command("restart n1").unwrap()).unwrap();
         playback.advance_to(due + Span::secs(1));
         assert!(pace.take_due_pause(&playback));
         assert!(
-            pace.count_command_and_check_autoplay(step, &playback) && !pace.take_due_pause(&playback),
+            pace.schedule_pause_after_command(step, &playback) && !pace.take_due_pause(&playback),
             "after the last, the run plays on"
         );
     }

@@ -32,7 +32,7 @@ use crate::action::{self, ComparedRunDifference, SidePanelTab, WindowLayoutMode}
 use crate::command::Command as Key;
 
 /// The maximum number of frames that [`State::finish_background_work`] runs before it gives up and leaves partial results.
-const MAX_FRAMES_FINISHING_BACKGROUND_WORK: u32 = 10_000;
+const MAX_BACKGROUND_WORK_FRAMES: u32 = 10_000;
 /// The maximum length of the part of the URL after `#`, in bytes. Some chat apps truncate longer links.
 const MAX_URL_FRAGMENT_BYTES: usize = 1_900;
 
@@ -86,7 +86,7 @@ impl ParsedLinkParams {
                 ("play", _) => linked.play = true,
                 ("show", parts) => linked.lecture.set_view_names(&percent_decode(parts)),
                 ("stop", text) => {
-                    if let Err(error) = linked.lecture.parse_and_add_captioned_moment(&percent_decode(text)) {
+                    if let Err(error) = linked.lecture.parse_and_add_stop(&percent_decode(text)) {
                         linked.wrong = Some(error);
                     }
                 }
@@ -187,7 +187,7 @@ impl State {
         }
         let caption = linked.say.unwrap_or_default();
         self.open_lecture(linked.lecture, &caption, linked.run.is_some());
-        if linked.run.is_some() && self.lesson.is_none() && !self.has_lecture_pause_points() {
+        if linked.run.is_some() && self.lesson.is_none() && !self.has_lecture_stops() {
             let until = if linked.play {
                 sim::RunPosition::end_of(self.playback.run().end)
             } else {
@@ -219,7 +219,7 @@ impl State {
     /// Pauses playback, then runs frames until background work, such as a seek or a consistency check, has finished.
     pub fn finish_background_work(&mut self) {
         self.pause_playback();
-        let _ = (0..MAX_FRAMES_FINISHING_BACKGROUND_WORK).find(|_| !self.tick(0.0));
+        let _ = (0..MAX_BACKGROUND_WORK_FRAMES).find(|_| !self.tick(0.0));
     }
 
     /// The target of the seek in progress, or else the current moment.
@@ -293,7 +293,7 @@ impl State {
             WindowLayoutMode::Presentation => "&present",
         });
         address.push_str(&self.lecture_link_params());
-        if self.has_lecture_pause_points() && address.len() > MAX_URL_FRAGMENT_BYTES {
+        if self.has_lecture_stops() && address.len() > MAX_URL_FRAGMENT_BYTES {
             // Keep the link that opened the lecture. Reloading it restarts the lecture.
             return None;
         }

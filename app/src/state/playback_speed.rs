@@ -29,19 +29,19 @@ const MESSAGE_ON_SCREEN_SECONDS: f64 = 1.0;
 /// How long a routine message, such as a heartbeat, takes to cross the screen at normal speed, in real seconds.
 const ROUTINE_MESSAGE_ON_SCREEN_SECONDS: f64 = 0.35;
 /// The real time, in seconds at normal speed, in which playback aims to reach the next event while no message is in flight.
-const MAX_SECONDS_SHOWING_IDLE_NETWORK: f64 = 0.35;
+const IDLE_GAP_PLAYBACK_SECONDS: f64 = 0.35;
 /// The minimum playback rate while no message is in flight, in virtual nanoseconds per real second. Without it, the rate would
 /// shrink with the time left until the next event, and playback would never get there.
 const MIN_IDLE_PLAYBACK_RATE: f64 = 3e8;
 /// When fast-forwarding to an awaited event, the real seconds without a non-routine message after which playback starts to
-/// accelerate. The rate then doubles every [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_SPEED_WHILE_LESSON_WAITS`].
+/// accelerate. The rate then doubles every [`IDLE_SECONDS_PER_RATE_DOUBLING`], up to [`MAX_FAST_FORWARD_RATE`].
 const IDLE_SECONDS_BEFORE_SPEEDUP: f64 = 0.4;
 /// The factor applied to the playback rate while fast-forwarding to an awaited event with a non-routine message in flight.
-const SPEEDUP_WHILE_LESSON_WAITS: f64 = 1.5;
+const FAST_FORWARD_MESSAGE_SPEEDUP: f64 = 1.5;
 const IDLE_SECONDS_PER_RATE_DOUBLING: f64 = 0.2;
 /// The playback rate at which fast-forwarding stops accelerating, in virtual nanoseconds per real second. It is the fastest
 /// that a user can follow.
-const MAX_SPEED_WHILE_LESSON_WAITS: f64 = 1.5e9;
+const MAX_FAST_FORWARD_RATE: f64 = 1.5e9;
 /// When fast-forwarding to an awaited event, the real seconds of non-routine message traffic after which the learner has seen
 /// enough and playback starts to accelerate. The rate then doubles every [`BUSY_SECONDS_PER_RATE_DOUBLING`].
 const BUSY_SECONDS_BEFORE_SPEEDUP: f64 = 4.0;
@@ -66,7 +66,7 @@ pub struct PlaybackSpeed {
     /// The real seconds of fast-forwarding since a non-routine message was last in flight.
     seconds_without_significant_message: f64,
     /// The real seconds during the current fast-forward in which non-routine messages were in flight.
-    significant_traffic_seconds_this_wait: f64,
+    fast_forward_busy_seconds: f64,
 }
 
 impl Default for PlaybackSpeed {
@@ -77,7 +77,7 @@ impl Default for PlaybackSpeed {
             virtual_ns_per_second: 0.0,
             leftover_fractional_ns: 0.0,
             seconds_without_significant_message: 0.0,
-            significant_traffic_seconds_this_wait: 0.0,
+            fast_forward_busy_seconds: 0.0,
         }
     }
 }
@@ -139,19 +139,13 @@ impl PlaybackSpeed {
     /// Returns `desired_rate` sped up to fast-forward to an awaited event, and adds `frame_seconds` to the wait timers. The
     /// speed-up grows with the time since the last non-routine message or, while one is in flight, with the time spent watching
     /// them.
-    pub fn accelerated_rate_while_waiting(
-        &mut self,
-        frame_seconds: f64,
-        desired_rate: f64,
-        view: &ClusterView,
-    ) -> f64 {
+    pub fn fast_forward_rate(&mut self, frame_seconds: f64, desired_rate: f64, view: &ClusterView) -> f64 {
         if has_deliverable_non_routine_message(view) {
             self.seconds_without_significant_message = 0.0;
-            self.significant_traffic_seconds_this_wait += frame_seconds;
-            let doublings = (self.significant_traffic_seconds_this_wait - BUSY_SECONDS_BEFORE_SPEEDUP)
-                .max(0.0)
+            self.fast_forward_busy_seconds += frame_seconds;
+            let doublings = (self.fast_forward_busy_seconds - BUSY_SECONDS_BEFORE_SPEEDUP).max(0.0)
                 / BUSY_SECONDS_PER_RATE_DOUBLING;
-            return rate_after_doublings(desired_rate * SPEEDUP_WHILE_LESSON_WAITS, doublings);
+            return rate_after_doublings(desired_rate * FAST_FORWARD_MESSAGE_SPEEDUP, doublings);
         }
         self.seconds_without_significant_message += frame_seconds;
         rate_after_doublings(
@@ -163,16 +157,16 @@ impl PlaybackSpeed {
 
     /// Resets the smoothing and the wait timers, after a pause or a seek.
     pub fn reset_rate_smoothing(&mut self) {
-        (self.seconds_without_significant_message, self.significant_traffic_seconds_this_wait) = (0.0, 0.0);
+        (self.seconds_without_significant_message, self.fast_forward_busy_seconds) = (0.0, 0.0);
         self.virtual_ns_per_second = 0.0;
         self.leftover_fractional_ns = 0.0;
     }
 }
 
 /// Multiplies the playback `rate` by `2^doublings`, for at most 10 doublings. The result does not grow beyond
-/// [`MAX_SPEED_WHILE_LESSON_WAITS`], but a rate that is already higher is kept.
+/// [`MAX_FAST_FORWARD_RATE`], but a rate that is already higher is kept.
 fn rate_after_doublings(rate: f64, doublings: f64) -> f64 {
-    (rate * doublings.min(10.0).exp2()).min(MAX_SPEED_WHILE_LESSON_WAITS.max(rate))
+    (rate * doublings.min(10.0).exp2()).min(MAX_FAST_FORWARD_RATE.max(rate))
 }
 
 /// The rate for this moment at normal speed, in virtual nanoseconds per second.
@@ -185,7 +179,7 @@ pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> 
         slowest
     } else {
         let idle = next_event_at.map_or(1e9, |at| at.since(now).0 as f64);
-        (idle / MAX_SECONDS_SHOWING_IDLE_NETWORK).max(MIN_IDLE_PLAYBACK_RATE)
+        (idle / IDLE_GAP_PLAYBACK_SECONDS).max(MIN_IDLE_PLAYBACK_RATE)
     };
     rate.within(MIN_PLAYBACK_RATE, MAX_PLAYBACK_RATE)
 }
@@ -276,8 +270,7 @@ mod tests {
         let busy = view(vec![flight(false, 98, 103)]);
         let (mut pace, mut passed, mut frames) = (PlaybackSpeed::default(), 0, 0);
         while passed < 3_000_000_000 {
-            let wanted =
-                pace.accelerated_rate_while_waiting(1.0 / 60.0, target_playback_rate(&busy, None), &busy);
+            let wanted = pace.fast_forward_rate(1.0 / 60.0, target_playback_rate(&busy, None), &busy);
             passed += pace.virtual_ns_for_frame(1.0 / 60.0, wanted);
             frames += 1;
             assert!(frames > 4 * 60 || passed < 50_000_000, "at first one sees them");

@@ -119,7 +119,7 @@ impl State {
             let caption = linked.say.clone();
             self.apply_link_params(ParsedLinkParams { run: None, lesson: None, play: false, ..linked });
             self.home = None;
-            if let Some(caption) = caption.filter(|_| !self.has_lecture_pause_points()) {
+            if let Some(caption) = caption.filter(|_| !self.has_lecture_stops()) {
                 self.start_summarizing_opened_run(self.seek_target_or_current(), &caption);
             }
             return self.apply_link_view_params(link);

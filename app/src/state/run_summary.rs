@@ -62,7 +62,7 @@ impl RunSummary {
 
     /// Rewrites the summary's text so that actor IDs are introduced by their role in `cast`: `n5` becomes `consumer n5`, for
     /// example.
-    fn with_roles_before_actor_ids(mut self, cast: &Roster) -> Self {
+    fn with_actor_role_prefixes(mut self, cast: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
             *text = capitalized(&cast.prefix_ids_with_kinds(text));
@@ -71,7 +71,7 @@ impl RunSummary {
     }
 
     /// Fills in `manual_step_commands` with the text of the command behind each manual step, taken from `playback`.
-    fn with_manual_fault_commands_resolved(mut self, playback: &Playback) -> Self {
+    fn with_manual_step_commands(mut self, playback: &Playback) -> Self {
         let command = |step: &SummaryStep| {
             let mark = manual_fault_commands(playback)
                 .find(|mark| playback.moment_after_event(mark.event) == Some(step.moment))?;
@@ -248,7 +248,7 @@ impl RunSummaryState {
     }
 
     /// Replays up to about `EVENTS_REPLAYED_ON_LINK_OPEN` events at once, which is usually enough to complete the summary.
-    fn compute_first_summary_batch(&mut self) {
+    fn run_initial_replay(&mut self) {
         let slices = EVENTS_REPLAYED_ON_LINK_OPEN / REPLAY_EVENTS_PER_FRAME;
         let _ = (0..slices).find(|_| !self.advance_replay(REPLAY_EVENTS_PER_FRAME));
     }
@@ -268,9 +268,8 @@ impl RunSummaryState {
                 || summary_without_failure(replay, self.summarized_until),
                 |found| found.summarize(replay),
             );
-            self.generated_summary = tale
-                .with_manual_fault_commands_resolved(replay)
-                .with_roles_before_actor_ids(replay.actor_roles());
+            self.generated_summary =
+                tale.with_manual_step_commands(replay).with_actor_role_prefixes(replay.actor_roles());
         }
         if !more {
             self.background_replay = None;
@@ -418,10 +417,10 @@ impl ViolationOrOutage {
         if let Some(mistake) =
             self.counterfactual_causes(playback).and_then(|decisive| decisive.mistake.as_ref())
         {
-            because.push(format!("{}.", capitalize_and_shorten_decimals(&mistake.sentence)));
+            because.push(format!("{}.", tidy_summary_sentence(&mistake.sentence)));
         }
         let (sentence, violated_property_id) =
-            (capitalize_and_shorten_decimals(&sentence), Some(self.violated_property_id));
+            (tidy_summary_sentence(&sentence), Some(self.violated_property_id));
         let steps = self.summary_steps(playback);
         let timeline_auto_fit_target = self.compute_timeline_auto_fit_target(playback, &steps);
         RunSummary {
@@ -524,7 +523,7 @@ impl ViolationOrOutage {
 
 /// Tidies a sentence for the summary: drops its final full stop, truncates numbers to three decimals and capitalises the first
 /// letter. A leading actor ID keeps its case, as in `n1 crashes`.
-fn capitalize_and_shorten_decimals(text: &str) -> String {
+fn tidy_summary_sentence(text: &str) -> String {
     capitalized(&truncate_numbers_to_three_decimals(text.trim_end_matches('.')))
 }
 
@@ -575,7 +574,7 @@ fn summary_step_at_event(
     is_manual: bool,
 ) -> Option<SummaryStep> {
     let moment = playback.moment_after_event(event)?;
-    Some(SummaryStep { moment, told: capitalize_and_shorten_decimals(description), by_hand: is_manual })
+    Some(SummaryStep { moment, told: tidy_summary_sentence(description), by_hand: is_manual })
 }
 
 /// Summarises a run that did not fail by listing its first few manual commands up to `until`. Such a summary has no headline, so
@@ -593,7 +592,7 @@ impl State {
     /// author wrote, and may be empty.
     pub(super) fn start_summarizing_opened_run(&mut self, until: RunPosition, caption: &str) {
         let mut summary = RunSummaryState::new(self.playback.run(), until, caption);
-        summary.compute_first_summary_batch();
+        summary.run_initial_replay();
         if summary.has_content() {
             // The story takes the inspector's room. A phone shows the picture first, under the story's headline.
             if self.lecture_view_id().is_none() {
@@ -635,7 +634,7 @@ impl State {
                 let mut summary =
                     RunSummaryState::new(self.playback.run(), self.playback.shown_moment(), caption);
                 summary.writes = true;
-                summary.compute_first_summary_batch();
+                summary.run_initial_replay();
                 self.narration.shared_run_summary = Some(summary);
                 self.saved.layout.sheet = SidePanelTab::Lesson;
             }

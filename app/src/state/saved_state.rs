@@ -139,7 +139,7 @@ pub struct LabTabSelection {
 /// The maximum number of charts that the Charts tab shows at once.
 pub const MAX_CHARTS_SHOWN: usize = 12;
 /// The maximum number of labs for which the user's choice of tab is remembered.
-const MAX_LAB_TAB_SELECTIONS: usize = 200;
+const MAX_REMEMBERED_LABS: usize = 200;
 
 impl Default for PanelLayout {
     fn default() -> Self {
@@ -395,7 +395,7 @@ impl SavedState {
         let too_many = self.field_guide.len().saturating_sub(MAX_FIELD_GUIDE_ENTRIES);
         self.field_guide.drain(..too_many);
         let shelves = &mut self.layout.shelves;
-        while shelves.len() > MAX_LAB_TAB_SELECTIONS {
+        while shelves.len() > MAX_REMEMBERED_LABS {
             shelves.pop_last();
         }
         for shelf in shelves.values_mut() {

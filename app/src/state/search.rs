@@ -34,7 +34,7 @@ pub struct ViolationSearch {
     is_failure_announced: bool,
     /// The failing run that was opened as a preview while the search was still shrinking it, if any. The final result replaces
     /// it.
-    failing_run_opened_while_shrinking: Option<Run>,
+    previewed_failing_run: Option<Run>,
 }
 
 impl ViolationSearch {
@@ -51,7 +51,7 @@ impl ViolationSearch {
             regression_replays: failure_replays,
             coverage: background::SearchCoverage::default(),
             is_failure_announced: false,
-            failing_run_opened_while_shrinking: None,
+            previewed_failing_run: None,
         }
     }
 
@@ -112,7 +112,7 @@ impl ViolationSearch {
     }
 
     /// Polls the background search and updates `status`. Returns true only from the call that sees the search end.
-    fn poll_returning_whether_ended(&mut self) -> bool {
+    fn poll_for_completion(&mut self) -> bool {
         let Some(running) = &mut self.background_task else { return false };
         if let Some((run, violation)) = self.regression_replays.poll_failing_run() {
             let shrink_stats =
@@ -254,7 +254,7 @@ impl State {
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.
     fn search_goal(&self) -> SearchGoal {
-        if self.exercise_search_base_run().is_some() {
+        if self.base_run_for_exercise().is_some() {
             SearchGoal::AnyViolation
         } else {
             self.search.selected_goal(self.lab())
@@ -264,7 +264,7 @@ impl State {
     /// The run that the search adds its faults to: the open run with its current settings and potholes (planted bugs), and with
     /// its commands only if the user has chosen to include them. If a challenge is open, the challenge's run is used instead.
     fn base_run_for_search(&self) -> Run {
-        if let Some(challenge) = self.exercise_search_base_run() {
+        if let Some(challenge) = self.base_run_for_exercise() {
             return challenge;
         }
         let mut run = self.playback.run().clone();
@@ -280,7 +280,7 @@ impl State {
         let Some(search) = self.search.latest_search.as_ref().filter(|search| search.is_running()) else {
             return;
         };
-        let shows_preview = search.failing_run_opened_while_shrinking.as_ref() == Some(self.playback.run());
+        let shows_preview = search.previewed_failing_run.as_ref() == Some(self.playback.run());
         if search.lab().about().id != self.lab().about().id || shows_preview {
             return;
         }
@@ -306,8 +306,8 @@ impl State {
             .search
             .latest_search
             .as_mut()
-            .is_some_and(|search| search.is_running() && search.poll_returning_whether_ended());
-        self.report_survived_runs_to_playback();
+            .is_some_and(|search| search.is_running() && search.poll_for_completion());
+        self.record_passing_run_count();
         let is_first = (self.search.latest_search.as_mut()).is_some_and(|search| {
             search.best_failure().is_some() && !std::mem::replace(&mut search.is_failure_announced, true)
         });
@@ -343,7 +343,7 @@ impl State {
 
     /// Records in the playback how many runs the search has generated without finding a violation, which counts towards passing
     /// an exercise. While a challenge is open, a search counts only if it used the challenge's own settings and goal.
-    fn report_survived_runs_to_playback(&mut self) {
+    fn record_passing_run_count(&mut self) {
         let Some(search) =
             self.search.latest_search.as_ref().filter(|search| search.regression_replays.is_done())
         else {
@@ -354,7 +354,7 @@ impl State {
         {
             return;
         }
-        let parameters = match self.exercise_search_base_run() {
+        let parameters = match self.base_run_for_exercise() {
             None => search.base_run.parameters.clone(),
             Some(base) if base == search.base_run && search.goal == SearchGoal::AnyViolation => {
                 self.playback.parameters().clone()
@@ -377,7 +377,7 @@ impl State {
         let name = violation_headline(run.lab(), violation);
         let preview = self.search.latest_search.as_mut().and_then(|search| {
             let shown = search.is_running().then(|| run.clone());
-            std::mem::replace(&mut search.failing_run_opened_while_shrinking, shown)
+            std::mem::replace(&mut search.previewed_failing_run, shown)
         });
         if preview.is_some_and(|preview| preview != run && preview == *self.playback.run()) {
             // The smaller failure takes the place of the preview, so one undo still leads back to the learner's own run.

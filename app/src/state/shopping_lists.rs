@@ -28,13 +28,13 @@ pub struct ShoppingListItem {
 }
 
 /// A client's write to the shopping list, with the response that the client has received so far.
-struct ShoppingListWriteStatus {
+struct ShoppingListWrite {
     value: String,
     response_label: &'static str,
     responding_node: Option<ActorId>,
 }
 
-impl ShoppingListWriteStatus {
+impl ShoppingListWrite {
     /// Returns the status at `now` of the write `operation`, or `None` if it is a read or was invoked after `now`. If the write's
     /// outcome is unknown, the next successful read in `operations` decides whether it is labelled "found" or "missing".
     fn from_operation(
@@ -81,14 +81,14 @@ pub fn build_shopping_lists(
     reader: ActorId,
 ) -> Vec<ShoppingList> {
     let now = view.moment.at;
-    let written: Vec<ShoppingListWriteStatus> = operations
+    let written: Vec<ShoppingListWrite> = operations
         .iter()
-        .filter_map(|item| ShoppingListWriteStatus::from_operation(item, operations, now))
+        .filter_map(|item| ShoppingListWrite::from_operation(item, operations, now))
         .collect();
     let mut lists: Vec<ShoppingList> = Vec::new();
     for row in view.strips.first().into_iter().flat_map(|strip| strip.rows()) {
         let is_stored =
-            |written: &&ShoppingListWriteStatus| row.cells.iter().any(|cell| *cell.text == *written.value);
+            |written: &&ShoppingListWrite| row.cells.iter().any(|cell| *cell.text == *written.value);
         let here = written.iter().filter(is_stored).map(|item| (item, false));
         // A node that acknowledged a write must once have stored it.
         let had = written

@@ -14,15 +14,15 @@ impl State {
         match ui_command.entry().topic {
             CommandCategory::Playback => match &mut self.history {
                 Some(history) => history.handle_playback_command(ui_command),
-                None => self.handle_playback_ui_command(ui_command),
+                None => self.run_playback_command(ui_command),
             },
-            CommandCategory::Faults => self.inject_fault_for_key(ui_command),
+            CommandCategory::Faults => self.run_fault_command(ui_command),
             CommandCategory::WholeRun => self.run_edit_command(ui_command),
-            CommandCategory::Window => self.execute_ui_command(ui_command),
+            CommandCategory::Window => self.run_window_ui_command(ui_command),
         }
     }
 
-    fn handle_playback_ui_command(&mut self, ui_command: Key) {
+    fn run_playback_command(&mut self, ui_command: Key) {
         let forwards = self.pace.motion == PlaybackDirection::Forwards;
         match ui_command {
             Key::PlayOrPause if self.pace.is_playing() => self.pause_playback(),
@@ -83,7 +83,7 @@ impl State {
         self.saved.preferences.pace = self.pace.factor;
     }
 
-    fn inject_fault_for_key(&mut self, ui_command: Key) {
+    fn run_fault_command(&mut self, ui_command: Key) {
         match faults::commands_for_fault_key(ui_command, &self.selection, self.playback.view(), self.lab()) {
             Ok(commands) => commands.into_iter().for_each(|command| self.run_sim_command(command)),
             Err(error) => self.toasts.show_message(error),
@@ -142,7 +142,7 @@ impl State {
         }
     }
 
-    fn execute_ui_command(&mut self, ui_command: Key) {
+    fn run_window_ui_command(&mut self, ui_command: Key) {
         match ui_command {
             Key::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
             Key::GoHome => self.open_page(Some(AppPage::Home)),

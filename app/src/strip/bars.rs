@@ -23,7 +23,7 @@ const BAR_WIDTH_TO_SPACING_RATIO: f32 = 0.56;
 /// The maximum width of a bar, in points.
 const MAX_BAR_WIDTH: f32 = 44.0;
 /// In a chart narrower than this many points, the reference line's name and value are drawn on separate lines.
-const REFERENCE_LABEL_WRAP_WIDTH: f32 = 480.0;
+const NARROW_CHART_WIDTH: f32 = 480.0;
 /// The height reserved under the bars for their names, in points.
 const NAME_LABEL_HEIGHT: f32 = 20.0;
 /// The height reserved above the tallest bar for its value label, in points.
@@ -50,7 +50,7 @@ pub(super) struct BarChartLayout<'a> {
     /// The y coordinate of the horizontal line that marks a reference value, such as an average, if the chart has one.
     reference_line_y: Option<f32>,
     /// The axis ticks as (y coordinate, value).
-    tick_positions_and_values: Vec<(f32, f64)>,
+    axis_ticks: Vec<(f32, f64)>,
     max_scroll_offset: Vec2,
     is_narrow_layout: bool,
     axis_gutter_width: f32,
@@ -60,7 +60,7 @@ impl<'a> BarChartLayout<'a> {
     pub fn new(rect: Rect, bars: &'a BarChart, scroll_offset: Vec2) -> Self {
         let axis_gutter_width = (rect.width() * 0.09).within(56.0, 60.0);
         // The reference line's label goes to the right of the bars.
-        let is_narrow_layout = rect.width() < REFERENCE_LABEL_WRAP_WIDTH;
+        let is_narrow_layout = rect.width() < NARROW_CHART_WIDTH;
         let letters = |(value, name): (f64, &str)| {
             let (one, other) = (name.chars().count(), format_number(value).chars().count());
             if is_narrow_layout { one.max(other) } else { one + other + 1 }
@@ -109,7 +109,7 @@ impl<'a> BarChartLayout<'a> {
         let reference_line_y = bars.line.map(|(value, _)| y(value));
         let step = round_up_to_nice_step(axis_max / f64::from(((baseline_y - top) / 34.0).max(1.0)));
         let count = if step > 0.0 { (axis_max / step).floor() as u32 } else { 0 };
-        let tick_positions_and_values =
+        let axis_ticks =
             (0..=count.min(8)).map(|n| f64::from(n) * step).map(|value| (y(value), value)).collect();
         Self {
             bars,
@@ -117,7 +117,7 @@ impl<'a> BarChartLayout<'a> {
             baseline_y,
             bar_layouts,
             reference_line_y,
-            tick_positions_and_values,
+            axis_ticks,
             max_scroll_offset,
             is_narrow_layout,
             axis_gutter_width,
@@ -146,7 +146,7 @@ impl super::Placed for BarChartLayout<'_> {
         let palette = paint.palette;
         let hairline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.hairline);
         let small = LabelStyle::monospace(TextSize::Small);
-        for (y, value) in &self.tick_positions_and_values {
+        for (y, value) in &self.axis_ticks {
             paint.shapes.push(Shape::hline(self.plot_area.x_range(), *y, hairline));
             let at = pos2(self.plot_area.left() - 8.0, *y);
             paint.draw_text(at, Align2::RIGHT_CENTER, small, &format_number(*value), palette.faint);
@@ -300,8 +300,7 @@ impl fmt::Display for BarChartLayout<'_> {
         if let Some(line) = self.reference_line_y {
             writeln!(f, "line {:.0}", self.baseline_y - line)?;
         }
-        let ticks: Vec<String> =
-            self.tick_positions_and_values.iter().map(|(_, value)| format_number(*value)).collect();
+        let ticks: Vec<String> = self.axis_ticks.iter().map(|(_, value)| format_number(*value)).collect();
         writeln!(f, "axis {}", ticks.join(" "))
     }
 }

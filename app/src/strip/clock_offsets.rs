@@ -7,7 +7,7 @@ use eframe::egui::{Align2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use run::figure::distribution::round_up_to_nice_step;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, Emphasis};
 
-use super::formatting::{TimeUnitSymbolAndNanos, best_time_unit};
+use super::formatting::{TimeUnit, best_time_unit};
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
 use crate::canvas::labels::LabelStyle;
@@ -39,7 +39,7 @@ pub(super) struct ClockOffsetChartLayout<'a> {
     first_row_y: f32,
     /// The offsets from true time at the left and right edges, in nanoseconds.
     offset_range_nanos: (f64, f64),
-    unit: TimeUnitSymbolAndNanos,
+    unit: TimeUnit,
     /// The distinct names of the clock readings, such as `wall`, in order of first appearance. A name's index selects the shape
     /// of its marker.
     clock_reading_names: Vec<&'a str>,
@@ -117,7 +117,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
         format!("{sign}{} {}", format_number((nanos / self.unit.1 * 1e6).round() / 1e6), self.unit.0)
     }
 
-    fn index_of_clock_reading(&self, name: &str) -> usize {
+    fn marker_shape_index(&self, name: &str) -> usize {
         self.clock_reading_names.iter().position(|known| *known == name).unwrap_or(0)
     }
 }
@@ -258,7 +258,7 @@ impl ClockOffsetChartLayout<'_> {
             paint.stroke_rect(bar, 2, Stroke::new(width, line));
         }
         for reading in &row.marks {
-            let number = self.index_of_clock_reading(&reading.name);
+            let number = self.marker_shape_index(&reading.name);
             let at = pos2(self.offset_to_x(reading.at as f64), centre_y);
             let colour = paint.text_colour_for_emphasis(reading.tone);
             let points = marker_vertices(number, at, 5.0);

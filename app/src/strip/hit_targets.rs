@@ -39,7 +39,7 @@ pub(crate) enum LabViewElement<'a> {
         is_up: bool,
     },
     /// A token on a hash ring, with its node's share of the ring.
-    RingTokenWithShare(&'a HashRingToken, f64),
+    RingToken(&'a HashRingToken, f64),
     /// A key on a hash ring.
     RingKey(&'a HashRingKey),
     /// A bar of a bar chart, and the unit of the chart's values.
@@ -53,7 +53,7 @@ impl LabViewElement<'_> {
     /// Whether the element takes keyboard focus. Table entries and ring tokens do not, because screen readers announce them as
     /// part of their row or node.
     fn is_focusable(&self) -> bool {
-        !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingTokenWithShare(..))
+        !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingToken(..))
     }
 
     /// The name that screen readers announce for the element, such as `Keys, row n1` or `Key milk`. `strip_title` is the title of
@@ -65,7 +65,7 @@ impl LabViewElement<'_> {
                 format!("{}, {column}: {}", row.name, describe_table_entry(entry))
             }
             LabViewElement::RingNode { actor, .. } => format!("{actor} on the ring"),
-            LabViewElement::RingTokenWithShare(point, _) => format!("Ring position of {}", point.actor),
+            LabViewElement::RingToken(point, _) => format!("Ring position of {}", point.actor),
             LabViewElement::RingKey(key) => format!("Key {}", key.name),
             LabViewElement::Bar(bar, unit) => {
                 format!("{}: {}", bar.name, format_with_unit(bar_total(bar), unit))
@@ -98,7 +98,7 @@ impl LabViewElement<'_> {
                     ring_fraction * 100.0
                 )
             }
-            LabViewElement::RingTokenWithShare(point, ring_fraction) => {
+            LabViewElement::RingToken(point, ring_fraction) => {
                 let down = if point.up { "" } else { " (down)" };
                 format!(
                     "{}{down} owns the range that ends here, and {:.0} % of the ring in total",

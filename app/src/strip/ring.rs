@@ -37,9 +37,9 @@ const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 /// The width, in points, that each replica takes up in a key's legend line, including its colour swatch and node name.
 const REPLICA_LABEL_WIDTH: f32 = 32.0;
 /// The width of a node's line in the legend, in points.
-const NODE_LEGEND_WIDTH: f32 = 152.0;
+const NODE_LEGEND_LINE_WIDTH: f32 = 152.0;
 /// The gap, in points, in a key's legend line between the nodes that own the key and the nodes where it is missing or misplaced.
-const OWNERS_TO_NON_OWNERS_GAP: f32 = 12.0;
+const STRAY_REPLICAS_GAP: f32 = 12.0;
 /// The gap between two columns of keys in the legend, in points.
 const LEGEND_COLUMN_GAP: f32 = 22.0;
 
@@ -169,13 +169,12 @@ fn layout_legend(
 ) -> (Vec<Rect>, Vec2) {
     let name = ring.keys.iter().map(|key| key.name.chars().count()).max().unwrap_or(0).min(14) as f32;
     let replicas = ring.keys.iter().map(|key| key.owners.len() + key.strays.len()).max().unwrap_or(0) as f32;
-    let apart =
-        if ring.keys.iter().any(|key| !key.strays.is_empty()) { OWNERS_TO_NON_OWNERS_GAP } else { 0.0 };
+    let apart = if ring.keys.iter().any(|key| !key.strays.is_empty()) { STRAY_REPLICAS_GAP } else { 0.0 };
     let key = name * CHAR_WIDTH + 12.0 + replicas * REPLICA_LABEL_WIDTH + apart + LEGEND_COLUMN_GAP;
     let tall = ((legend_area.height() / LEGEND_LINE_HEIGHT).floor() as usize).max(1);
-    let single = legend_area.width() < NODE_LEGEND_WIDTH + key;
+    let single = legend_area.width() < NODE_LEGEND_LINE_WIDTH + key;
     let (all, kinds) =
-        (owners.len() + ring.keys.len(), [(owners.len(), NODE_LEGEND_WIDTH), (ring.keys.len(), key)]);
+        (owners.len() + ring.keys.len(), [(owners.len(), NODE_LEGEND_LINE_WIDTH), (ring.keys.len(), key)]);
     if single {
         let max_scroll = vec2(0.0, (all as f32 * LEGEND_LINE_HEIGHT - legend_area.height()).max(0.0));
         let top = legend_area.top() - scroll_offset.y.within(0.0, max_scroll.y);
@@ -276,7 +275,7 @@ impl super::Placed for HashRingLayout<'_> {
                 continue;
             };
             let at = self.point_for_hash(point.at, self.radius);
-            let element = LabViewElement::RingTokenWithShare(point, owner.ring_fraction);
+            let element = LabViewElement::RingToken(point, owner.ring_fraction);
             hits.push(HoverableElement {
                 rect: primitives::centred_rect(at, 14.0, 14.0),
                 actor: Some(point.actor),
@@ -452,7 +451,7 @@ fn paint_key_legend_line(paint: &mut ChartPainter<'_>, line: Rect, key: &HashRin
     let middle = line.center().y;
     let values = LabelStyle::monospace(TextSize::Label);
     let replicas = (key.owners.len() + key.strays.len()) as f32 * REPLICA_LABEL_WIDTH;
-    let apart = if key.strays.is_empty() { 0.0 } else { OWNERS_TO_NON_OWNERS_GAP };
+    let apart = if key.strays.is_empty() { 0.0 } else { STRAY_REPLICAS_GAP };
     let mut left = (line.right() - LEGEND_COLUMN_GAP - replicas - apart).max(line.left() + 24.0);
     let width = left - line.left() - 4.0;
     paint.draw_truncated_text(

@@ -21,7 +21,7 @@ use crate::within::Within;
 const CHAR_WIDTH: f32 = 0.6 * TextSize::Label.points();
 /// The height of a table row in points, as `[with a mouse, on a touch screen]`. With a mouse, rows grow slightly if there is
 /// spare space.
-const ROW_HEIGHT_MOUSE_AND_TOUCH: [f32; 2] = [20.0, 30.0];
+const ROW_HEIGHTS: [f32; 2] = [20.0, 30.0];
 /// The height of the row of column names, in points.
 const HEADER_HEIGHT: f32 = 22.0;
 /// The minimum and maximum column width, in points. A column may exceed the maximum if the table has width to spare.
@@ -35,9 +35,7 @@ const MAX_ROWS_WITHOUT_SCROLLING: usize = 9;
 
 /// The table's preferred height in points, not counting the panel's header.
 pub fn preferred_height(table: &Table) -> f32 {
-    HEADER_HEIGHT
-        + ROW_HEIGHT_MOUSE_AND_TOUCH[0] * table.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32
-        + 8.0
+    HEADER_HEIGHT + ROW_HEIGHTS[0] * table.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32 + 8.0
 }
 
 /// The horizontal position, width and alignment of one table column.
@@ -93,10 +91,9 @@ impl<'a> TableLayout<'a> {
         );
         let rows = table.rows.len().max(1) as f32;
         let row_height = if is_touch {
-            ROW_HEIGHT_MOUSE_AND_TOUCH[1]
+            ROW_HEIGHTS[1]
         } else {
-            (entries_area.height() / rows)
-                .within(ROW_HEIGHT_MOUSE_AND_TOUCH[0], ROW_HEIGHT_MOUSE_AND_TOUCH[0] + 4.0)
+            (entries_area.height() / rows).within(ROW_HEIGHTS[0], ROW_HEIGHTS[0] + 4.0)
         };
         // If the rows overflow, show only whole rows.
         let whole = (entries_area.height() / row_height + 0.01).floor();

@@ -21,7 +21,7 @@ use crate::theme::blend_colours;
 const MAX_ARROWS_PER_POINT: [f32; 2] = [0.22, 0.3];
 /// The density of arrows, per point of timeline width, above which frequent kinds of message are dimmed. Background traffic, such
 /// as heartbeats, is not counted.
-const MIN_ARROW_DENSITY_FOR_DIMMING: f32 = 0.12;
+const DIMMING_DENSITY_THRESHOLD: f32 = 0.12;
 /// The density of arrows of one kind of message, per point of timeline width, above which that kind counts as frequent.
 const FREQUENT_KIND_MIN_DENSITY: f32 = 0.02;
 /// The minimum timeline width, in points, used to compute arrow density for dimming. Without it, even a single round of a
@@ -29,7 +29,7 @@ const FREQUENT_KIND_MIN_DENSITY: f32 = 0.02;
 const MIN_WIDTH_FOR_ARROW_DENSITY: f32 = 600.0;
 /// How strongly the arrows of a frequent kind of message fade when arrows are dense, from 0 (unchanged) to 255 (the background
 /// colour).
-const ROUTINE_MESSAGE_FADE_AMOUNT: u16 = 175;
+const FREQUENT_KIND_FADE_AMOUNT: u16 = 175;
 /// Hysteresis: the current level of detail is kept until its limit is exceeded by this factor, so that it does not flicker
 /// during playback.
 const DETAIL_LEVEL_HYSTERESIS_FACTOR: f32 = 1.25;
@@ -157,7 +157,7 @@ impl TimelineViewport<'_> {
     pub fn arrows_mesh(&self, story: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape {
         let mut lines = LineBatch::with_capacity(filter.among.len().min(2_000) * 2);
         let arrows: Vec<(usize, MessageArrow)> = filter.included_arrows(self, story).collect();
-        let frequent = dimming_mask_by_message_kind(&arrows, area.width());
+        let frequent = message_kinds_to_dim(&arrows, area.width());
         // Among dense arrows, a frequent kind counts as routine too, unless the message is lost or highlighted.
         let is_routine = |arrow: &MessageArrow| {
             let asked =
@@ -181,7 +181,7 @@ impl TimelineViewport<'_> {
                         blend_colours(
                             self.arrow_colour(arrow),
                             self.palette.canvas,
-                            ROUTINE_MESSAGE_FADE_AMOUNT,
+                            FREQUENT_KIND_FADE_AMOUNT,
                         ),
                     );
                 } else {
@@ -263,7 +263,7 @@ impl TimelineViewport<'_> {
 
 /// Returns a table, indexed by message kind, that is true for each kind to dim. A kind is dimmed if it is frequent and `arrows`
 /// as a whole are dense on a timeline `width` points wide.
-fn dimming_mask_by_message_kind(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 64] {
+fn message_kinds_to_dim(arrows: &[(usize, MessageArrow)], width: f32) -> [bool; 64] {
     let mut counts = [0.0_f32; 64];
     for (_, arrow) in arrows.iter().filter(|(_, arrow)| !is_background_traffic(arrow)) {
         if let Some(count) = counts.get_mut(usize::from(arrow.kind)) {
@@ -271,7 +271,7 @@ fn dimming_mask_by_message_kind(arrows: &[(usize, MessageArrow)], width: f32) ->
         }
     }
     let is_dense =
-        counts.iter().sum::<f32>() > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * MIN_ARROW_DENSITY_FOR_DIMMING;
+        counts.iter().sum::<f32>() > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * DIMMING_DENSITY_THRESHOLD;
     counts.map(|count| is_dense && count > width.max(MIN_WIDTH_FOR_ARROW_DENSITY) * FREQUENT_KIND_MIN_DENSITY)
 }
 
@@ -383,8 +383,8 @@ mod tests {
             ]
             .concat()
         };
-        assert_eq!(dimming_mask_by_message_kind(&arrows(150), 640.0)[..2], [true, false]);
-        assert_eq!(dimming_mask_by_message_kind(&arrows(40), 640.0)[..2], [false, false]);
+        assert_eq!(message_kinds_to_dim(&arrows(150), 640.0)[..2], [true, false]);
+        assert_eq!(message_kinds_to_dim(&arrows(40), 640.0)[..2], [false, false]);
     }
 
     #[test]

@@ -32,7 +32,7 @@ pub struct VisibleRange {
 /// Where the playhead stays while the timeline scrolls during playback, as a fraction of the axis's width from the left edge.
 const PLAYHEAD_X_FRACTION_DURING_PLAYBACK: f64 = 0.8;
 /// The zoom limit: the smallest span that the axis can show, as `[seconds when spaced by time, messages when spaced by event]`.
-const MIN_VISIBLE_SECONDS_AND_MESSAGES: [f64; 2] = [1e-4, 0.5];
+const MIN_VISIBLE_SPANS: [f64; 2] = [1e-4, 0.5];
 
 /// The timeline's horizontal axis. It converts between simulated times, axis positions (seconds or messages sent) and screen x
 /// coordinates.
@@ -199,7 +199,7 @@ impl VisibleRange {
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
-        let min_span = MIN_VISIBLE_SECONDS_AND_MESSAGES[usize::from(spacing == AxisSpacing::ByEvent)];
+        let min_span = MIN_VISIBLE_SPANS[usize::from(spacing == AxisSpacing::ByEvent)];
         let fixed = self.from + anchor_fraction * self.span;
         self.span = (self.span / factor).within(min_span, (run_end * 1.2).max(min_span * 10.0));
         self.from = fixed - anchor_fraction * self.span;
@@ -299,7 +299,7 @@ mod tests {
         window.zoom(1e-9, 0.5, AxisSpacing::ByTime, 30.0);
         assert_eq!(window.span, 36.0);
         window.zoom(1e99, 0.0, AxisSpacing::ByTime, 30.0);
-        assert_eq!(window.span, MIN_VISIBLE_SECONDS_AND_MESSAGES[0]);
+        assert_eq!(window.span, MIN_VISIBLE_SPANS[0]);
         window.zoom(f64::NAN, 0.0, AxisSpacing::ByTime, 30.0);
         window.pan(-1e99, 30.0);
         assert_eq!(window.from, 0.0);

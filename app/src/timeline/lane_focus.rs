@@ -24,7 +24,7 @@ const CHAR_WIDTH: f32 = 6.0;
 const MAX_HEADING_WIDTH_FRACTION: f32 = 0.25;
 const ICON_SIZE: f32 = 13.0;
 /// The minimum number of nodes of one kind, such as brokers, for their lanes to be folded into thin lines under a shared heading.
-const MIN_TIER_NODES_TO_COLLAPSE: usize = 6;
+const MIN_NODES_TO_FOLD: usize = 6;
 
 impl Timeline {
     /// Prepares the timeline to draw `playback`'s run by loading its display names, actor kinds and milestones. `focus` is the
@@ -67,14 +67,14 @@ impl Timeline {
     }
 
     /// Returns the nodes whose lanes may be folded into thin lines under a shared heading. They are the nodes of the first kind
-    /// (such as broker) with at least `MIN_TIER_NODES_TO_COLLAPSE` members, except any that are selected or in `auto_fit_target`.
+    /// (such as broker) with at least `MIN_NODES_TO_FOLD` members, except any that are selected or in `auto_fit_target`.
     /// The list is empty if all nodes are of one kind.
-    pub(super) fn collapsible_nodes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
+    pub(super) fn foldable_nodes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
         let nodes = || {
             inputs.story.lanes.iter().zip(&self.actor_kind_per_lane).filter(|(lane, _)| lane.actor.is_node())
         };
         let count = |part: &ActorKind| nodes().filter(|(_, other)| other.icon == part.icon).count();
-        let tier = nodes().map(|(_, part)| part).find(|part| count(part) >= MIN_TIER_NODES_TO_COLLAPSE);
+        let tier = nodes().map(|(_, part)| part).find(|part| count(part) >= MIN_NODES_TO_FOLD);
         let Some(tier) = tier.filter(|part| count(part) < nodes().count()) else { return Vec::new() };
         let actors = nodes().filter(|(_, part)| *part == tier).map(|(lane, _)| lane.actor);
         actors
@@ -88,14 +88,12 @@ impl Timeline {
     /// or `available_height` have changed since the last call.
     pub(super) fn scroll_lanes_into_view(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
         let actors = [inputs.selection.actors(), &self.auto_fit_target.actors].concat();
-        if self.last_revealed_actors_and_height.0 != actors
-            || self.last_revealed_actors_and_height.1 != available_height
-        {
+        if self.last_scroll_into_view.0 != actors || self.last_scroll_into_view.1 != available_height {
             // The most important lane comes last, so it stays in view if they do not all fit.
             self.lane_scroll_offset = actors.iter().rev().fold(self.lane_scroll_offset, |scroll, actor| {
                 self.lane_layout.scroll_offset_to_reveal(*actor, scroll, available_height)
             });
-            self.last_revealed_actors_and_height = (actors, available_height);
+            self.last_scroll_into_view = (actors, available_height);
         }
     }
 }

@@ -33,7 +33,7 @@ const CLIENT_LANE_HEIGHT_RATIO: f32 = 1.32;
 /// The minimum height of a client's lane, in points, unless the lanes are squeezed to avoid scrolling.
 const MIN_CLIENT_LANE_HEIGHT: f32 = 29.0;
 /// The smallest heights, in points, to which unfolded lanes are squeezed to avoid scrolling: `[node lane, client lane]`.
-const COMPACT_NODE_AND_CLIENT_HEIGHTS: [f32; 2] = [14.0, 17.0];
+const COMPACT_LANE_HEIGHTS: [f32; 2] = [14.0, 17.0];
 /// The minimum height, in points, of a lane that is folded into a thin line. If they would have to be thinner, lanes scroll
 /// instead of folding.
 const MIN_FOLDED_LANE_HEIGHT: f32 = 2.5;
@@ -87,16 +87,13 @@ impl LaneLayout {
         available_height: f32,
         foldable: &[ActorId],
     ) -> Self {
-        let tight: f32 = story
-            .lanes
-            .iter()
-            .map(|lane| COMPACT_NODE_AND_CLIENT_HEIGHTS[usize::from(lane.actor.is_client())])
-            .sum();
+        let tight: f32 =
+            story.lanes.iter().map(|lane| COMPACT_LANE_HEIGHTS[usize::from(lane.actor.is_client())]).sum();
         if available_height >= min_height_of_lanes(story) {
             return Self::new(story, available_height);
         }
         let share = ((available_height - tight) / (min_height_of_lanes(story) - tight).max(1.0)).max(0.0);
-        let [node, client] = COMPACT_NODE_AND_CLIENT_HEIGHTS;
+        let [node, client] = COMPACT_LANE_HEIGHTS;
         let thin = node - (tight - available_height) / foldable.len().max(1) as f32;
         let folded = if (MIN_FOLDED_LANE_HEIGHT..node).contains(&thin) { foldable } else { &[] };
         let heights = [

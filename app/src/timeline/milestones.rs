@@ -20,7 +20,7 @@ use crate::theme::{FontWeight, TextSize};
 /// The most milestones of one kind that are marked at once. If more of that kind are in view, none of them is marked.
 const MAX_MARKERS_PER_FACT_KIND: usize = 6;
 /// The number of occurrences in a run at which a kind of fact counts as routine and no longer gets milestone markers.
-const MIN_OCCURRENCES_FOR_ROUTINE_FACT: usize = 2_000;
+const ROUTINE_FACT_THRESHOLD: usize = 2_000;
 /// The distance, in points, from the centre of a milestone's diamond-shaped marker to its corners.
 const MILESTONE_DIAMOND_RADIUS: f32 = 4.5;
 
@@ -37,12 +37,12 @@ struct Milestone {
 /// node's lane.
 #[derive(Default)]
 pub(super) struct MilestoneIndex {
-    milestones_by_fact_id: Vec<(&'static str, Vec<Milestone>)>,
+    milestones_by_kind: Vec<(&'static str, Vec<Milestone>)>,
     /// The number of the trace's facts that have been scanned for milestones.
     scanned_fact_count: usize,
     /// The trace's version and the time of its last fact, as of the last scan. If they no longer match the trace, the index is
     /// rebuilt.
-    scanned_revision_and_fact_time: (u64, Option<Time>),
+    scanned_trace_identity: (u64, Option<Time>),
 }
 
 impl MilestoneIndex {
@@ -52,7 +52,7 @@ impl MilestoneIndex {
         let facts = &playback.trace().facts;
         let source =
             |read: usize| (playback.trace_version(), facts.get(read.wrapping_sub(1)).map(|fact| fact.at));
-        if self.scanned_revision_and_fact_time != source(self.scanned_fact_count) {
+        if self.scanned_trace_identity != source(self.scanned_fact_count) {
             *self = Self::default();
         }
         while let Some((fact_index, fact)) = facts
@@ -67,13 +67,13 @@ impl MilestoneIndex {
             }
             let milestone =
                 Milestone { occurred_at: fact.at, event: fact.event, actor: fact.actor, fact_index };
-            match self.milestones_by_fact_id.iter_mut().find(|(name, _)| *name == fact.name) {
-                Some((_, all)) if all.len() < MIN_OCCURRENCES_FOR_ROUTINE_FACT => all.push(milestone),
+            match self.milestones_by_kind.iter_mut().find(|(name, _)| *name == fact.name) {
+                Some((_, all)) if all.len() < ROUTINE_FACT_THRESHOLD => all.push(milestone),
                 Some(_) => {}
-                None => self.milestones_by_fact_id.push((fact.name, vec![milestone])),
+                None => self.milestones_by_kind.push((fact.name, vec![milestone])),
             }
         }
-        (self.scanned_fact_count, self.scanned_revision_and_fact_time) = (facts.len(), source(facts.len()));
+        (self.scanned_fact_count, self.scanned_trace_identity) = (facts.len(), source(facts.len()));
     }
 
     /// Returns the milestones from `first` to `last` that should get a marker, grouped by kind of fact, with the rarest kind
@@ -81,7 +81,7 @@ impl MilestoneIndex {
     fn milestones_to_mark_between(&self, first: Time, last: Time) -> Vec<(&'static str, &[Milestone])> {
         let mut rare: Vec<(&'static str, &[Milestone])> = Vec::new();
         for (name, all) in
-            self.milestones_by_fact_id.iter().filter(|(_, all)| all.len() < MIN_OCCURRENCES_FOR_ROUTINE_FACT)
+            self.milestones_by_kind.iter().filter(|(_, all)| all.len() < ROUTINE_FACT_THRESHOLD)
         {
             let all = &all[..all.partition_point(|milestone| milestone.occurred_at <= last)];
             let seen = &all[all.partition_point(|milestone| milestone.occurred_at < first)..];

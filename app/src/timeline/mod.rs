@@ -133,13 +133,13 @@ pub struct Timeline {
     has_user_zoomed_or_panned: bool,
     /// The visible range in the previous frame, and the time up to which the run had been simulated then. If that time decreases,
     /// the run has been replaced.
-    last_range_and_end_time: Option<(VisibleRange, Time)>,
+    previous_view: Option<(VisibleRange, Time)>,
     lane_scroll_offset: f32,
     drag_mode: DragMode,
     label_cache: LabelCache,
     lane_layout: LaneLayout,
     lane_layout_cache_key: (usize, f32),
-    collapsible_actors: Vec<ActorId>,
+    cached_foldable_nodes: Vec<ActorId>,
     arrow_detail_level: ArrowDetailLevel,
     painted_elements: Vec<PaintedElement>,
     causal_chain: Vec<MessageId>,
@@ -147,7 +147,7 @@ pub struct Timeline {
     previous_playhead: Time,
     /// The time to which the user last clicked or dragged the playhead, if that was in view. The timeline does not scroll while
     /// the playhead stays there.
-    time_where_playhead_dropped: Option<Time>,
+    dropped_playhead_time: Option<Time>,
     visible_time_range: Option<(Time, Time)>,
     context_menu_position: Option<Pos2>,
     lab_names: DisplayNames,
@@ -164,7 +164,7 @@ pub struct Timeline {
     requested_range: Option<(Time, Time)>,
     /// The actors whose lanes were last scrolled into view, and the height available to the lanes at the time. The lanes scroll
     /// automatically again only when either changes.
-    last_revealed_actors_and_height: (Vec<ActorId>, f32),
+    last_scroll_into_view: (Vec<ActorId>, f32),
 }
 
 /// What a drag is doing: moving the playhead or, on a touch screen, scrolling lanes that overflow.
@@ -186,7 +186,7 @@ const COMMAND_FLAG_ROW_Y: f32 = 33.0;
 /// The height of the scrubber, including its padding.
 const FOOTER_HEIGHT: f32 = 26.0;
 /// How close to an arrow the pointer must be to hit it, in points: `[mouse, touch]`.
-const MOUSE_AND_TOUCH_HIT_RADII: [f32; 2] = [5.0, 14.0];
+const ARROW_HIT_RADII: [f32; 2] = [5.0, 14.0];
 /// The maximum number of messages highlighted as the causal chain of the selected message, including that message.
 const MAX_CAUSAL_CHAIN_LENGTH: usize = 24;
 /// An arrow key seeks by this fraction of the visible range.
@@ -237,13 +237,12 @@ impl Timeline {
 
     /// Discards the current zoom and pan, and returns to the default range, which scrolls to keep the playhead in view.
     pub fn follow_playhead(&mut self) {
-        (self.has_user_zoomed_or_panned, self.last_range_and_end_time, self.is_range_auto_fitted) =
+        (self.has_user_zoomed_or_panned, self.previous_view, self.is_range_auto_fitted) =
             (false, None, false);
     }
 
     fn set_user_chosen_range(&mut self, window: VisibleRange, inputs: &TimelineInputs<'_>) {
-        (self.has_user_zoomed_or_panned, self.last_range_and_end_time) =
-            (true, Some((window, inputs.story.end)));
+        (self.has_user_zoomed_or_panned, self.previous_view) = (true, Some((window, inputs.story.end)));
         self.previous_playhead = inputs.moment.at;
     }
 
@@ -352,12 +351,8 @@ impl Timeline {
         let touch = usize::from(theme::is_touch_mode(ui));
         let hovered = hover.filter(|_| response.contains_pointer()).and_then(|at| {
             hits.target_at(at).or_else(|| {
-                let found = brush.sight.nearest_message(
-                    inputs.story,
-                    &hits.arrow_filter,
-                    at,
-                    MOUSE_AND_TOUCH_HIT_RADII[touch],
-                );
+                let found =
+                    brush.sight.nearest_message(inputs.story, &hits.arrow_filter, at, ARROW_HIT_RADII[touch]);
                 found.map(HoverTarget::Message).or_else(|| state_band_at(&brush, inputs.story, at))
             })
         });
@@ -389,16 +384,16 @@ impl Timeline {
     }
 
     fn update_lane_layout(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
-        let (story, foldable) = (inputs.story, self.collapsible_nodes(inputs));
+        let (story, foldable) = (inputs.story, self.foldable_nodes(inputs));
         if self.lane_layout_cache_key != (story.lanes.len(), available_height)
-            || self.collapsible_actors != foldable
+            || self.cached_foldable_nodes != foldable
         {
             self.lane_layout = if self.actor_kind_per_lane.is_empty() {
                 LaneLayout::new(story, available_height)
             } else {
                 LaneLayout::with_lanes_squeezed_to_fit(story, available_height, &foldable)
             };
-            (self.lane_layout_cache_key, self.collapsible_actors) =
+            (self.lane_layout_cache_key, self.cached_foldable_nodes) =
                 ((story.lanes.len(), available_height), foldable);
         }
     }
@@ -453,10 +448,10 @@ impl Timeline {
         let mut window =
             self.next_visible_range(inputs, unit_axis, ui.input(|input| input.pointer.any_down()));
         if self.previous_playhead != inputs.moment.at
-            && self.time_where_playhead_dropped != Some(inputs.moment.at)
+            && self.dropped_playhead_time != Some(inputs.moment.at)
             && inputs.going_to.is_none()
         {
-            self.time_where_playhead_dropped = None;
+            self.dropped_playhead_time = None;
         }
         self.previous_playhead = inputs.moment.at;
         let at = ui.input(|input| input.pointer.hover_pos()).filter(|_| response.contains_pointer());
@@ -479,7 +474,7 @@ impl Timeline {
                 (self.has_user_zoomed_or_panned, window) = (true, changed);
             }
         }
-        self.last_range_and_end_time = Some((window, inputs.story.end));
+        self.previous_view = Some((window, inputs.story.end));
         window
     }
 
@@ -500,10 +495,10 @@ impl Timeline {
         let usual = VisibleRange::auto_fit(unit_axis, inputs.moment.at, inputs.story.end);
         // A story that has become shorter is a new one, so only a range that the user chose is kept.
         let previous_range = self
-            .last_range_and_end_time
+            .previous_view
             .filter(|(_, end)| self.has_user_zoomed_or_panned || *end <= inputs.story.end)
             .map(|previous_range| previous_range.0);
-        if previous_range.is_none() && self.last_range_and_end_time.is_some() {
+        if previous_range.is_none() && self.previous_view.is_some() {
             (self.last_auto_fit_range, self.is_range_auto_fitted) = (None, false);
         }
         if inputs.going_to.is_none() && !is_pressed {
@@ -525,8 +520,8 @@ impl Timeline {
         }
         // Keep the window still during a drag, and while the playhead stays where it was dropped.
         let stays_still = self.previous_playhead == inputs.moment.at
-            || self.time_where_playhead_dropped == Some(inputs.moment.at)
-            || self.time_where_playhead_dropped.is_some() && is_pressed;
+            || self.dropped_playhead_time == Some(inputs.moment.at)
+            || self.dropped_playhead_time.is_some() && is_pressed;
         match previous_range {
             None => usual,
             Some(window) if stays_still => window,
@@ -637,7 +632,7 @@ impl Timeline {
         let time = time.min(axis_end_time(inputs));
         // The scrubber can move the playhead out of view, in which case the window follows it.
         let in_sight = self.visible_time_range.is_some_and(|(first, last)| (first..=last).contains(&time));
-        self.time_where_playhead_dropped = in_sight.then_some(time);
+        self.dropped_playhead_time = in_sight.then_some(time);
         if time != inputs.going_to.unwrap_or(inputs.moment.at) {
             actions.push(UiAction::Seek(RunPosition::end_of(time)));
         }

@@ -21,7 +21,7 @@ const MIN_OPERATION_BOX_WIDTH: f32 = 7.0;
 const OPERATION_BAR_MERGE_GAP: f32 = 2.5;
 /// The average width per visible operation, in points, needed to label every operation box. With less, only boxes that are wide,
 /// selected, in the counterexample or of unknown outcome are labelled.
-const MIN_LABEL_SPACING: f32 = 9.0;
+const MIN_WIDTH_PER_OPERATION: f32 = 9.0;
 /// The most operations that may be in view for labels to be placed beside their boxes when there is no space above. With so few,
 /// a label is unlikely to cover another box.
 const MAX_OPERATIONS_FOR_OUTSIDE_LABELS: usize = 8;
@@ -91,7 +91,7 @@ impl TimelinePainter<'_> {
             self.paint_operation_box(*rect, operation, in_proof(operation), is_selected(operation));
         }
         // Label the counterexample and the selection first, then unanswered operations, then the rest if space remains.
-        let few = seen.len() as f32 * MIN_LABEL_SPACING < self.room.width();
+        let few = seen.len() as f32 * MIN_WIDTH_PER_OPERATION < self.room.width();
         let rank = |operation: &OperationRecord| match operation.outcome {
             _ if in_proof(operation) || is_selected(operation) => 0,
             OperationOutcome::Unknown => 1,

@@ -22,7 +22,7 @@ use crate::within::Within;
 const STATE_BAND_THICKNESS: f32 = 7.5;
 /// The size of the handle at the top of the playhead, in points: `[half its width, extent above the top of the line, extent below
 /// it]`.
-const PLAYHEAD_HALF_WIDTH_UP_DOWN: [f32; 3] = [6.5, 4.0, 10.0];
+const PLAYHEAD_HANDLE_EXTENTS: [f32; 3] = [6.5, 4.0, 10.0];
 /// The minimum horizontal distance, in points, between two of the crown icons that mark where a node became leader.
 const MIN_LEADER_ICON_SPACING: f32 = 15.0;
 /// The minimum horizontal gap between labels.
@@ -436,7 +436,7 @@ impl<'a> TimelinePainter<'a> {
             let word = self.lab_names.display_command_word(&mark.word);
             let size = self.labels.cached_galley(self.painter, style, word).size() + vec2(14.0, 4.0);
             // Centre the label on its pole, or else put it beside the pole: the playhead is often at the latest command.
-            let beside = PLAYHEAD_HALF_WIDTH_UP_DOWN[0] + 3.0;
+            let beside = PLAYHEAD_HANDLE_EXTENTS[0] + 3.0;
             let places = [x - size.x / 2.0, x + beside, x - beside - size.x].map(|left| {
                 let left = left.within(self.room.left(), self.room.right() + 8.0 - size.x);
                 Rect::from_min_size(pos2(left, y - size.y / 2.0), size)
@@ -480,7 +480,7 @@ impl<'a> TimelinePainter<'a> {
         playhead: Option<Time>,
         violated_at: Option<Time>,
     ) -> Option<Pos2> {
-        let [half, up, down] = PLAYHEAD_HALF_WIDTH_UP_DOWN;
+        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
         let x = playhead.map_or(f32::NAN, |playhead| self.sight.axis.time_to_x(playhead));
         if self.room.expand(6.0).x_range().contains(x) {
             let rect = Rect::from_min_max(pos2(x - half, top - up), pos2(x + half, top + down));
@@ -516,7 +516,7 @@ impl<'a> TimelinePainter<'a> {
             return;
         }
         self.shapes.push(Shape::vline(x, top..=bottom, Stroke::new(2.0, act)));
-        let [half, up, down] = PLAYHEAD_HALF_WIDTH_UP_DOWN;
+        let [half, up, down] = PLAYHEAD_HANDLE_EXTENTS;
         let handle = vec![
             pos2(x - half, top - up),
             pos2(x + half, top - up),

@@ -51,7 +51,7 @@ fn card_height(card: &GraphCard) -> f32 {
 }
 
 /// Returns the size of the smallest grid that holds all of the graph's cards, as (columns, rows).
-fn columns_and_rows_used(graph: &Graph) -> (u16, u16) {
+fn grid_dimensions(graph: &Graph) -> (u16, u16) {
     graph.cards.iter().fold((1, 1), |(columns, rows), card| {
         (columns.max(card.column.saturating_add(1)), rows.max(card.row.saturating_add(1)))
     })
@@ -66,7 +66,7 @@ fn cards_fitting_in_width(width: f32, card_size: Vec2, gap: Vec2) -> u16 {
 pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, graph: &Graph, width: f32) -> DiagramSizeHint {
     let (card, gap) = card_size_and_gap(pen, graph);
     let size = |columns: u16, rows: u16| vec2(columns.into(), rows.into()) * (card + gap) - gap;
-    let (card_count, (columns, rows)) = (graph.cards.len().max(1) as u16, columns_and_rows_used(graph));
+    let (card_count, (columns, rows)) = (graph.cards.len().max(1) as u16, grid_dimensions(graph));
     let (min_size, wanted) = match graph.layout {
         GraphLayout::WrappingFlow => {
             let columns = cards_fitting_in_width(width, card, gap).min(card_count);
@@ -138,7 +138,7 @@ fn card_rects(graph: &Graph, rect: Rect, card_size: Vec2, gap: Vec2) -> Vec<Opti
         (graph.cards.len().max(1) as u16, cards_fitting_in_width(rect.width(), card_size, gap));
     let flows = graph.layout == GraphLayout::WrappingFlow;
     let (columns, rows) =
-        if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { columns_and_rows_used(graph) };
+        if flows { (fit.min(card_count), card_count.div_ceil(fit)) } else { grid_dimensions(graph) };
     let hidden = if graph.layout == GraphLayout::GridKeepRightmost { columns.saturating_sub(fit) } else { 0 };
     let between = vec2((columns - hidden - 1).max(1).into(), (rows - 1).max(1).into());
     let step =

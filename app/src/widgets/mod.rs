@@ -29,8 +29,8 @@ pub(crate) use code::{highlight_rhai, token_format};
 pub use field::{slider, text_field};
 pub(crate) use row::{TIME_COLUMN_WIDTH, elided_verdict_heading, indented_label};
 pub use row::{
-    full_width_separator, guarantee_status_row, heading_with_note, key_value_row, lesson_waiting_for_row,
-    numbered_step_row, shortcut_keycap, timed_event_row, verdict_heading,
+    full_width_separator, guarantee_status_row, heading_with_note, key_value_row, numbered_step_row,
+    shortcut_keycap, timed_event_row, verdict_heading, waiting_hint_row,
 };
 pub use search_result::{SearchResultRow, search_result_row};
 

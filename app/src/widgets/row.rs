@@ -265,7 +265,7 @@ pub fn guarantee_status_row(ui: &mut Ui, verdict: Verdict, text: &str) -> Respon
 }
 
 /// Shows what a lesson is waiting for, as an arrow and muted text.
-pub fn lesson_waiting_for_row(ui: &mut Ui, text: &str) -> Response {
+pub fn waiting_hint_row(ui: &mut Ui, text: &str) -> Response {
     let palette = theme::palette(ui);
     let galley = layout_wrapped(
         ui,

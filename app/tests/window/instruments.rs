@@ -232,7 +232,7 @@ fn branches_are_named_compared_and_thrown_away() {
     window.get_by_label("Compare").click();
     window.run();
     let state = window.state().state();
-    let (name, difference) = state.compared_branch_name_and_divergence().expect("it is compared");
+    let (name, difference) = state.branch_comparison_status().expect("it is compared");
     let difference = difference.expect("they differ");
     assert_eq!(name, "first");
     assert!(difference.at >= Time::millis(1_500) && difference.at < Time::millis(1_700), "{difference:?}");
@@ -253,7 +253,7 @@ fn branches_are_named_compared_and_thrown_away() {
     let at = window
         .state()
         .state()
-        .compared_branch_name_and_divergence()
+        .branch_comparison_status()
         .and_then(|(_, difference)| difference.map(|d| d.at));
     assert_eq!(Some(window.state().state().playback.shown_moment().at), at);
     window.get_by_label("2 branches").click();

@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 
 /// How many extra calls to `Playback::advance_pending_work` the consistency checkers get once playback has reached the position
 /// to be graded. A guarantee that they have not checked by then counts as undecided.
-const MAX_CHECKER_SLICES_PER_MOMENT: u32 = 200;
+const MAX_CHECKER_ROUNDS: u32 = 200;
 /// The maximum number of student commands when an assignment requires every command to be necessary. Each one is tested by
 /// replaying the run without it.
 const MAX_COMMANDS_FOR_MINIMALITY_CHECK: usize = 30;
@@ -54,24 +54,24 @@ enum GradingCheck {
     SubmittedRunHasNoViolation,
     /// Check that the student's program violates no guarantee in one of the runs that the failure search generates. The number
     /// selects the run.
-    SurvivesFaultSearchRun(u64),
+    SurvivesGeneratedRun(u64),
 }
 
 enum RunningGradingCheck {
-    CheckingGoalRequirements(Box<GoalCheckPlayback>),
+    CheckingGoalRequirements(Box<RequirementsReplay>),
     CheckingSubmittedRunForViolations(Box<ExecutionUntilViolation>),
-    FaultSearchRun(Box<ExecutionUntilViolation>),
+    CheckingGeneratedRun(Box<ExecutionUntilViolation>),
 }
 
 /// A replay of a run that checks the assignment's goal and guarantees. It plays to the position where the student submitted the
 /// run, and then on to the end if the goal is not yet met or there are guarantees to check.
-struct GoalCheckPlayback {
+struct RequirementsReplay {
     grading_check: GradingCheck,
     playback: Playback,
     /// Whether the assignment's goal held at the position in the run where the student submitted it. `None` until playback has
     /// reached that position.
     was_goal_met_at_submission: Option<bool>,
-    checker_time_slices_used: u32,
+    checker_rounds_used: u32,
 }
 
 /// The result of checking one run against an assignment: a message for each requirement that is unmet, and for each that could
@@ -108,12 +108,12 @@ impl Grader {
             if assignment.survives > 0 && assignment.breaks.is_empty() && assignment.goal.is_none() {
                 pending_checks.push_back(GradingCheck::SubmittedRunHasNoViolation);
             }
-            pending_checks.extend((0..assignment.survives).map(GradingCheck::SurvivesFaultSearchRun));
+            pending_checks.extend((0..assignment.survives).map(GradingCheck::SurvivesGeneratedRun));
         }
-        let submitted_at = submitted_at.min(RunPosition::end_of(checked.run_with_assigned_length.end));
+        let submitted_at = submitted_at.min(RunPosition::end_of(checked.normalized_run.end));
         Self {
             assignment: assignment.clone(),
-            run: checked.run_with_assigned_length,
+            run: checked.normalized_run,
             submitted_at,
             pending_checks,
             running_check: None,
@@ -140,9 +140,9 @@ impl Grader {
                     ));
                 }
             }
-            Some(RunningGradingCheck::FaultSearchRun(mut look)) => {
+            Some(RunningGradingCheck::CheckingGeneratedRun(mut look)) => {
                 if !look.advance_and_check_done(event_budget) {
-                    self.running_check = Some(RunningGradingCheck::FaultSearchRun(look));
+                    self.running_check = Some(RunningGradingCheck::CheckingGeneratedRun(look));
                 } else if let Some(found) = look.violation() {
                     let told =
                         format!("another run of the same program violates a guarantee: {}", found.sentence);
@@ -166,12 +166,12 @@ impl Grader {
                 )));
                 false
             }
-            Some(GradingCheck::SurvivesFaultSearchRun(number)) => {
+            Some(GradingCheck::SurvivesGeneratedRun(number)) => {
                 let mut base = self.run.clone();
                 base.commands.clear();
                 let candidate =
                     CandidateRunGenerator::new(&base, SearchGoal::AnyViolation).candidate_run(number);
-                self.running_check = Some(RunningGradingCheck::FaultSearchRun(Box::new(
+                self.running_check = Some(RunningGradingCheck::CheckingGeneratedRun(Box::new(
                     ExecutionUntilViolation::new(candidate, SearchGoal::AnyViolation),
                 )));
                 false
@@ -185,11 +185,11 @@ impl Grader {
                 playback.set_max_events(MAX_EVENTS_PER_RUN);
                 playback.seek(self.submitted_at);
                 self.running_check =
-                    Some(RunningGradingCheck::CheckingGoalRequirements(Box::new(GoalCheckPlayback {
+                    Some(RunningGradingCheck::CheckingGoalRequirements(Box::new(RequirementsReplay {
                         grading_check: check,
                         playback,
                         was_goal_met_at_submission: None,
-                        checker_time_slices_used: 0,
+                        checker_rounds_used: 0,
                     })));
                 false
             }
@@ -253,7 +253,7 @@ impl Grader {
 /// The prefix that marks an entry of [`Grade::why`] as a requirement that could not be decided, as opposed to one that failed.
 const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 
-impl GoalCheckPlayback {
+impl RequirementsReplay {
     /// Simulates about `event_budget` more events, first up to `submitted_at` and then, if necessary, to the end of the run.
     /// Returns the unmet and undecided requirements once it has finished, and `None` until then.
     fn advance(
@@ -263,8 +263,8 @@ impl GoalCheckPlayback {
         event_budget: u64,
     ) -> Option<GradingCheckOutcome> {
         let working = self.playback.advance_pending_work(event_budget) != PlaybackProgress::Done;
-        self.checker_time_slices_used += u32::from(working && self.playback.seek_target().is_none());
-        if working && self.checker_time_slices_used < MAX_CHECKER_SLICES_PER_MOMENT {
+        self.checker_rounds_used += u32::from(working && self.playback.seek_target().is_none());
+        if working && self.checker_rounds_used < MAX_CHECKER_ROUNDS {
             return None;
         }
         let holds = || {
@@ -280,7 +280,7 @@ impl GoalCheckPlayback {
             let goes_on =
                 !held_at_submission || !assignment.breaks.is_empty() || !assignment.keeps.is_empty();
             if goes_on && submitted_at < end {
-                self.checker_time_slices_used = 0;
+                self.checker_rounds_used = 0;
                 self.playback.seek(end);
                 return None;
             }

@@ -20,12 +20,12 @@ pub(super) struct StarterAndSolutionBlocks {
 }
 
 /// A line number, from 1, and what is wrong there.
-type LineNumberAndError = (usize, String);
+type LineError = (usize, String);
 
 impl StarterAndSolutionBlocks {
     /// Finds the starter program and the solution in an assignment's body, which starts at `lines[first_line_index]`. Fails if
     /// either block is unclosed or repeated, or if students would be able to see a solution.
-    pub fn parse(lines: &[&str], first_line_index: usize) -> Result<Self, LineNumberAndError> {
+    pub fn parse(lines: &[&str], first_line_index: usize) -> Result<Self, LineError> {
         let blocks = markdown::fenced_blocks(lines, first_line_index);
         let mut programs = Self::default();
         for block in &blocks {
@@ -69,7 +69,7 @@ impl StarterAndSolutionBlocks {
         lines: &[&str],
         first_line_index: usize,
         blocks: &[FencedBlock],
-    ) -> Result<(), LineNumberAndError> {
+    ) -> Result<(), LineError> {
         let in_other_block = |index: usize| {
             let block = blocks.get(blocks.partition_point(|block| block.line_range.end <= index));
             block.is_some_and(|block| block.line_range.contains(&index))

@@ -19,12 +19,12 @@ fn count_faults<'a>(
     allowed_changes: &[String],
 ) -> u32 {
     let is_fault = |timed: &&TimedCommand| is_fault(run, &timed.command, allowed_changes);
-    commands.filter(is_fault).map(|timed| fault_count_of_command(run, timed)).sum()
+    commands.filter(is_fault).map(|timed| fault_weight(run, timed)).sum()
 }
 
 /// The number of faults that one fault command counts as. A command that targets a site, such as `crash west`, counts once for
 /// each node at that site. Any other, including a partition, counts once.
-fn fault_count_of_command(run: &Run, fault: &TimedCommand) -> u32 {
+fn fault_weight(run: &Run, fault: &TimedCommand) -> u32 {
     let (Command::Crash { who, .. }
     | Command::Pause { who, .. }
     | Command::Slow { who, .. }
@@ -73,7 +73,7 @@ fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -
 pub(super) struct SubmissionRuleReport {
     /// The submitted run as it will be graded. If the assignment has a starting run, it ends at the same time, and later commands
     /// are dropped.
-    pub run_with_assigned_length: Run,
+    pub normalized_run: Run,
     /// The indices of the commands that the student added.
     pub student_command_indices: Vec<usize>,
     pub fault_count: u32,
@@ -90,7 +90,7 @@ impl Assignment {
         let mut run = self.starting_run_with_learner_program(learner_run).filter(|_| self.survives > 0)?;
         let checked = self.check_submission_rules(learner_run);
         if checked.broken_rules.is_empty() {
-            run = checked.run_with_assigned_length;
+            run = checked.normalized_run;
         }
         run.commands.clear();
         Some(run)
@@ -119,16 +119,16 @@ impl Assignment {
     /// Checks a submitted run against the assignment's limits on faults, commands and settings. The report includes the run as it
     /// will be graded: without disabled commands, with aliases resolved, and ending when the starting run does.
     pub(super) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
-        let mut run_with_assigned_length = submitted.clone();
-        run_with_assigned_length.commands.retain(|timed| !timed.disabled);
-        run_with_assigned_length.resolve_aliases();
-        let student_command_indices = (0..run_with_assigned_length.commands.len()).collect();
+        let mut normalized_run = submitted.clone();
+        normalized_run.commands.retain(|timed| !timed.disabled);
+        normalized_run.resolve_aliases();
+        let student_command_indices = (0..normalized_run.commands.len()).collect();
         let mut checked = SubmissionRuleReport {
             student_command_indices,
             fault_count: 0,
             broken_rules: Vec::new(),
             ignored_input_notes: Vec::new(),
-            run_with_assigned_length,
+            normalized_run,
         };
         let allowed_changes = match &self.given {
             Some(given) => {
@@ -138,17 +138,11 @@ impl Assignment {
             None => &[],
         };
         let SubmissionRuleReport {
-            run_with_assigned_length,
-            student_command_indices,
-            broken_rules,
-            fault_count,
-            ..
+            normalized_run, student_command_indices, broken_rules, fault_count, ..
         } = &mut checked;
-        let commands: Vec<&TimedCommand> = student_command_indices
-            .iter()
-            .filter_map(|at| run_with_assigned_length.commands.get(*at))
-            .collect();
-        *fault_count = count_faults(run_with_assigned_length, commands.iter().copied(), allowed_changes);
+        let commands: Vec<&TimedCommand> =
+            student_command_indices.iter().filter_map(|at| normalized_run.commands.get(*at)).collect();
+        *fault_count = count_faults(normalized_run, commands.iter().copied(), allowed_changes);
         if let Some(limit) = self.faults.filter(|limit| *fault_count > *limit) {
             broken_rules.push(format!(
                 "the run has {fault_count}, but {at_most_n_are_allowed}",
@@ -163,11 +157,9 @@ impl Assignment {
                 at_most_n_are_allowed = describe_count_limit(limit)
             ));
         }
-        for timed in commands
-            .iter()
-            .filter(|timed| is_fault(run_with_assigned_length, &timed.command, allowed_changes))
+        for timed in commands.iter().filter(|timed| is_fault(normalized_run, &timed.command, allowed_changes))
         {
-            let words = run_with_assigned_length.lab().names().format_with_aliases(&timed.command);
+            let words = normalized_run.lab().names().format_with_aliases(&timed.command);
             let kind = sim::command::command_id_for_alias(words.split(' ').next().unwrap_or_default());
             if !self.kinds.is_empty() && !self.kinds.iter().any(|allowed| allowed == kind) {
                 broken_rules.push(format!(
@@ -184,45 +176,42 @@ impl SubmissionRuleReport {
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
     fn check_against_starting_run(&mut self, given: &AssignmentStartingRun) {
         let SubmissionRuleReport {
-            run_with_assigned_length,
+            normalized_run,
             student_command_indices,
             broken_rules,
             ignored_input_notes,
             ..
         } = self;
-        if run_with_assigned_length.lab_id() != given.run.lab_id() {
+        if normalized_run.lab_id() != given.run.lab_id() {
             broken_rules.push(format!(
                 "the run uses the lab “{}” instead of “{}”",
-                run_with_assigned_length.lab_id(),
+                normalized_run.lab_id(),
                 given.run.lab_id()
             ));
             return;
         }
-        let names = run_with_assigned_length.lab().names();
-        run_with_assigned_length.end = given.run.end;
-        let before = run_with_assigned_length.commands.len();
-        run_with_assigned_length.commands.retain(|timed| timed.at.at <= given.run.end);
-        let late = before - run_with_assigned_length.commands.len();
+        let names = normalized_run.lab().names();
+        normalized_run.end = given.run.end;
+        let before = normalized_run.commands.len();
+        normalized_run.commands.retain(|timed| timed.at.at <= given.run.end);
+        let late = before - normalized_run.commands.len();
         if late > 0 {
             let (late_commands, end) = (pluralize(late as u64, "command"), Span(given.run.end.0));
             ignored_input_notes.push(format!("ignored {late_commands} issued after the time limit of {end}"));
         }
         let may = |word: &str| given.change.iter().any(|allowed| allowed == word);
-        if run_with_assigned_length.seed != given.run.seed && !may("seed") {
+        if normalized_run.seed != given.run.seed && !may("seed") {
+            broken_rules.push(format!("the seed is {} instead of {}", normalized_run.seed, given.run.seed));
+        }
+        if normalized_run.chaos != given.run.chaos {
             broken_rules
-                .push(format!("the seed is {} instead of {}", run_with_assigned_length.seed, given.run.seed));
+                .push(format!("the chaos level is {} instead of {}", normalized_run.chaos, given.run.chaos));
         }
-        if run_with_assigned_length.chaos != given.run.chaos {
-            broken_rules.push(format!(
-                "the chaos level is {} instead of {}",
-                run_with_assigned_length.chaos, given.run.chaos
-            ));
-        }
-        if run_with_assigned_length.parameters.code() != given.run.parameters.code() && !may("program") {
+        if normalized_run.parameters.code() != given.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
         }
-        for (id, is, was) in differing_settings(&run_with_assigned_length.parameters, &given.run.parameters) {
-            if !may_student_change_setting(run_with_assigned_length, id, &given.change) {
+        for (id, is, was) in differing_settings(&normalized_run.parameters, &given.run.parameters) {
+            if !may_student_change_setting(normalized_run, id, &given.change) {
                 broken_rules.push(format!(
                     "{setting} is {actual_value} instead of {required_value}",
                     setting = names.alias_or_id(NameKind::Setting, id),
@@ -231,12 +220,12 @@ impl SubmissionRuleReport {
                 ));
             }
         }
-        for timed in &run_with_assigned_length.commands {
+        for timed in &normalized_run.commands {
             let Command::Set { parameter, value } = &timed.command else { continue };
             let mut set = given.run.parameters.clone();
             let changes = set.set(parameter, value).is_ok() && set != given.run.parameters;
             if changes
-                && !may_student_change_setting(run_with_assigned_length, parameter, &given.change)
+                && !may_student_change_setting(normalized_run, parameter, &given.change)
                 && !given.run.commands.contains(timed)
             {
                 broken_rules.push(format!(
@@ -248,7 +237,7 @@ impl SubmissionRuleReport {
         // Each given command matches only once, so a repeat counts as the student's own.
         let mut left = given.run.commands.clone();
         student_command_indices.clear();
-        for (at, timed) in run_with_assigned_length.commands.iter().enumerate() {
+        for (at, timed) in normalized_run.commands.iter().enumerate() {
             match left.iter().position(|given| given == timed) {
                 Some(given) => drop(left.remove(given)),
                 None => student_command_indices.push(at),

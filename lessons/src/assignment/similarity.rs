@@ -12,10 +12,10 @@ use sim::ordered::SortedSet;
 use sim::{ActorId, Span, Time, TimedCommand};
 
 /// Commands from two submissions count as matching only if they were issued at most this far apart in simulated time.
-const MAX_MATCHING_COMMAND_TIME_GAP: Span = Span::millis(10);
+const COMMAND_TIME_TOLERANCE: Span = Span::millis(10);
 /// How many time offsets are tried, at most, to detect a copy whose commands were all shifted in time. Each offset lines up one
 /// submission's first command with one of the other submission's first commands.
-const MAX_COMMANDS_TRIED_FOR_ALIGNMENT: usize = 8;
+const MAX_TIME_SHIFTS_TRIED: usize = 8;
 /// The number of bits deducted from the similarity score when two submissions' commands match only after a constant time shift,
 /// because two students may simply work at the same pace.
 const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
@@ -23,7 +23,7 @@ const TIME_SHIFTED_MATCH_PENALTY_BITS: u32 = 4;
 const MAX_COMPARED_COMMANDS: usize = 300;
 /// The number of bits by which a similarity score must exceed log2 of the number of pairs of submissions. With 4 bits, about one
 /// class in 16 has a pair that is reported by chance.
-const FALSE_MATCH_SAFETY_BITS: u32 = 4;
+const FALSE_MATCH_MARGIN_BITS: u32 = 4;
 /// The lowest similarity score, in bits, at which matching commands are reported. A larger class needs a higher score, because it
 /// has more pairs that could match by chance.
 const MIN_REPORTED_SIMILARITY_BITS: u32 = 7;
@@ -47,7 +47,7 @@ pub struct SubmissionFingerprint {
     /// The canonical text of the run as it is graded.
     #[serde(rename = "run")]
     canonical_run_text: String,
-    commands: Vec<CommandSimilarityFeatures>,
+    commands: Vec<CommandFingerprint>,
     /// The hashed n-grams of the program, excluding those of the starter program.
     #[serde(rename = "program")]
     program_ngrams: SortedSet<u64>,
@@ -55,7 +55,7 @@ pub struct SubmissionFingerprint {
 
 /// The parts of a student's command that are compared to detect copying: its time, its name and the actors that it names.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct CommandSimilarityFeatures {
+struct CommandFingerprint {
     #[serde(rename = "at")]
     issued_at: Time,
     /// The command's first word.
@@ -73,7 +73,7 @@ pub struct SubmissionSimilarity {
     pub same: bool,
     /// The evidence that the commands were copied, in bits: a score of `n` means that they would match by chance with a
     /// probability of roughly 2^-n.
-    match_improbability_bits: u32,
+    command_score_bits: u32,
     /// A note for the teacher, such as "3 commands in common, at identical times". For identical runs it is empty, or says that
     /// the match may be a coincidence.
     pub how: String,
@@ -83,12 +83,10 @@ impl SubmissionFingerprint {
     /// Computes the fingerprint of a run submitted for `assignment`.
     pub fn new(assignment: &Assignment, submitted: &Run) -> Self {
         let mut checked = assignment.check_submission_rules(submitted);
-        let own = checked
-            .student_command_indices
-            .iter()
-            .filter_map(|at| checked.run_with_assigned_length.commands.get(*at));
-        let mut commands: Vec<CommandSimilarityFeatures> =
-            own.take(MAX_COMPARED_COMMANDS).map(CommandSimilarityFeatures::from_command).collect();
+        let own =
+            checked.student_command_indices.iter().filter_map(|at| checked.normalized_run.commands.get(*at));
+        let mut commands: Vec<CommandFingerprint> =
+            own.take(MAX_COMPARED_COMMANDS).map(CommandFingerprint::from_command).collect();
         commands.sort_by_key(|command| command.issued_at);
         let program =
             |run: &Run| run.parameters.code().map(|code| hashed_ngrams(code.text())).unwrap_or_default();
@@ -98,9 +96,9 @@ impl SubmissionFingerprint {
             own_program.retain(|piece| !given.contains(piece));
         }
         // The order of simultaneous commands must not affect the comparison.
-        checked.run_with_assigned_length.commands.sort_by_cached_key(|timed| (timed.at, timed.to_string()));
+        checked.normalized_run.commands.sort_by_cached_key(|timed| (timed.at, timed.to_string()));
         Self {
-            canonical_run_text: checked.run_with_assigned_length.to_text(None, None),
+            canonical_run_text: checked.normalized_run.to_text(None, None),
             commands,
             program_ngrams: own_program,
         }
@@ -110,26 +108,22 @@ impl SubmissionFingerprint {
     /// and any similarity could be chance.
     pub fn similarity_to(&self, earlier: &Self, submission_count: usize) -> Option<SubmissionSimilarity> {
         let pairs = submission_count * submission_count.saturating_sub(1) / 2;
-        let needed = (pairs.max(1).ilog2() + FALSE_MATCH_SAFETY_BITS).max(MIN_REPORTED_SIMILARITY_BITS);
+        let needed = (pairs.max(1).ilog2() + FALSE_MATCH_MARGIN_BITS).max(MIN_REPORTED_SIMILARITY_BITS);
         if self.commands.is_empty() && self.program_ngrams.is_empty() {
             // An empty submission cannot be a copy.
             return None;
         }
-        let CommandSequenceMatch {
-            matched_count,
-            chance_match_surprisal_bits,
-            max_time_difference,
-            time_shift_ns,
-        } = self.best_command_match(earlier);
+        let CommandSequenceMatch { matched_count, score_bits, max_time_difference, time_shift_ns } =
+            self.best_command_match(earlier);
         let own = self.program_ngrams.len().min(earlier.program_ngrams.len());
         let share = self.program_ngrams.intersection(&earlier.program_ngrams).count() * 100 / own.max(1);
         let is_copied = own >= MIN_NGRAMS_TO_COMPARE && share >= MIN_NGRAM_OVERLAP_PERCENT;
-        let is_chance = chance_match_surprisal_bits < needed && !is_copied;
+        let is_chance = score_bits < needed && !is_copied;
         if self.canonical_run_text == earlier.canonical_run_text {
             let how = if is_chance { "the run is so simple that this may be a coincidence" } else { "" };
             return Some(SubmissionSimilarity {
                 same: true,
-                match_improbability_bits: chance_match_surprisal_bits,
+                command_score_bits: score_bits,
                 how: how.to_owned(),
             });
         }
@@ -152,61 +146,53 @@ impl SubmissionFingerprint {
                 }
             }
         };
-        Some(SubmissionSimilarity { same: false, match_improbability_bits: chance_match_surprisal_bits, how })
+        Some(SubmissionSimilarity { same: false, command_score_bits: score_bits, how })
     }
 
     /// Finds the best match between the two command lists, with or without a constant time shift.
     fn best_command_match(&self, other: &Self) -> CommandSequenceMatch {
         let as_it_is = self.match_commands(&other.commands);
         let Some(first) = self.commands.first() else { return as_it_is };
-        let firsts = other
-            .commands
-            .iter()
-            .take(MAX_COMMANDS_TRIED_FOR_ALIGNMENT)
-            .filter(|theirs| first.is_same_action(theirs));
+        let firsts =
+            other.commands.iter().take(MAX_TIME_SHIFTS_TRIED).filter(|theirs| first.is_same_action(theirs));
         let moves = firsts
             .map(|theirs| first.issued_at.0.cast_signed().wrapping_sub(theirs.issued_at.0.cast_signed()));
-        let moved = moves.filter(|by| by.unsigned_abs() > MAX_MATCHING_COMMAND_TIME_GAP.0).map(|by| {
-            let later = |command: &CommandSimilarityFeatures| CommandSimilarityFeatures {
+        let moved = moves.filter(|by| by.unsigned_abs() > COMMAND_TIME_TOLERANCE.0).map(|by| {
+            let later = |command: &CommandFingerprint| CommandFingerprint {
                 issued_at: Time(command.issued_at.0.saturating_add_signed(by)),
                 ..command.clone()
             };
-            let theirs: Vec<CommandSimilarityFeatures> = other.commands.iter().map(later).collect();
+            let theirs: Vec<CommandFingerprint> = other.commands.iter().map(later).collect();
             let common = self.match_commands(&theirs);
             CommandSequenceMatch {
-                chance_match_surprisal_bits: common
-                    .chance_match_surprisal_bits
-                    .saturating_sub(TIME_SHIFTED_MATCH_PENALTY_BITS),
+                score_bits: common.score_bits.saturating_sub(TIME_SHIFTED_MATCH_PENALTY_BITS),
                 time_shift_ns: by,
                 ..common
             }
         });
-        moved.fold(as_it_is, |best, moved| {
-            if moved.chance_match_surprisal_bits > best.chance_match_surprisal_bits { moved } else { best }
-        })
+        moved.fold(as_it_is, |best, moved| if moved.score_bits > best.score_bits { moved } else { best })
     }
 
-    fn match_commands(&self, theirs: &[CommandSimilarityFeatures]) -> CommandSequenceMatch {
-        let (mut matched_count, mut chance_match_surprisal_bits, mut max_difference) = (0, 0, Span::ZERO);
+    fn match_commands(&self, theirs: &[CommandFingerprint]) -> CommandSequenceMatch {
+        let (mut matched_count, mut score_bits, mut max_difference) = (0, 0, Span::ZERO);
         let mut taken = vec![false; theirs.len()];
         for ours in &self.commands {
-            let apart =
-                |theirs: &CommandSimilarityFeatures| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
-            let from = theirs
-                .partition_point(|theirs| theirs.issued_at + MAX_MATCHING_COMMAND_TIME_GAP < ours.issued_at);
+            let apart = |theirs: &CommandFingerprint| Span(ours.issued_at.0.abs_diff(theirs.issued_at.0));
+            let from =
+                theirs.partition_point(|theirs| theirs.issued_at + COMMAND_TIME_TOLERANCE < ours.issued_at);
             let near = theirs.iter().enumerate().skip(from);
-            let near = near
-                .take_while(|(_, theirs)| theirs.issued_at <= ours.issued_at + MAX_MATCHING_COMMAND_TIME_GAP);
+            let near =
+                near.take_while(|(_, theirs)| theirs.issued_at <= ours.issued_at + COMMAND_TIME_TOLERANCE);
             let alike = near.filter(|(at, theirs)| !taken[*at] && ours.is_same_action(theirs));
             let Some((at, theirs)) = alike.min_by_key(|(_, theirs)| apart(theirs)) else { continue };
             taken[at] = true;
             matched_count += 1;
-            chance_match_surprisal_bits += timing_coincidence_surprisal_bits(ours.issued_at, apart(theirs));
+            score_bits += command_match_score_bits(ours.issued_at, apart(theirs));
             max_difference = max_difference.max(apart(theirs));
         }
         CommandSequenceMatch {
             matched_count,
-            chance_match_surprisal_bits,
+            score_bits,
             max_time_difference: max_difference,
             time_shift_ns: 0,
         }
@@ -218,7 +204,7 @@ struct CommandSequenceMatch {
     matched_count: usize,
     /// The evidence of copying, in bits: a score of `n` means that the commands would match by chance with a probability of
     /// roughly 2^-n.
-    chance_match_surprisal_bits: u32,
+    score_bits: u32,
     /// The largest time difference between two matched commands.
     max_time_difference: Span,
     /// The offset that was added to the other submission's command times to line them up with this one's, in nanoseconds.
@@ -229,7 +215,7 @@ struct CommandSequenceMatch {
 /// Scores one pair of matching commands, one issued at `at` and the other `time_difference` away from it. A score of `n` bits
 /// means that independent students would match this closely with a probability of roughly 2^-n. The score includes one bit for
 /// choosing the same command.
-fn timing_coincidence_surprisal_bits(at: Time, time_difference: Span) -> u32 {
+fn command_match_score_bits(at: Time, time_difference: Span) -> u32 {
     match time_difference.0 {
         // People type round times, and the app picks the roundest time before the next event.
         0 if at.0.is_multiple_of(100_000_000) => 3,
@@ -242,7 +228,7 @@ fn timing_coincidence_surprisal_bits(at: Time, time_difference: Span) -> u32 {
     }
 }
 
-impl CommandSimilarityFeatures {
+impl CommandFingerprint {
     fn from_command(timed: &TimedCommand) -> Self {
         let text = timed.command.to_string();
         // Ignore a request's value, which is easy to change.

@@ -342,7 +342,7 @@ impl FunctionCall<'_> {
 
     /// The text of the argument at `index`, followed by its equivalents in other releases if the lab has reworded it. Matching
     /// any of them keeps older conditions working.
-    fn accepted_spellings(&self, index: usize) -> Vec<String> {
+    fn argument_wordings(&self, index: usize) -> Vec<String> {
         self.lab_names.wordings_across_releases(&self.argument_text(index))
     }
 
@@ -413,12 +413,12 @@ impl FunctionCall<'_> {
         }
         let in_column =
             |name: &String| view.strips.iter().find_map(|strip| strip.table_entry(*actors.first()?, name));
-        let entry = self.accepted_spellings(1).iter().find_map(in_column);
+        let entry = self.argument_wordings(1).iter().find_map(in_column);
         entry.map_or(ConditionValue::Missing, |entry| ConditionValue::Text(entry.text.to_string()))
     }
 
     fn has_log_entry(&self, is_wanted_state: impl Fn(LogCellState) -> bool) -> bool {
-        let (actors, texts) = (self.actors_named_by_argument(0), self.accepted_spellings(1));
+        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_wordings(1));
         let view = self.playback.view();
         let rows =
             view.strips.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
@@ -443,7 +443,7 @@ impl FunctionCall<'_> {
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = self.actors_named_by_argument(1);
         let wanted: Vec<Vec<String>> =
-            (2..self.evaluated_arguments.len()).map(|at| self.accepted_spellings(at)).collect();
+            (2..self.evaluated_arguments.len()).map(|at| self.argument_wordings(at)).collect();
         self.playback.trace().facts.iter().filter_map(move |fact| {
             let fits = fact.name == name
                 && self.is_in_scope(fact.event)
@@ -521,7 +521,7 @@ impl FunctionCall<'_> {
         let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
         let words: Vec<Vec<String>> =
-            (first + 1..self.evaluated_arguments.len()).map(|at| self.accepted_spellings(at)).collect();
+            (first + 1..self.evaluated_arguments.len()).map(|at| self.argument_wordings(at)).collect();
         let mut last: Option<Time> = None;
         for operation in &self.playback.timeline().operations {
             if !clients.contains(&operation.client)

@@ -44,7 +44,7 @@ pub(super) fn is_alternative_spelling_of_value(
         (None, Expression::Call(function, _)) if function == "role" => {
             names.id_for_alias(NameKind::Role, word) == value
         }
-        (None, Expression::Call(..)) => names.matches_released_or_current_wording(word, value),
+        (None, Expression::Call(..)) => names.matches_either_wording(word, value),
         _ => false,
     }
 }

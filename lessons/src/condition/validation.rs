@@ -277,13 +277,13 @@ impl<'a> ConditionValidator<'a> {
                 if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &shown)) }
             }
             FunctionArgumentType::FactName => {
-                self.require_name_in_sample_runs(IdKind::Fact, "fact", &word, |seen| &seen.facts)
+                self.reject_misspelt_name(IdKind::Fact, "fact", &word, |seen| &seen.facts)
             }
             FunctionArgumentType::MessageType => {
-                self.require_name_in_sample_runs(IdKind::Message, "message", &word, |seen| &seen.messages)
+                self.reject_misspelt_name(IdKind::Message, "message", &word, |seen| &seen.messages)
             }
             FunctionArgumentType::ActorField => {
-                self.require_name_in_sample_runs(IdKind::Field, "field", &word, |seen| &seen.fields)
+                self.reject_misspelt_name(IdKind::Field, "field", &word, |seen| &seen.fields)
             }
         }
     }
@@ -294,7 +294,7 @@ impl<'a> ConditionValidator<'a> {
         check_known_id(run, IdKind::Setting, "setting", id, &known)
     }
 
-    fn require_name_in_sample_runs(
+    fn reject_misspelt_name(
         &self,
         kind: IdKind,
         noun: &str,

@@ -75,13 +75,13 @@ impl LabVocabulary {
     pub(crate) fn add_names_from_run(&mut self, run: &Run) {
         let mut execution = RunExecution::new(run);
         execution.advance_and_check_ended(MAX_EVENTS_PER_SAMPLE_RUN);
-        self.learn_names_from_trace(execution.trace());
+        self.add_names_from_trace(execution.trace());
     }
 
     /// Adds the fact, message and role names from the playback's trace, and the fields and roles that its actors have at the
     /// current position.
-    pub(crate) fn add_playback(&mut self, playback: &Playback) {
-        self.learn_names_from_trace(playback.trace());
+    pub(crate) fn add_names_from_playback(&mut self, playback: &Playback) {
+        self.add_names_from_trace(playback.trace());
         for actor in &playback.view().actors {
             self.known_names
                 .extend(actor.fields.iter().map(|field| (VocabularyCategory::ActorField, field.id)));
@@ -89,7 +89,7 @@ impl LabVocabulary {
         }
     }
 
-    fn learn_names_from_trace(&mut self, trace: &Trace) {
+    fn add_names_from_trace(&mut self, trace: &Trace) {
         self.known_names.extend(trace.facts.iter().map(|fact| (VocabularyCategory::Fact, fact.name)));
         self.known_names
             .extend(trace.story.kinds.iter().map(|kind| (VocabularyCategory::MessageType, *kind)));
@@ -126,7 +126,7 @@ impl LabVocabulary {
         playback.set_max_events(MAX_EVENTS_PER_SAMPLE_RUN);
         for millis in [0, 1_000, 3_000, 7_000, 15_000] {
             playback.advance_to(Time::millis(millis));
-            self.add_playback(&playback);
+            self.add_names_from_playback(&playback);
         }
     }
 

@@ -32,7 +32,7 @@ use crate::value::Value;
 const MAX_FRAGMENT_ASSIGNMENTS: usize = 256;
 /// Limits the work of rewriting one key's appends. The key is not rewritten if the number of ways to match its appends to the
 /// values read, multiplied by its number of operations, exceeds this.
-const MAX_ASSIGNMENTS_TIMES_OPERATIONS: usize = 20_000_000;
+const MAX_REWRITE_WORK: usize = 20_000_000;
 
 /// A history whose appends have been rewritten as compare-and-sets and writes.
 #[derive(Clone, Debug)]
@@ -223,13 +223,13 @@ impl<'a> PerKeyAppendRewriter<'a> {
             })
             .collect();
         let assignments = self.candidate_trie_node_assignments(operations)?;
-        if assignments.len() * operations.len() > MAX_ASSIGNMENTS_TIMES_OPERATIONS {
+        if assignments.len() * operations.len() > MAX_REWRITE_WORK {
             return None;
         }
         let only = assignments.len() == 1;
         let mut first = None;
         for targets in assignments {
-            let rewritten = self.rewrite_given_produced_nodes(operations, &seen, &targets);
+            let rewritten = self.rewrite_with_assignment(operations, &seen, &targets);
             let is_orderable = |operations| {
                 History::from_operations(operations).is_ok_and(|one| linearize_without_search(&one).is_some())
             };
@@ -343,7 +343,7 @@ impl<'a> PerKeyAppendRewriter<'a> {
 
     /// Rewrites one key's operations as reads, writes and compare-and-sets of trie nodes. For each operation, `observed_nodes`
     /// gives the node of the value that it read, and `produced_nodes` that of the value that it produced.
-    fn rewrite_given_produced_nodes(
+    fn rewrite_with_assignment(
         &self,
         operations: &[&Operation],
         observed_nodes: &[Option<u32>],

@@ -36,7 +36,7 @@
 //! | Kafka guarantees | `kafka` |
 //! | all isolation levels at once | `transactions`, then `real_time_order` if repeated values leave some undecided |
 //!
-//! Each result is a [`GuaranteeResult`] with a [`EvidenceGuaranteeHolds`] if the guarantee holds, [`Counterexample`] if it is violated, or a reason
+//! Each result is a [`GuaranteeResult`] with a [`GuaranteeWitness`] if the guarantee holds, [`Counterexample`] if it is violated, or a reason
 //! if it is undecided. [`map`] projects the results onto the hierarchy of consistency models.
 
 mod counters;
@@ -64,7 +64,7 @@ use crate::models::ModelError;
 use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory, OperationSourceInfo};
 
-use model_map::{DirectlyCheckedModelResult, ModelStatus, ModelStatusMap};
+use model_map::{DirectModelResult, ModelStatus, ModelStatusMap};
 
 /// What to check, and with which limits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -124,7 +124,7 @@ pub struct GuaranteeResult {
     pub holds: Option<bool>,
     /// The justification, if the guarantee holds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub witness: Option<EvidenceGuaranteeHolds>,
+    pub witness: Option<GuaranteeWitness>,
     /// The counterexample, if the guarantee is violated.
     pub evidence: Option<Counterexample>,
     /// Why no verdict was reached, if the guarantee is undecided.
@@ -137,7 +137,7 @@ impl GuaranteeResult {
         Self { guarantee, holds: Some(true), witness: None, evidence: None, undecided: None }
     }
 
-    fn satisfied_with_witness(guarantee: Guarantee, witness: EvidenceGuaranteeHolds) -> Self {
+    fn satisfied_with_witness(guarantee: Guarantee, witness: GuaranteeWitness) -> Self {
         Self { witness: Some(witness), ..Self::satisfied(guarantee) }
     }
 
@@ -176,7 +176,7 @@ impl GuaranteeResult {
 
 /// The justification for a guarantee that holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct EvidenceGuaranteeHolds {
+pub struct GuaranteeWitness {
     /// A sentence that says why the guarantee holds: an order, a measurement or a stronger guarantee.
     pub sentence: String,
     /// The witness order, if there is one, as zero-based operation indexes. Operations that need not have taken
@@ -186,7 +186,7 @@ pub struct EvidenceGuaranteeHolds {
     pub order: Vec<u64>,
 }
 
-impl EvidenceGuaranteeHolds {
+impl GuaranteeWitness {
     fn from_description(sentence: impl Into<String>) -> Self {
         Self { sentence: sentence.into(), order: Vec::new() }
     }
@@ -324,7 +324,7 @@ trait Job {
     fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
     /// Returns the job's results for individual consistency models, including models that were not requested.
-    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
+    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
         Vec::new()
     }
 }
@@ -348,7 +348,7 @@ pub struct HistoryCheck {
     /// The finished jobs' results for the requested guarantees.
     finished_results: Vec<GuaranteeResult>,
     /// The results that the finished jobs reported for consistency models, including models that were not requested.
-    finished_model_results: Vec<DirectlyCheckedModelResult>,
+    finished_model_results: Vec<DirectModelResult>,
     /// Whether the history has no response that could have revealed a violation.
     responses_cannot_reveal_violation: bool,
     /// Whether no read could have revealed a lost write.
@@ -413,7 +413,8 @@ impl HistoryCheck {
             self.finished_results.extend(job.claims(&self.imported_history));
             self.finished_model_results.extend(job.known(&self.imported_history));
             self.unfinished_jobs.remove(0);
-            self.unfinished_jobs.retain_mut(|job| job.drop_decided_work(&self.imported_history, &self.finished_results));
+            self.unfinished_jobs
+                .retain_mut(|job| job.drop_decided_work(&self.imported_history, &self.finished_results));
             self.job_steps_this_turn = 0;
         } else if self.runs_jobs_round_robin {
             self.job_steps_this_turn = self.job_steps_this_turn.saturating_add(steps);
@@ -515,12 +516,7 @@ impl HistoryCheck {
             let reason = reason.unwrap_or_else(|| {
                 "This model was checked directly, not inferred from another model.".to_owned()
             });
-            Some(DirectlyCheckedModelResult {
-                model,
-                standing,
-                reason,
-                evidence: claim.evidence.map(Arc::new),
-            })
+            Some(DirectModelResult { model, standing, reason, evidence: claim.evidence.map(Arc::new) })
         };
         let found = self.job_results_so_far();
         let judged = found.iter().map(|claim| claim.guarantee);
@@ -612,7 +608,7 @@ fn infer_guarantee_result(guarantee: Guarantee, known_results: &[GuaranteeResult
     if let Some(stronger) = known_results.iter().find(stronger) {
         return GuaranteeResult::satisfied_with_witness(
             guarantee,
-            EvidenceGuaranteeHolds::implied_by(stronger.guarantee),
+            GuaranteeWitness::implied_by(stronger.guarantee),
         );
     }
     match own {

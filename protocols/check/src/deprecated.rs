@@ -13,7 +13,7 @@ macro_rules! aliases {
         const STEPS: u64 => DEFAULT_STEP_BUDGET;
         use CheckError => HistoryCheckError;
         struct Claim => GuaranteeResult;
-        struct Witness => EvidenceGuaranteeHolds;
+        struct Witness => GuaranteeWitness;
         struct Evidence => Counterexample;
         struct Shown => CounterexampleOperation;
         struct Checking => HistoryCheck;
@@ -30,7 +30,7 @@ macro_rules! aliases {
         }
     } };
     (check::model_map) => { derive::renamed! {
-        struct Known => DirectlyCheckedModelResult;
+        struct Known => DirectModelResult;
         struct Node => ConsistencyModelWithStatus;
         struct ModelMap => ModelStatusMap;
         use Standing => ModelStatus;
@@ -70,7 +70,7 @@ macro_rules! aliases {
             fn complete(&mut self, history: &History, op_index: u32) => on_complete;
             fn standing_at(&self, guarantee: Guarantee, position: u64) -> GuaranteeStatus => status_at;
             fn explain(&self, history: &History, guarantee: Guarantee, position: u64) -> Option<CounterexampleSearch> => start_counterexample_search;
-            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_by_versions_and_time;
+            fn staleness(&self) -> Option<(Staleness, Staleness)> => stalest_reads;
         }
     } };
     (crate) => { derive::renamed! {

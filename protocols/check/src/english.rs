@@ -40,7 +40,7 @@ pub(crate) fn capitalized(sentence: &str) -> String {
 
 /// Formats a value like its `Display` implementation, except that `Value::Nil` becomes "nil" instead of "nothing", as in
 /// "compare-and-set from nil to 3".
-pub(crate) fn value_or_nil_text(value: &Value) -> String {
+pub(crate) fn format_value_or_nil(value: &Value) -> String {
     if *value == Value::Nil { "nil".to_owned() } else { value.to_string() }
 }
 

@@ -197,7 +197,7 @@ pub(crate) fn new_linearizability_checker<M: Model>(
         unfinished_partitions,
         next_partition_to_advance: 0,
         earliest_violation: None,
-        options_if_checking_offline: offline,
+        offline_options: offline,
         used_bytes: 0,
     })
 }
@@ -240,7 +240,7 @@ struct PerKeyLinearizabilityChecker<M: Model> {
     earliest_violation: Option<(u64, u32)>,
     /// The options for checking a complete history, or `None` when checking events as they happen. An offline check locates a
     /// violation using every operation's final outcome, which is faster than finding the exact event.
-    options_if_checking_offline: Option<OfflineCheckOptions>,
+    offline_options: Option<OfflineCheckOptions>,
     /// Bytes used by all searches together.
     used_bytes: u64,
 }
@@ -318,7 +318,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
             };
             let mut turn = left.min(SEARCH_STEPS_PER_KEY);
             left -= turn;
-            if let Some(OfflineCheckOptions { max_memory_bytes }) = self.options_if_checking_offline {
+            if let Some(OfflineCheckOptions { max_memory_bytes }) = self.offline_options {
                 search.set_memory_limit(max_memory_bytes - (self.used_bytes - partition.used_bytes));
             }
             search.advance_with_budget(&mut turn);
@@ -337,7 +337,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
     }
 
     fn is_full(&self) -> bool {
-        self.options_if_checking_offline.is_some_and(|offline| self.used_bytes > offline.max_memory_bytes)
+        self.offline_options.is_some_and(|offline| self.used_bytes > offline.max_memory_bytes)
     }
 
     fn verdict_at(&self, position: u64) -> LinearizabilityVerdict {
@@ -385,11 +385,7 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
         let (position, part) = self.earliest_violation?;
         // Offline, use the final outcomes: an operation that was pending at the violation and later failed needs no
         // explanation.
-        let known = if self.options_if_checking_offline.is_some() {
-            history.last_event_position()?
-        } else {
-            position
-        };
+        let known = if self.offline_options.is_some() { history.last_event_position()? } else { position };
         let KeyPartition { op_indexes, algorithm, .. } = &self.partitions_by_key[part as usize];
         let all = op_indexes.iter().map(|index| &history.operations()[*index as usize]);
         let then: Vec<Operation> =
@@ -410,9 +406,10 @@ impl<M: Model> LinearizabilityChecker for PerKeyLinearizabilityChecker<M> {
             then,
             suspects,
         );
-        Some(Box::new(explain.with_memory_limit(
-            self.options_if_checking_offline.map_or(u64::MAX, |offline| offline.max_memory_bytes),
-        )))
+        Some(Box::new(
+            explain
+                .with_memory_limit(self.offline_options.map_or(u64::MAX, |offline| offline.max_memory_bytes)),
+        ))
     }
 }
 
@@ -437,7 +434,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
                     &self.model,
                     &[],
                     0,
-                    self.options_if_checking_offline.is_some(),
+                    self.offline_options.is_some(),
                 ))),
             };
             KeyPartition { op_indexes: Vec::new(), algorithm, used_bytes: 0 }
@@ -455,7 +452,7 @@ impl<M: Model> PerKeyLinearizabilityChecker<M> {
             &self.model,
             &operations,
             until_position,
-            self.options_if_checking_offline.is_some(),
+            self.offline_options.is_some(),
         )));
         self.unfinished_partitions.insert(partition_index);
     }

@@ -397,6 +397,12 @@ fn an_empty_read_rules_out_an_offset_only_for_earlier_entries() {
     assert_eq!(log(&[&start[..], &["1 append :b -> 5"]].concat()), Some(true));
     assert_eq!(log(&[&start[..], &["1 read 5 -> [5 :a]"]].concat()), Some(false));
     // Offset 5 is the only place for `a` between 4 and 6.
-    assert_eq!(log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 6"]), Some(false));
-    assert_eq!(log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 7"]), Some(true));
+    assert_eq!(
+        log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 6"]),
+        Some(false)
+    );
+    assert_eq!(
+        log(&["1 append :x -> 4", start[0], "1 read nil -> [:x :a]", start[2], "1 append :b -> 7"]),
+        Some(true)
+    );
 }

@@ -42,25 +42,25 @@ macro_rules! aliases {
             Interval => TrueTimeBoundsRealTime;
             External => ExternalConsistency;
             OneHolder => AtMostOneLeaseholder;
-            Inverted => WallClockInversionObserved;
-            Spurious => ArbitraryLamportOrderObserved;
-            Neither => ConcurrentPostsObserved;
-            Counts => HybridCounterTickObserved;
-            Missed => HybridRealTimeInversionObserved;
-            Apart => DisjointTrueTimesObserved;
-            Overlap => TrueTimeOverlapObserved;
-            Refused => FutureTimestampObserved;
-            Declined => ClientPostRejectionObserved;
-            Carried => RelayedTimestampObserved;
-            Slewed => ClockSlewObserved;
-            Stepped => ClockStepObserved;
-            Stands => FrozenClockObserved;
-            Changes => LeaseholderChangeObserved;
-            RunsOut => LeaseExpiryObserved;
-            Survives => PostRecoveryObserved;
-            Lost => UnsyncedPostLossObserved;
-            Known => DuplicateRequestObserved;
-            GaveUp => ClientGiveUpObserved;
+            Inverted => SometimesWallClockInversion;
+            Spurious => SometimesLamportOrdersConcurrentPosts;
+            Neither => SometimesConcurrentPosts;
+            Counts => SometimesHybridCounterIncrements;
+            Missed => SometimesHybridRealTimeInversion;
+            Apart => SometimesDisjointTrueTimeIntervals;
+            Overlap => SometimesTrueTimeOverlap;
+            Refused => SometimesFutureTimestampRejected;
+            Declined => SometimesClientPostRejected;
+            Carried => SometimesRelayedTimestamp;
+            Slewed => SometimesClockSlew;
+            Stepped => SometimesClockStep;
+            Stands => SometimesFrozenClock;
+            Changes => SometimesLeaseholderChange;
+            RunsOut => SometimesLeaseExpiry;
+            Survives => SometimesPostRecovery;
+            Lost => SometimesUnsyncedPostLoss;
+            Known => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (board::lease) => { sim::renamed! {
@@ -171,13 +171,13 @@ macro_rules! aliases {
             HolderFrees => OnlyHolderReleases;
             LeaseLasts => MutualExclusion;
             WithinToken => TokenPermissionsEnforced;
-            TwoBelieve => OverlappingHoldersObserved;
-            TurnedAway => StaleTokenRejectionObserved;
-            RanOut => LeaseExpiryObserved;
-            Waits => LockQueueingObserved;
-            Forgotten => QueuedClientDropObserved;
-            Known => DuplicateWriteDetected;
-            GaveUp => ClientGiveUpObserved;
+            TwoBelieve => SometimesOverlappingHolders;
+            TurnedAway => SometimesStaleTokenRejection;
+            RanOut => SometimesLeaseExpiry;
+            Waits => SometimesClientQueuesForLock;
+            Forgotten => SometimesQueuedClientDropped;
+            Known => SometimesDuplicateWriteDetected;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (lock::message) => { sim::renamed! {
@@ -298,14 +298,14 @@ macro_rules! aliases {
     (snapshot::invariants) => { sim::renamed! {
         impl Invariant {
             Conservation => MoneyConserved;
-            Taken => SnapshotCompletionObserved;
-            OnItsWay => InFlightMoneyObserved;
-            TwoAtOnce => ConcurrentSnapshotsObserved;
-            NeverWas => HypotheticalStateObserved;
-            Late => OutOfOrderArrivalObserved;
-            TooLittle => InsufficientBalanceObserved;
-            Known => DuplicateRequestDetected;
-            GaveUp => ClientGiveUpObserved;
+            Taken => SometimesSnapshotCompletion;
+            OnItsWay => SometimesInFlightMoney;
+            TwoAtOnce => SometimesConcurrentSnapshots;
+            NeverWas => SometimesSnapshotOfUnvisitedState;
+            Late => SometimesOutOfOrderArrival;
+            TooLittle => SometimesInsufficientBalance;
+            Known => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (snapshot::message) => { sim::renamed! {

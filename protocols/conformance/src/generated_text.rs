@@ -36,7 +36,7 @@ const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
 /// Simulates sample runs and asserts that the lab's display names are valid, that its generated sentences match the golden file,
 /// and that every recorded text that a lesson goal can match still occurs.
 pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
-    let mut sample = CollectedLabTextExamples::default();
+    let mut sample = LabTextSample::default();
     sample_runs(lab, records).iter().for_each(|run| sample.add_run(run));
     let id = lab.about().id;
     let (sentences, goals) = (format!("text/{id}.txt"), format!("text/{id}.goals.txt"));
@@ -53,7 +53,7 @@ pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
         problems.push(format!("the sentences changed: run with UPDATE=1 and read {}", path.display()));
     }
     let goals = records.read(&goals).expect("a new lab needs one run with RECORD_GOALS=1");
-    problems.extend(sample.recorded_texts_unmatchable_by_goals(lab.names(), &goals));
+    problems.extend(sample.missing_goal_text_problems(lab.names(), &goals));
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
@@ -125,7 +125,7 @@ fn strip_numbers_actors_and_values(text: &str) -> String {
 }
 
 #[derive(Default)]
-struct CollectedLabTextExamples {
+struct LabTextSample {
     sentences: TextExamplesBySource,
     lesson_goal_text_examples: TextExamplesBySource,
     /// Every text seen in the sample runs that a lesson goal could match, keyed by where it appeared, such as `field lock`.
@@ -135,7 +135,7 @@ struct CollectedLabTextExamples {
     observed_display_name_ids: BTreeSet<(NameKind, String)>,
 }
 
-impl CollectedLabTextExamples {
+impl LabTextSample {
     fn add_run(&mut self, run: &Run) {
         let lab = run.lab();
         let mut running = lab.start(run.kernel_setup());
@@ -220,8 +220,8 @@ impl CollectedLabTextExamples {
     }
 
     fn add_view(&mut self, view: &ClusterView) {
-        view.actors.iter().for_each(|actor| self.collect_texts_of_actor(actor));
-        view.strips.iter().for_each(|strip| self.add_strip_texts(strip));
+        view.actors.iter().for_each(|actor| self.add_actor(actor));
+        view.strips.iter().for_each(|strip| self.add_state_panel(strip));
         for flight in &view.flights {
             self.add_sentence(
                 &format!("message {}", flight.kind),
@@ -230,7 +230,7 @@ impl CollectedLabTextExamples {
         }
     }
 
-    fn collect_texts_of_actor(&mut self, actor: &ActorView) {
+    fn add_actor(&mut self, actor: &ActorView) {
         let role = actor.role.map_or("down", |role| role.label);
         if actor.role.is_some() {
             self.record_name_id(NameKind::Role, role);
@@ -251,7 +251,7 @@ impl CollectedLabTextExamples {
         }
     }
 
-    fn add_strip_texts(&mut self, strip: &StatePanel) {
+    fn add_state_panel(&mut self, strip: &StatePanel) {
         let source = format!("strip {}", strip.title);
         self.record_name_id(NameKind::StatePanel, strip.title);
         self.add_goal_matchable_text("strip", strip.title);
@@ -295,11 +295,10 @@ impl CollectedLabTextExamples {
 
     /// Returns an error message for each text in `recorded`, the contents of `LAB.goals.txt`, that no longer occurs in either its
     /// released or its current wording. A lesson goal that matches such a text would break.
-    fn recorded_texts_unmatchable_by_goals(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
+    fn missing_goal_text_problems(&self, names: DisplayNames, recorded: &str) -> Vec<String> {
         let is_lost = |(source, old): &(&str, &str)| {
             let Some(texts) = self.lesson_goal_texts_by_source.get(*source) else { return true };
-            !texts.contains(*old)
-                && !texts.iter().any(|text| names.matches_released_or_current_wording(old, text))
+            !texts.contains(*old) && !texts.iter().any(|text| names.matches_either_wording(old, text))
         };
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
@@ -317,10 +316,10 @@ mod tests {
     #[test]
     fn a_goal_text_is_lost_unless_it_occurs_in_some_wording_in_the_same_place() {
         const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded("lock {}", "token {}")]);
-        let mut sample = CollectedLabTextExamples::default();
+        let mut sample = LabTextSample::default();
         sample.add_goal_matchable_text("field lock", "token 1");
         sample.add_goal_matchable_text("field holder", "free");
-        let lost = |names, recorded| sample.recorded_texts_unmatchable_by_goals(names, recorded);
+        let lost = |names, recorded| sample.missing_goal_text_problems(names, recorded);
         assert_eq!(lost(REWORDED, "field lock\tlock 1\nfield holder\tfree\n"), [""; 0]);
         assert_eq!(
             lost(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "field lock\tlock 1\nfield holder\tfree\n"),

@@ -25,7 +25,7 @@ pub fn check_rule_card(lab: &'static dyn Lab) {
     let card = RuleCard::parse(lab.card()).unwrap_or_else(|error| panic!("{error}"));
     let mut problems = rule_card_structure_problems(lab, &card);
     let mut fired = BTreeSet::new();
-    for rule in card.rules.iter().filter(|rule| !rule.setup_lines_that_fire_rule.is_empty()) {
+    for rule in card.rules.iter().filter(|rule| !rule.example_setup.is_empty()) {
         let in_example = ids_of_fired_rules(lab, setup_for_rule_example(lab, rule));
         if !in_example.contains(rule.id.as_str()) {
             problems.push(format!("the example of {} does not make it fire", rule.id));
@@ -84,7 +84,7 @@ fn rule_card_structure_problems(lab: &dyn Lab, card: &RuleCard) -> Vec<String> {
 /// others are settings.
 fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
     let (commands, settings): (Vec<&str>, Vec<&str>) = rule
-        .setup_lines_that_fire_rule
+        .example_setup
         .iter()
         .map(String::as_str)
         .partition(|part| part.starts_with(|c: char| c.is_ascii_digit()));
@@ -101,7 +101,7 @@ fn setup_for_rule_example(lab: &dyn Lab, rule: &Rule) -> RunSetup {
 fn ids_of_fired_rules(lab: &dyn Lab, setup: RunSetup) -> BTreeSet<&'static str> {
     let end = RunPosition::end_of(setup.end);
     let (mut reading, mut silent) = (lab.start(setup.clone()), lab.start(setup));
-    let firings = reading.advance_reading_rules(end, u64::MAX);
+    let firings = reading.advance_collecting_rules(end, u64::MAX);
     silent.advance(end, u64::MAX, &mut TraceRecorder::discarding());
     assert_eq!(reading.state_digest(), silent.state_digest(), "reading the rules changed the run");
     let unexplained = firings.iter().find(|firing| firing.explanation.is_empty());

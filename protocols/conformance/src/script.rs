@@ -138,9 +138,9 @@ impl ScriptRunner {
         self.simulation.advance(until, 1, &mut recorder);
         let view = self.simulation.view();
         for happened in event..self.trace.events.len() {
-            self.write_event(happened, &view);
+            self.print_message_event(happened, &view);
         }
-        self.write_notes_and_facts(facts, &notes, &view);
+        self.print_notes_and_facts(facts, &notes, &view);
         for flight in &view.flights {
             self.detail_text_by_message_id.insert(flight.id, flight.detail.clone());
         }
@@ -148,7 +148,7 @@ impl ScriptRunner {
 
     /// Prints the message that the event at `event_index` delivered or lost. Prints nothing for other events, or for messages
     /// that the lab marks as routine.
-    fn write_event(&mut self, event_index: usize, view: &ClusterView) {
+    fn print_message_event(&mut self, event_index: usize, view: &ClusterView) {
         let Some(kind) = self.trace.events.get(event_index).map(|record| record.kind) else { return };
         let (EventKind::Deliver(id) | EventKind::Lost(id)) = kind else { return };
         let Some(arrow) = self.trace.story.arrow(id) else { return };
@@ -163,7 +163,7 @@ impl ScriptRunner {
         self.print_line(&format!("{from} {way} {}", arrow.to), &format!("{detail}{end}"));
     }
 
-    fn write_notes_and_facts(&mut self, first_fact_index: usize, notes: &[DecisionNote], view: &ClusterView) {
+    fn print_notes_and_facts(&mut self, first_fact_index: usize, notes: &[DecisionNote], view: &ClusterView) {
         for note in notes {
             self.print_line(&(self.config.format_actor)(note.actor, view), &note.text);
         }

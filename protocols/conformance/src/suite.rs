@@ -15,7 +15,7 @@ use crate::run_helpers::{build_run_setup, high_chaos_run};
 use crate::test_depth::{are_deep_tests_requested, select_by_test_depth};
 
 /// The default number of seeds that a sweep runs in deep tests (`POTHOLES_DEPTH=deep`).
-const SEEDS_IN_FULL_SWEEP: u64 = 300;
+const DEEP_SEED_COUNT: u64 = 300;
 /// The default number of seeds that a sweep runs in quick tests, which run unless `POTHOLES_DEPTH=deep` is set.
 const QUICK_SEED_COUNT: u64 = 3;
 /// The duration of each run in a sweep.
@@ -25,7 +25,7 @@ const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
 /// tests.
 fn sweep_seed_count() -> u64 {
     let Ok(seeds) = std::env::var("SEEDS") else {
-        return select_by_test_depth(QUICK_SEED_COUNT, SEEDS_IN_FULL_SWEEP);
+        return select_by_test_depth(QUICK_SEED_COUNT, DEEP_SEED_COUNT);
     };
     seeds.parse().unwrap_or_else(|_| panic!("SEEDS must be a number, not “{seeds}”"))
 }
@@ -96,7 +96,7 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
     run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
-    let seeds = if sweep_seed_count() > SEEDS_IN_FULL_SWEEP { 200 } else { 1 };
+    let seeds = if sweep_seed_count() > DEEP_SEED_COUNT { 200 } else { 1 };
     assert_sweep_has_no_violations(&run, seeds, seeds, Run::with_seed, |_| true);
 }
 

@@ -59,12 +59,12 @@ macro_rules! aliases {
             WorkNeverShrinks => ChainWorkNeverDecreases;
             OneLog => OperatorNeverEquivocates;
             Convergent => ChainsConverge;
-            Dropped => AbandonedBlockObserved;
-            SixDropped => SixBlockReorgObserved;
-            Returned => ReturnToMempoolObserved;
-            Slept => PausedMinerObserved;
-            Again => ClientRetryObserved;
-            GaveUp => ClientGiveUpObserved;
+            Dropped => SometimesAbandonedBlock;
+            SixDropped => SometimesSixBlockReorg;
+            Returned => SometimesReturnToMempool;
+            Slept => SometimesPausedMiner;
+            Again => SometimesClientRetry;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (blocks::log_node) => { sim::renamed! {
@@ -136,13 +136,13 @@ macro_rules! aliases {
         impl Invariant {
             OneValue => OneValueChosenPerSlot;
             PromisesRise => PromisesNeverDecrease;
-            Finished => ValueAdoptionObserved;
-            Filled => NoOpGapFillObserved;
-            TwoLead => ConcurrentLeadersObserved;
-            Incomplete => LeaderCatchUpObserved;
-            GivesWay => LeaderPreemptionObserved;
-            Retry => DuplicateRequestDetected;
-            GaveUp => ClientGiveUpObserved;
+            Finished => SometimesLeaderAdoptsAcceptedValue;
+            Filled => SometimesNoOpGapFill;
+            TwoLead => SometimesConcurrentLeaders;
+            Incomplete => SometimesLeaderCatchUp;
+            GivesWay => SometimesLeaderPreemption;
+            Retry => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (paxos::log) => { sim::renamed! {
@@ -235,23 +235,23 @@ macro_rules! aliases {
             TrueAnswers => AcceptedResultsWereExecuted;
             Own => VotesAreAuthentic;
             OneVote => OneVotePerReplica;
-            Changed => ViewChangeObserved;
-            TakenOver => PreparedCarryOverObserved;
-            Null => NullRequestGapFillObserved;
-            Joined => ViewChangeJoinObserved;
-            Expired => ViewChangeTimeoutObserved;
-            Stable => StableCheckpointObserved;
-            Installed => StateTransferObserved;
-            Equivocation => EquivocationDetected;
-            Forged => ForgedSignatureObserved;
-            FalseCertificate => InvalidCertificateObserved;
-            FalseView => InvalidNewViewObserved;
-            FalseState => UnprovenStateObserved;
-            Differ => ClientSawConflictingReplies;
-            Retry => DuplicateRequestDetected;
-            Twice => RequestOrderedTwiceObserved;
-            Recovered => StaleStateRestartObserved;
-            GaveUp => ClientGiveUpObserved;
+            Changed => SometimesViewChange;
+            TakenOver => SometimesPreparedRequestSurvivesViewChange;
+            Null => SometimesNullRequestGapFill;
+            Joined => SometimesReplicaJoinsViewChange;
+            Expired => SometimesViewChangeTimeout;
+            Stable => SometimesStableCheckpoint;
+            Installed => SometimesStateTransfer;
+            Equivocation => SometimesEquivocationDetected;
+            Forged => SometimesForgedSignature;
+            FalseCertificate => SometimesInvalidCertificate;
+            FalseView => SometimesInvalidNewView;
+            FalseState => SometimesUncertifiedStateRejected;
+            Differ => SometimesConflictingReplies;
+            Retry => SometimesDuplicateRequest;
+            Twice => SometimesRequestOrderedTwice;
+            Recovered => SometimesStaleStateRestart;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (pbft::keys) => { sim::renamed! {
@@ -394,18 +394,18 @@ macro_rules! aliases {
             StateMachine => StateMachineSafety;
             OneVote => OneVotePerTerm;
             Survives => AcknowledgedWriteSurvives;
-            Replaced => LeaderReplacementObserved;
-            Split => SplitVoteObserved;
-            Overwritten => EntryOverwriteObserved;
-            Installed => SnapshotInstallObserved;
-            Added => MemberAdditionObserved;
-            Removed => MemberRemovalObserved;
-            OldTerm => OldTermEntryCommitObserved;
-            Retry => DuplicateRequestDetected;
-            Stale => StaleLeaderStepDownObserved;
-            Lost => UnsyncedEntryLossObserved;
-            Transferred => LeadershipTransferObserved;
-            GaveUp => ClientGiveUpObserved;
+            Replaced => SometimesLeaderReplacement;
+            Split => SometimesSplitVote;
+            Overwritten => SometimesEntryOverwrite;
+            Installed => SometimesSnapshotInstall;
+            Added => SometimesMemberAddition;
+            Removed => SometimesMemberRemoval;
+            OldTerm => SometimesOldTermEntryCommit;
+            Retry => SometimesDuplicateRequest;
+            Stale => SometimesStaleLeaderStepDown;
+            Lost => SometimesUnsyncedEntryLoss;
+            Transferred => SometimesLeadershipTransfer;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (raft::log) => { sim::renamed! {

@@ -28,7 +28,7 @@ pub(crate) fn format_switch_if_changed(id: &str, requested: bool, used: bool) ->
 
 /// Returns a note such as “Because of `cause`, the run uses batch=1.” Each `Some` in `changes` is one overridden setting. Returns
 /// `None` if there are none.
-pub(crate) fn overrides_note(
+pub(crate) fn format_overrides_note(
     cause: &str,
     changes: impl IntoIterator<Item = Option<String>>,
 ) -> Option<String> {

@@ -121,7 +121,7 @@ fn an_election_is_explained_from_the_timeout_to_the_win() {
         &["load=off"],
         &["100ms fire n5 election"],
     ));
-    let firings = running.advance_reading_rules(RunPosition::end_of(end), u64::MAX);
+    let firings = running.advance_collecting_rules(RunPosition::end_of(end), u64::MAX);
     let lines: Vec<String> =
         firings.iter().map(|it| format!("{}: {} {}", it.rule_id, it.actor, it.explanation)).collect();
     assert!(lines[0].starts_with("election-timeout: n5 reaches its election timeout"), "{}", lines[0]);

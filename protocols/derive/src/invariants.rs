@@ -18,7 +18,7 @@ struct InvariantArgs {
     checked_only_after_healing: bool,
     checked_only_if_claimed: bool,
     /// The pattern after `when =`, which matches the facts that reach a coverage goal.
-    coverage_goal_fact_pattern: Option<TokenStream>,
+    when_pattern: Option<TokenStream>,
 }
 
 impl Parse for InvariantArgs {
@@ -27,7 +27,7 @@ impl Parse for InvariantArgs {
             name: input.parse()?,
             checked_only_after_healing: false,
             checked_only_if_claimed: false,
-            coverage_goal_fact_pattern: None,
+            when_pattern: None,
         };
         while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
             let word: Ident = input.parse()?;
@@ -36,7 +36,7 @@ impl Parse for InvariantArgs {
                 "only_claimed" => args.checked_only_if_claimed = true,
                 "when" => {
                     input.parse::<Token![=]>()?;
-                    args.coverage_goal_fact_pattern = Some(input.parse()?);
+                    args.when_pattern = Some(input.parse()?);
                 }
                 _ => return Err(syn::Error::new(word.span(), "expected once_mended, only_claimed or when")),
             }
@@ -64,7 +64,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             name,
             checked_only_after_healing: mended,
             checked_only_if_claimed: claimed,
-            coverage_goal_fact_pattern,
+            when_pattern,
         } = InvariantArgs::parse.parse2(attribute_tokens(attribute))?;
         let (doc, ident) = (required_doc(&variant.attrs, &variant.ident)?, &variant.ident);
         all.push(quote! {
@@ -77,7 +77,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             only_claimed.push(name.clone());
         }
         names.push(quote!(Self::#ident => #name));
-        goals.extend(coverage_goal_fact_pattern.map(|pattern| (ident.clone(), pattern)));
+        goals.extend(when_pattern.map(|pattern| (ident.clone(), pattern)));
     }
     let report_coverage = generate_report_coverage_method(&goals);
     Ok(quote! {

@@ -76,7 +76,7 @@ impl Parse for RangeAttributeArgs {
 
 /// Generates two expressions for a field of a settings struct: the definition of its `Parameter`, and the code that reads its
 /// value. Returns `None` for a derived field, which has no parameter.
-fn generate_parameter_definition_and_reader(
+fn generate_parameter(
     name: &Ident,
     field: &Field,
     all_fields: &[(&Ident, &Field)],
@@ -192,7 +192,7 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
             read.push(quote!(#name: <#kind>::read(parameters)));
             continue;
         }
-        match generate_parameter_definition_and_reader(name, field, &all_fields)? {
+        match generate_parameter(name, field, &all_fields)? {
             Some((parameter, value)) => {
                 definition.push(parameter);
                 read.push(quote!(#name: #value));

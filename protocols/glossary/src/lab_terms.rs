@@ -20,20 +20,20 @@ macro_rules! of_lab {
 
 /// The number of terms that belong to a lab.
 pub const fn count_terms_of_lab(lab: &str) -> usize {
-    copy_lab_terms_returning_total(lab, &mut [])
+    copy_lab_terms(lab, &mut [])
 }
 
 /// The name and definition of each glossary term that belongs to `lab`. `COUNT` must be [`count_terms_of_lab`] of that lab.
 pub const fn terms_of_lab<const COUNT: usize>(lab: &str) -> [(&'static str, &'static str); COUNT] {
     assert!(COUNT > 0, "no term in the glossary names this lab");
     let mut selected = [("", ""); COUNT];
-    copy_lab_terms_returning_total(lab, &mut selected);
+    copy_lab_terms(lab, &mut selected);
     selected
 }
 
 /// Fills `selected` with the name and definition of as many of a lab's terms as fit. Returns the lab's total number of terms,
 /// including those that did not fit.
-const fn copy_lab_terms_returning_total(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
+const fn copy_lab_terms(lab: &str, selected: &mut [(&'static str, &'static str)]) -> usize {
     let mut count = 0;
     let mut topics = TERMS_BY_TOPIC;
     while let [topic, later_topics @ ..] = topics {

@@ -31,13 +31,13 @@ macro_rules! aliases {
             DeadFound => CrashesEventuallyDetected;
             LivingReturn => HealthyMembersRejoin;
             AliveWorks => AckImpliesNoStuckJobs;
-            Found => CrashDetectionObserved;
-            BuriedAlive => WronglyDeclaredDeadObserved;
-            Returned => DeadMemberRevivalObserved;
-            Refuted => SuspicionRefutationObserved;
-            Helped => IndirectAckObserved;
-            Slept => LocalPauseDetectionObserved;
-            GaveUp => ClientGiveUpObserved;
+            Found => SometimesCrashDetection;
+            BuriedAlive => SometimesWronglyDeclaredDead;
+            Returned => SometimesDeadMemberRevival;
+            Refuted => SometimesSuspicionRefutation;
+            Helped => SometimesIndirectAck;
+            Slept => SometimesLocalPauseDetection;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (swim::member) => { sim::renamed! {

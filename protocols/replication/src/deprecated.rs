@@ -39,14 +39,14 @@ macro_rules! aliases {
         impl Invariant {
             Survives => AckedWriteSurvives;
             Once => ExactlyOnceInOrder;
-            Head => HeadRemovalObserved;
-            Middle => MiddleRemovalObserved;
-            Tail => TailRemovalObserved;
-            Returned => ServerRejoinObserved;
-            Asks => VersionQueryObserved;
-            NoLease => ReadLeaseExpiryObserved;
-            Recognised => DuplicateRequestDetected;
-            GaveUp => ClientGiveUpObserved;
+            Head => SometimesHeadRemoval;
+            Middle => SometimesMiddleRemoval;
+            Tail => SometimesTailRemoval;
+            Returned => SometimesServerRejoin;
+            Asks => SometimesVersionQuery;
+            NoLease => SometimesReadLeaseExpiry;
+            Recognised => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (chain::manager) => { sim::renamed! {
@@ -181,13 +181,13 @@ macro_rules! aliases {
         impl Invariant {
             Own => TenantIsolation;
             Asked => ResponseMatchesRequest;
-            Behind => StaleCopyRejected;
-            Refused => StaleFillRejected;
-            Waited => CacheWaitTimeoutObserved;
-            Late => OutdatedUpdateIgnored;
-            Reused => CachedAnswerReuseObserved;
-            Switched => ModelSwitchObserved;
-            GaveUp => ClientGiveUpObserved;
+            Behind => SometimesStaleCopyRejected;
+            Refused => SometimesStaleFillRejected;
+            Waited => SometimesCacheFillWaitTimesOut;
+            Late => SometimesOutdatedUpdateIgnored;
+            Reused => SometimesCachedAnswerReuse;
+            Switched => SometimesEmbeddingModelSwitch;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (derived::message) => { sim::renamed! { impl Message { fn answers(&self) -> Option<u64> => answered_request_id; } } };
@@ -203,7 +203,7 @@ macro_rules! aliases {
         }
         impl Settings {
             fn customer_of(&self, client: ActorId) -> u8 => tenant_index_of;
-            fn oldest(&self) -> Span => real_staleness_bound;
+            fn oldest(&self) -> Span => real_time_staleness_bound;
             fn recovery(&self) -> Span => max_recovery_time;
             fn is_timely(&self) -> bool => can_guarantee_progress;
         }
@@ -272,12 +272,12 @@ macro_rules! aliases {
             Whole => NoInterleaving;
             Deleted => DeletedStaysDeleted;
             Arrives => EventualDelivery;
-            AtOnce => ConcurrentEditsObserved;
-            Waits => BufferedChangeObserved;
-            Outlives => ConcurrentTagAddWinObserved;
-            Forgotten => TombstoneCollectionObserved;
-            Recognised => DuplicateRequestDetected;
-            GaveUp => ClientGiveUpObserved;
+            AtOnce => SometimesConcurrentEdits;
+            Waits => SometimesBufferedChange;
+            Outlives => SometimesConcurrentAddWins;
+            Forgotten => SometimesTombstoneCollection;
+            Recognised => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (documents::list) => { sim::renamed! {
@@ -378,21 +378,21 @@ macro_rules! aliases {
             Fresh => FreshDespiteFaults;
             Forward => MonotonicReads;
             Undone => ReplacedValueNeverRead;
-            Siblings => SiblingsObserved;
-            Reconciled => ReconciliationObserved;
-            Fallback => FallbackInQuorumObserved;
-            Delivered => HintDeliveryObserved;
-            Repaired => ReadRepairObserved;
-            Differs => MerkleMismatchObserved;
-            Joined => NodeJoinObserved;
-            Left => NodeLeaveObserved;
-            HandedOver => KeyHandoffObserved;
-            Unavailable => QuorumUnavailableObserved;
-            Stale => StaleReadObserved;
-            Trusted => SuspicionClearingObserved;
-            Twice => DuplicatePutObserved;
-            Lost => UnsyncedWriteLossObserved;
-            GaveUp => ClientGiveUpObserved;
+            Siblings => SometimesSiblings;
+            Reconciled => SometimesSiblingsReconciled;
+            Fallback => SometimesFallbackInQuorum;
+            Delivered => SometimesHintDelivery;
+            Repaired => SometimesReadRepair;
+            Differs => SometimesMerkleMismatch;
+            Joined => SometimesNodeJoin;
+            Left => SometimesNodeLeave;
+            HandedOver => SometimesKeyHandoff;
+            Unavailable => SometimesQuorumUnavailable;
+            Stale => SometimesStaleRead;
+            Trusted => SometimesSuspectedNodeRecovers;
+            Twice => SometimesDuplicatePut;
+            Lost => SometimesUnsyncedWriteLoss;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (dynamo::members) => { sim::renamed! {
@@ -461,7 +461,7 @@ macro_rules! aliases {
             fn promises_fresh(&self) -> bool => guarantees_fresh_reads;
             fn promises_monotonic(&self) -> bool => guarantees_monotonic_reads;
             fn promises_siblings(&self) -> bool => guarantees_siblings_kept;
-            fn promises_deletions(&self) -> bool => guarantees_deletions;
+            fn promises_deletions(&self) -> bool => guarantees_no_resurrection;
             fn promises_convergence(&self) -> bool => guarantees_convergence;
             fn hands_over(&self) -> Option<Span> => handoff_interval;
             fn compares(&self) -> Option<Span> => anti_entropy_interval;
@@ -566,17 +566,17 @@ macro_rules! aliases {
             Whole => TransactionsAtomic;
             Skipped => NoRecordSkipped;
             Replicated => ReplicatedBeforeAck;
-            OneInSync => SingleMemberIsrObserved;
-            Cut => LogTruncationObserved;
-            Again => FollowerIsrRejoinObserved;
-            Known => DuplicateRecordDetected;
-            Lags => WatermarkLagObserved;
-            Leaderless => LeaderlessPartitionObserved;
-            TooFew => MinInsyncRejectionObserved;
-            Aborted => TransactionAbortObserved;
-            GoesOn => ReassignmentObserved;
-            Outdated => StaleGenerationRejected;
-            GaveUp => ClientGiveUpObserved;
+            OneInSync => SometimesSingleMemberIsr;
+            Cut => SometimesLogTruncation;
+            Again => SometimesFollowerRejoinsIsr;
+            Known => SometimesDuplicateRecordDetected;
+            Lags => SometimesWatermarkLag;
+            Leaderless => SometimesLeaderlessPartition;
+            TooFew => SometimesMinInsyncRejection;
+            Aborted => SometimesTransactionAbort;
+            GoesOn => SometimesPartitionReassigned;
+            Outdated => SometimesStaleGenerationRejected;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (log::leader) => { sim::renamed! {
@@ -675,13 +675,13 @@ macro_rules! aliases {
             OneLeader => DeposedLeaderNeverAcks;
             Survives => AckedWriteSurvives;
             AtHome => DataResidency;
-            TakenOver => CrossRegionFailoverObserved;
-            BackHome => LeaderFailbackObserved;
-            Stops => LeaderLeaseExpiryObserved;
-            Refused => StaleReadRejectionObserved;
-            ThrownAway => DivergenceObserved;
-            Recognised => DuplicateRequestDetected;
-            GaveUp => ClientGiveUpObserved;
+            TakenOver => SometimesCrossRegionFailover;
+            BackHome => SometimesLeaderFailback;
+            Stops => SometimesLeaderLeaseExpiry;
+            Refused => SometimesStaleReadRejection;
+            ThrownAway => SometimesDivergentWritesDiscarded;
+            Recognised => SometimesDuplicateRequest;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (regions::leader) => { sim::renamed! {

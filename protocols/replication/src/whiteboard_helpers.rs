@@ -83,13 +83,13 @@ impl RequestTimeline {
         let mut requests =
             Self { operations, shown_period, flagged_operations: Vec::new(), anomaly_caption: None };
         if !has_background_load && let Some(first) = requests.operations.iter().rev().take(6).next_back() {
-            requests.extend_period_to(first.invoked);
+            requests.extend_period_back_to(first.invoked);
         }
         requests
     }
 
     /// Moves the start of the displayed time range back, if necessary, to include `time` with a small margin.
-    fn extend_period_to(&mut self, time: Time) {
+    fn extend_period_back_to(&mut self, time: Time) {
         let margin = self.shown_period.1.since(time).0 / 20;
         self.shown_period.0 = self.shown_period.0.min(Time(time.0.saturating_sub(margin)));
     }
@@ -99,7 +99,7 @@ impl RequestTimeline {
         let write =
             self.operations.iter().find(|it| it.client == client && it.completed == Some(acknowledged_at));
         self.flagged_operations.extend(write.map(|write| (write.id, "lost")));
-        self.extend_period_to(acknowledged_at);
+        self.extend_period_back_to(acknowledged_at);
     }
 
     /// Marks and returns the latest read that missed a write acknowledged more than `allowed_staleness` before it began.
@@ -117,7 +117,7 @@ impl RequestTimeline {
         ));
         let (read, since) = (read.clone(), write.invoked);
         self.flagged_operations.push((read.id, "stale"));
-        self.extend_period_to(since);
+        self.extend_period_back_to(since);
         Some(read)
     }
 

@@ -18,7 +18,7 @@ tests::conformance!(LAB);
 #[test]
 fn a_strict_quorum_reads_acknowledged_writes_despite_faults() {
     let reached = assert_guarantees_hold_under_chaos(&LAB, 150, &["quorum=strict"]);
-    assert!(!reached.contains(Invariant::StaleReadObserved.name()));
+    assert!(!reached.contains(Invariant::SometimesStaleRead.name()));
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,

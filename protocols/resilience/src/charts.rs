@@ -41,7 +41,7 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// Returns true if the first violation in the run so far broke the guarantee or invariant `guarantee_id`. Returns false if
     /// there has been no violation.
-    pub fn is_first_violated_guarantee(&self, guarantee_id: &str) -> bool {
+    pub fn first_violation_is(&self, guarantee_id: &str) -> bool {
         self.trace_so_far.violation().is_some_and(|violation| violation.id == guarantee_id)
     }
 

@@ -73,17 +73,17 @@ macro_rules! aliases {
             Budget => RetriesWithinBudget;
             Gone => NoExpiredRequestServed;
             Open => BreakerHonoursCooldown;
-            Returns => GoodputRecoveryObserved;
-            TurnedAway => LoadSheddingObserved;
-            Expired => ExpiredRequestDropObserved;
-            Retried => SuccessfulRetryObserved;
-            Hedged => HedgeWinObserved;
-            Unaffordable => BudgetExhaustedObserved;
-            Opens => BreakerOpeningObserved;
-            Closes => BreakerClosingObserved;
-            Shared => CacheMissCoalescingObserved;
-            Lost => CacheLossObserved;
-            Reconnects => DeviceReconnectionObserved;
+            Returns => SometimesGoodputRecovery;
+            TurnedAway => SometimesLoadShedding;
+            Expired => SometimesExpiredRequestDrop;
+            Retried => SometimesSuccessfulRetry;
+            Hedged => SometimesHedgedRequestWins;
+            Unaffordable => SometimesRetryBudgetExhausted;
+            Opens => SometimesBreakerOpens;
+            Closes => SometimesBreakerCloses;
+            Shared => SometimesCacheMissCoalescing;
+            Lost => SometimesCacheLoss;
+            Reconnects => SometimesDeviceReconnection;
         }
     } };
     (calls::message) => { sim::renamed! {
@@ -243,13 +243,13 @@ macro_rules! aliases {
             GoodOnes => NoValidOrderDeadLettered;
             OnlyAfterRun => TriedBeforeDeadLetter;
             FollowsLoad => InstanceCountTracksLoad;
-            Cold => ColdStartObserved;
-            TurnedAway => ThrottlingObserved;
-            Twice => OrderRerunObserved;
-            Aside => DeadLetterObserved;
-            Waits => ConnectionWaitObserved;
-            Silent => HungInstanceObserved;
-            GaveUp => ClientGiveUpObserved;
+            Cold => SometimesColdStart;
+            TurnedAway => SometimesThrottling;
+            Twice => SometimesOrderRetried;
+            Aside => SometimesDeadLetter;
+            Waits => SometimesConnectionWait;
+            Silent => SometimesHungInstance;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (functions::message) => { sim::renamed! {
@@ -273,7 +273,7 @@ macro_rules! aliases {
             fn store(&self) -> &DurableOrderStore => order_store;
             fn seats(&self) -> &[InstanceSlotState] => instance_slots;
             fn task(&self, slot: InstanceSlotState) -> Option<&InvocationTask> => task_in_slot;
-            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_handling;
+            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_processing_order;
             fn instances(&self) -> u32 => running_instance_count;
             fn waiting(&self) -> u32 => waiting_task_count;
         }
@@ -333,14 +333,14 @@ macro_rules! aliases {
             Replay => ReplayMatchesHistory;
             NoRepeat => NoDuplicateEmailIfNoFault;
             Mailed => EmailedAtLeastOnce;
-            Known => PaymentDedupObserved;
-            Two => TaskOnTwoWorkersObserved;
-            Late => IgnoredLateResultObserved;
-            Twice => DuplicateEmailObserved;
-            Overdue => OverdueTimerObserved;
-            Dies => PoisonJobCrashObserved;
-            Aside => DeadLetterObserved;
-            GaveUp => ClientGiveUpObserved;
+            Known => SometimesPaymentDedup;
+            Two => SometimesTaskOnTwoWorkers;
+            Late => SometimesLateResultIgnored;
+            Twice => SometimesDuplicateEmail;
+            Overdue => SometimesOverdueTimer;
+            Dies => SometimesPoisonJobCrash;
+            Aside => SometimesDeadLetter;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (jobs::job) => { sim::renamed! {
@@ -465,12 +465,12 @@ macro_rules! aliases {
             Forward => MonotonicReads;
             Timely => LatencyTargetMet;
             Grows => ScaleOutDropsNoOrders;
-            Slower => ScaleOutSlowdownObserved;
-            Shares => GroupCommitObserved;
-            Parks => ReadAwaitingCatchUpObserved;
-            Returns => LeaderLogRecoveryObserved;
-            Drops => LogTruncationObserved;
-            GaveUp => ClientGiveUpObserved;
+            Slower => SometimesScaleOutSlowdown;
+            Shares => SometimesGroupCommit;
+            Parks => SometimesReadWaitsForCatchUp;
+            Returns => SometimesLeaderLogRecovery;
+            Drops => SometimesLogTruncation;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (scale::journal) => { sim::renamed! {
@@ -560,7 +560,7 @@ macro_rules! aliases {
             fn population(&self) -> (u16, u16) => node_and_spare_counts;
             fn order(&self) -> Span => order_processing_time;
             fn shipping(&self) -> (u64, u64, Span) => replication_params;
-            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => next_call_item_total;
+            fn portion(&self, handled_items: u32, total_items: u32) -> u32 => items_after_next_call;
             fn misreads(&self, shape: Architecture, node: ActorId) -> bool => runs_old_code_version;
             fn limit(&self) -> Span => latency_target;
             fn recovery(&self) -> Span => max_client_recovery_time;

@@ -313,7 +313,7 @@ fn parameter_to_json(names: DisplayNames, parameter: &Parameter) -> Value {
         "id": parameter.id,
         "title": names.title(NameKind::Setting, parameter.id),
         "alias": display_alias_for_id(names, NameKind::Setting, parameter.id),
-        "counterpart": names.get(NameKind::Setting, parameter.id).and_then(Name::equivalent_setting_in_real_system),
+        "counterpart": names.get(NameKind::Setting, parameter.id).and_then(Name::real_system_setting),
         "type": kind,
         "default": parameter.format_value(parameter.default),
         "range": parameter.describe_range(),

@@ -21,7 +21,7 @@ pub fn mark_lab_as_third_party(lab: &dyn Lab) {
 }
 
 /// Whether [`mark_lab_as_third_party`] has been called for this lab.
-pub fn is_external_lab(lab: &dyn Lab) -> bool {
+pub fn is_third_party_lab(lab: &dyn Lab) -> bool {
     THIRD_PARTY_LAB_IDS.lock().unwrap_or_else(PoisonError::into_inner).contains(&lab.about().id)
 }
 
@@ -61,7 +61,7 @@ impl ViolationCause {
     /// Describes the cause of a violation in this lab for the user.
     pub fn describe_for_lab(&self, lab: &dyn Lab) -> String {
         match self {
-            ViolationCause::SimulatorBug if is_external_lab(lab) => format!(
+            ViolationCause::SimulatorBug if is_third_party_lab(lab) => format!(
                 "No pothole explains this, and all faults were within the fault model, so it is a bug in the lab \
                  “{}”: its protocol does not provide a guarantee that it claims.",
                 lab.about().id

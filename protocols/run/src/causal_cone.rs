@@ -3,7 +3,7 @@
 //! An event has at most three direct causes: its trigger (the event that sent the message or set the timer), the same
 //! actor's previous event, and the command that forced it, if it is a restart or a manually fired timer. All causes
 //! have smaller IDs. The past therefore takes one backward sweep and the future one forward sweep. Neither is ever
-//! revised: a growing run only extends the future ([`CausalCone::add_new_events_to_future`]). Events in neither set are concurrent with the event
+//! revised: a growing run only extends the future ([`CausalCone::extend_causal_future`]). Events in neither set are concurrent with the event
 //! (Lamport 1978, "Time, clocks, and the ordering of events in a distributed system").
 //!
 //! Each actor's events form a chain, so the past holds a prefix of them and the future a suffix, which is what vector
@@ -102,9 +102,7 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
 /// Whether the command at `mark_index` in `trace.story.marks` is a `fire` command that may target `actor`. This rules out a timer
 /// that merely expired at the same instant as a command aimed at another actor.
 fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
-    let Some(mark) =
-        trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire")
-    else {
+    let Some(mark) = trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire") else {
         return false;
     };
     match sim::command::parse_command(&mark.text) {
@@ -152,7 +150,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
         return (EventSet::default(), last_in_past);
     }
     let mut bitmap = vec![0; (event.0 / 64) as usize + 1];
-    propagate_causal_past_to_cause(event, true, &mut bitmap);
+    insert_event_if(event, true, &mut bitmap);
     // The actors with an event in the past. All their earlier events are in the past too.
     let mut known_actors = ActorSet::empty_for(trace.story.lanes.iter().map(|lane| lane.actor));
     // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NOT_FORCED_BY_COMMAND_SENTINEL`, which
@@ -163,7 +161,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
         let all = trace.events.causal_links_block(at);
         // Fast path: most blocks of 64 events add no actor that is not already known.
         let theirs = all
-            .member_event_mask_if_closed(&known_actors)
+            .self_contained_event_mask(&known_actors)
             .filter(|theirs| after == NOT_FORCED_BY_COMMAND_SENTINEL && bitmap[at] & !theirs == 0);
         if let Some(theirs) = theirs {
             bitmap[at] = theirs;
@@ -180,7 +178,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
             let known = known_actors.is_member(links.actor);
             let within = known | (bitmap[at] >> bit & 1 != 0);
             word |= u64::from(within) << bit;
-            propagate_causal_past_to_cause(links.trigger.min(id), within, &mut bitmap);
+            insert_event_if(links.trigger.min(id), within, &mut bitmap);
             if within & !known & links.actor.is_some() {
                 links.actor.into_iter().for_each(|actor| known_actors.insert(actor));
                 last_in_past.set_if_absent(links.actor, links.at);
@@ -195,7 +193,7 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
 }
 
 #[inline(always)]
-fn propagate_causal_past_to_cause(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
+fn insert_event_if(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
     if let Some(word) = bitmap.get_mut((cause.0 / 64) as usize) {
         *word |= u64::from(is_in_past) << (cause.0 % 64);
     }
@@ -206,7 +204,7 @@ fn propagate_causal_past_to_cause(cause: EventId, is_in_past: bool, bitmap: &mut
 fn add_triggering_command(trace: &Trace, event: EventId, bitmap: &mut [u64]) {
     let Some(record) = trace.event(event) else { return };
     let [.., command] = direct_causes(trace, event, record);
-    command.into_iter().for_each(|command| propagate_causal_past_to_cause(command, true, bitmap));
+    command.into_iter().for_each(|command| insert_event_if(command, true, bitmap));
 }
 
 fn causal_links_of(trace: &Trace, event: EventId) -> Option<CausalLinks> {
@@ -243,9 +241,9 @@ pub struct CausalCone {
     causal_past: EventSet,
     causal_future: EventSet,
     /// The time of each actor's last event in the causal past.
-    last_causal_past_event_times: TimeByActor,
+    past_end_times: TimeByActor,
     /// The time of each actor's first event in the causal future.
-    first_causal_future_event_times: TimeByActor,
+    future_start_times: TimeByActor,
     /// The number of events at the start of the trace that `causal_future` already accounts for. It is `u64::MAX` if only the
     /// causal past is wanted.
     processed_event_count: u64,
@@ -266,17 +264,17 @@ impl CausalCone {
         cone.last = delivery_event;
         if let Some(record) = trace.event(delivery_event) {
             (cone.at, cone.actor) = (record.at, record.actor);
-            cone.first_causal_future_event_times.set_if_absent(record.actor, record.at);
+            cone.future_start_times.set_if_absent(record.actor, record.at);
         }
-        cone.add_new_events_to_future(trace);
+        cone.extend_causal_future(trace);
         cone
     }
 
     /// Computes only the causal past of an event.
     pub fn with_causal_past_only(trace: &Trace, event: EventId) -> Self {
-        let (causal_past, last_causal_past_event_times) = causal_past_and_last_times(trace, event);
+        let (causal_past, past_end_times) = causal_past_and_last_times(trace, event);
         let (at, actor) = trace.event(event).map_or((Time::ZERO, None), |record| (record.at, record.actor));
-        let (causal_future, first_causal_future_event_times) = (EventSet::default(), TimeByActor::default());
+        let (causal_future, future_start_times) = (EventSet::default(), TimeByActor::default());
         Self {
             first: event,
             last: event,
@@ -284,15 +282,15 @@ impl CausalCone {
             actor,
             causal_past,
             causal_future,
-            last_causal_past_event_times,
-            first_causal_future_event_times,
+            past_end_times,
+            future_start_times,
             processed_event_count: u64::MAX,
         }
     }
 
     /// Extends the causal future to cover the events added to `trace` since the last update. If the run has since been changed at
     /// a point before the selected event, create a new cone instead.
-    pub fn add_new_events_to_future(&mut self, trace: &Trace) {
+    pub fn extend_causal_future(&mut self, trace: &Trace) {
         let events = trace.events.len() as u64;
         if self.processed_event_count >= events {
             return;
@@ -301,10 +299,10 @@ impl CausalCone {
         for (id, record) in (self.processed_event_count..).map(EventId).zip(trace.events.range(start..)) {
             let is_in_cone = |cause: EventId| cause == self.last || self.causal_future.contains(cause);
             let actor_in_future =
-                record.actor.is_some_and(|actor| self.first_causal_future_event_times.get(actor).is_some());
+                record.actor.is_some_and(|actor| self.future_start_times.get(actor).is_some());
             if actor_in_future || direct_causes(trace, id, record).into_iter().flatten().any(is_in_cone) {
                 self.causal_future.insert(id);
-                self.first_causal_future_event_times.set_if_absent(record.actor, record.at);
+                self.future_start_times.set_if_absent(record.actor, record.at);
             }
         }
         self.processed_event_count = events;
@@ -374,7 +372,7 @@ impl CausalCone {
     /// Returns the times of the actor's last event in the causal past and its first event in the causal future, where
     /// they exist. The actor's events between the two are concurrent with the selected event.
     pub fn concurrent_interval(&self, actor: ActorId) -> (Option<Time>, Option<Time>) {
-        (self.last_causal_past_event_times.get(actor), self.first_causal_future_event_times.get(actor))
+        (self.past_end_times.get(actor), self.future_start_times.get(actor))
     }
 }
 

@@ -33,7 +33,7 @@ struct ComparableEvent<'a> {
     /// A number that identifies the kind of event. For a timer event, it also encodes which timer fired.
     event_kind_code: u64,
     /// The sender, recipient and type of a message.
-    sender_recipient_and_type: Option<(ActorId, ActorId, &'static str)>,
+    message_header: Option<(ActorId, ActorId, &'static str)>,
     /// The text of a command.
     command_text: &'a str,
 }
@@ -44,7 +44,7 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
         let event_kind_code = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         Some((arrow.from, arrow.to, event_kind_code))
     };
-    let (event_kind_code, sender_recipient_and_type, command_text) = match record.kind {
+    let (event_kind_code, message_header, command_text) = match record.kind {
         EventKind::ActorStarted => (0, None, ""),
         EventKind::Deliver(id) => (1, arrow(id), ""),
         EventKind::Timer(packed) => (packed.wrapping_mul(16).wrapping_add(2), None, ""),
@@ -58,13 +58,7 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
         EventKind::FaultEnded => (7, None, ""),
         EventKind::Lost(id) => (8, arrow(id), ""),
     };
-    ComparableEvent {
-        at: record.at,
-        actor: record.actor,
-        event_kind_code,
-        sender_recipient_and_type,
-        command_text,
-    }
+    ComparableEvent { at: record.at, actor: record.actor, event_kind_code, message_header, command_text }
 }
 
 /// Returns the first difference at or after event `from`, or `None` if the traces agree as far as both have been

@@ -127,7 +127,7 @@ enum CounterfactualStage {
     /// instead.
     FixBugBeforeDecisiveStep,
     /// Reruns without one command, to test whether the violation needs it. Holds an index into
-    /// `CounterfactualSearch::untested_command_indices_and_events`.
+    /// `CounterfactualSearch::candidate_commands`.
     WithoutCommand(usize),
     Done,
 }
@@ -136,21 +136,21 @@ enum CounterfactualStage {
 pub(crate) struct CounterfactualSearch {
     causes: CounterfactualCauses,
     simulate_until: Time,
-    pothole_id_and_title: Option<(&'static str, &'static str)>,
+    blamed_pothole: Option<(&'static str, &'static str)>,
     /// The lower bound of the bisection: fixing the pothole after this many events still prevents the violation.
     bisection_low_event_count: u64,
     /// The upper bound of the bisection: fixing the pothole after this many events no longer prevents the violation.
     bisection_high_event_count: u64,
     stage: CounterfactualStage,
     /// The user's commands to test: each one's index in the run and the event in which it ran.
-    untested_command_indices_and_events: Vec<(usize, EventId)>,
+    candidate_commands: Vec<(usize, EventId)>,
     current_trial: Option<CounterfactualTrial>,
 }
 
 impl CounterfactualSearch {
     /// Starts a search for the violation of `goal` at time `at` and event `violation_event`.
     pub fn new(playback: &Playback, goal: SearchGoal, at: Time, violation_event: EventId) -> Self {
-        let pothole_id_and_title = match playback.attribute_violation(goal.guarantee_id(playback.lab())) {
+        let blamed_pothole = match playback.attribute_violation(goal.guarantee_id(playback.lab())) {
             ViolationCause::Pothole { id, title } => Some((id, title)),
             _ => None,
         };
@@ -161,15 +161,13 @@ impl CounterfactualSearch {
                 && !mark.is_client_request()
                 && &*mark.word != "redraw"
         });
-        let mut untested_command_indices_and_events: Vec<_> =
-            candidates.map(|(index, mark)| (index, mark.event)).collect();
-        untested_command_indices_and_events
-            .drain(..untested_command_indices_and_events.len().saturating_sub(MAX_COMMANDS_TESTED_AS_CAUSES));
+        let mut candidate_commands: Vec<_> = candidates.map(|(index, mark)| (index, mark.event)).collect();
+        candidate_commands.drain(..candidate_commands.len().saturating_sub(MAX_COMMANDS_TESTED_AS_CAUSES));
         if violation_event.0 > MAX_EVENTS_FOR_COMMAND_TRIALS {
-            untested_command_indices_and_events.clear();
+            candidate_commands.clear();
         }
         let bisection_high_event_count = violation_event.0 + 1;
-        let stage = match pothole_id_and_title {
+        let stage = match blamed_pothole {
             _ if violation_event.0 > MAX_EVENTS_FOR_COUNTERFACTUAL_ANALYSIS => CounterfactualStage::Done,
             Some(_) => CounterfactualStage::FixBugAfterEvents(bisection_high_event_count),
             None => CounterfactualStage::WithoutCommand(0),
@@ -184,11 +182,11 @@ impl CounterfactualSearch {
         Self {
             causes,
             simulate_until: at + SAME_VIOLATION_TIME_TOLERANCE,
-            pothole_id_and_title,
+            blamed_pothole,
             bisection_low_event_count: 0,
             bisection_high_event_count,
             stage,
-            untested_command_indices_and_events,
+            candidate_commands,
             current_trial: None,
         }
     }
@@ -210,7 +208,7 @@ impl CounterfactualSearch {
             CounterfactualStage::FixBugBeforeDecisiveStep => self
                 .disable_pothole_from(&mut run, playback.moment_after_events(self.bisection_low_event_count)),
             CounterfactualStage::WithoutCommand(index) => {
-                let (index, _) = *self.untested_command_indices_and_events.get(index)?;
+                let (index, _) = *self.candidate_commands.get(index)?;
                 if index >= run.commands.len() {
                     return None;
                 }
@@ -223,7 +221,7 @@ impl CounterfactualSearch {
 
     /// Edits `run` so that the pothole is disabled from `at` onwards.
     fn disable_pothole_from(&self, run: &mut Run, at: RunPosition) {
-        let Some((id, _)) = self.pothole_id_and_title else { return };
+        let Some((id, _)) = self.blamed_pothole else { return };
         let is_it =
             |command: &Command| matches!(command, Command::Set { parameter, .. } if &**parameter == id);
         run.commands.retain(|timed| timed.at <= at || !is_it(&timed.command));
@@ -259,13 +257,13 @@ impl CounterfactualSearch {
                 self.stage = CounterfactualStage::Done;
                 return true;
             }
-            self.record_trial_and_advance_stage(playback, held, trial);
+            self.finish_trial(playback, held, trial);
         }
         matches!(self.stage, CounterfactualStage::Done)
     }
 
     /// Records the result of the trial that has just finished, and sets `stage` to the trial to run next.
-    fn record_trial_and_advance_stage(
+    fn finish_trial(
         &mut self,
         playback: &Playback,
         guarantee_held: bool,
@@ -308,7 +306,7 @@ impl CounterfactualSearch {
                 CounterfactualStage::WithoutCommand(0)
             }
             CounterfactualStage::WithoutCommand(index) => {
-                let command = self.untested_command_indices_and_events.get(index).filter(|_| guarantee_held);
+                let command = self.candidate_commands.get(index).filter(|_| guarantee_held);
                 self.causes.needed.extend(command.map(|(_, event)| *event));
                 CounterfactualStage::WithoutCommand(index + 1)
             }
@@ -354,7 +352,7 @@ impl CounterfactualSearch {
                 (event, told, instead)
             }
         };
-        let (_, title) = self.pothole_id_and_title?;
+        let (_, title) = self.blamed_pothole?;
         let mut sentence = format!(
             "{told}. If the bug “{title}” had been fixed by this point, this violation would not have happened"
         );

@@ -41,7 +41,7 @@ macro_rules! aliases {
         impl CausalCone {
             fn of(trace: &Trace, event: EventId) -> Self => of_event;
             fn between(trace: &Trace, send_event: EventId, delivery_event: EventId) -> Self => of_message;
-            fn grow(&mut self, trace: &Trace) => add_new_events_to_future;
+            fn grow(&mut self, trace: &Trace) => extend_causal_future;
             fn past(&self) -> &EventSet => causal_past;
             fn future(&self) -> &EventSet => causal_future;
             fn side(&self, event: EventId) -> CausalRelation => classify_event;
@@ -116,7 +116,7 @@ macro_rules! aliases {
         fn quoted(text: &str) -> String => to_json_string;
         fn micros(nanos: u64) -> String => format_as_micros;
         fn write(source: &ExportSource<'_>, part: &ExportSelection) -> Result<String, ExportError> => export_perfetto;
-        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => separate_slices_and_compute_durations;
+        fn apart<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> => lay_out_slices;
         impl ChromeTraceWriter {
             fn end(self) -> String => finish;
             fn add(&mut self, phase: &str, fields: std::fmt::Arguments<'_>) => add_record;
@@ -139,12 +139,12 @@ macro_rules! aliases {
         const MOST_STEPS: usize => MAX_FORK_POINTS;
         const FUTURES: u32 => DEFAULT_FUTURES_PER_FORK;
         struct Step => ForkPoint;
-        struct Plan => ReseededContinuationsPlan;
+        struct Plan => ForkPlan;
         struct Point => FailureProbabilityEstimate;
         struct Jump => FailureProbabilityJump;
         use Decided => PointOfNoReturn;
         fn broken(playback: &Playback) -> Option<(SearchGoal, Time, EventId)> => first_violation;
-        struct Fate => ForkedFuturesEstimator;
+        struct Fate => FailureForecaster;
         impl FailureProbabilityEstimate {
             fn share(&self) -> Option<f64> => failure_fraction;
             fn doubt(&self) -> (f64, f64) => confidence_interval;
@@ -155,16 +155,16 @@ macro_rules! aliases {
             AtTheEnd => AvoidableUntilViolation;
             Slowly => ProbabilityRisesGradually;
         }
-        impl ReseededContinuationsPlan {
+        impl ForkPlan {
             fn broken(&self) -> Time => first_violation_time;
             fn base(&self) -> &Run => base_run;
             fn steps(&self) -> &[ForkPoint] => fork_points;
             fn len(&self) -> u64 => future_count;
             fn future(&self, fork_index: usize, future_index: u32) -> Option<Run> => run_for_forked_future;
-            fn attempt(&self, future_number: u64) -> Option<bool> => simulate_future_for_violation;
+            fn attempt(&self, future_number: u64) -> Option<bool> => simulate_future;
             fn goal(&self) -> SearchGoal => violated_property;
         }
-        impl ForkedFuturesEstimator {
+        impl FailureForecaster {
             fn points(&self) -> &[FailureProbabilityEstimate] => estimates;
             fn done(&self) -> u64 => finished_future_count;
             fn tell(&mut self, future_number: u64, violated: Option<bool>) => record_result;
@@ -234,7 +234,7 @@ macro_rules! aliases {
         const MOST_RUNS: u64 => MAX_RUNS_PER_FIGURE;
         const MOST_VALUES: usize => MAX_SWEPT_VALUES;
         use BadPlan => FigurePlanError;
-        use Place => SweptAxisValueAndLabel;
+        use Place => SweptValue;
         struct Plan => FigurePlan;
         fn places(values: &[&str]) -> (Vec<f64>, &'static str) => axis_positions_and_unit;
         fn words(summary: Statistic) -> String => summary_label;
@@ -250,7 +250,7 @@ macro_rules! aliases {
             fn along(run: &Run, measure: &str, parameter: &str, values: &[String], summaries: &[Statistic], seeds: u64) -> Result<Self, FigurePlanError> => for_parameter_sweep;
             fn names(&self) -> &[String] => curve_names;
             fn pieces(&self) -> u64 => task_count;
-            fn places(&self) -> &[SweptAxisValueAndLabel] => swept_values;
+            fn places(&self) -> &[SweptValue] => swept_values;
             fn unit(&self) -> &'static str => x_unit;
             fn runs(&self) -> u64 => runs_per_point;
             fn piece(&self, piece: u64) -> FigureTask => start_task;
@@ -266,11 +266,11 @@ macro_rules! aliases {
     } };
     (figure::compare) => { sim::renamed! {
         const QUANTILES: &[(f64, &str)] => COMPARED_QUANTILES;
-        struct Pair => SimulatedVsReferenceValue;
-        fn pairs(figure: &Figure, simulated: &[SimulatedCurve]) -> Vec<SimulatedVsReferenceValue> => pair_with_reference;
+        struct Pair => ReferenceComparison;
+        fn pairs(figure: &Figure, simulated: &[SimulatedCurve]) -> Vec<ReferenceComparison> => pair_with_reference;
         fn names(figure: &Figure, simulated: &[SimulatedCurve]) -> Vec<String> => curve_names;
         fn at_share(curve: &figure::ReferenceCurve, probability: f64) -> Option<f64> => quantile_of_cdf;
-        impl SimulatedVsReferenceValue { fn difference(&self) -> Option<f64> => relative_difference; }
+        impl ReferenceComparison { fn difference(&self) -> Option<f64> => relative_difference; }
     } };
     (figure::distribution) => { sim::renamed! {
         struct Spread => EmpiricalDistribution;

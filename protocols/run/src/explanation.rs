@@ -36,7 +36,7 @@ pub struct ExplanationStep {
 /// The maximum number of events visited when following one chain of causes.
 const MAX_CAUSAL_CHAIN_EVENTS: u32 = 2_000;
 /// How many of a node's earlier events are searched for the responses that, together with the latest one, formed a quorum.
-const MAX_QUORUM_RESPONSE_LOOKBACK_EVENTS: usize = 200;
+const QUORUM_LOOKBACK_EVENTS: usize = 200;
 /// The maximum number of events collected from the causal past of a violation.
 const MAX_CAUSAL_PAST_EVENTS: usize = 100_000;
 /// The maximum number of steps in the explanation of an event, including the event itself.
@@ -198,7 +198,7 @@ impl<'a> TraceExplainer<'a> {
         };
         let mut responses = vec![last];
         let (mut at, mut before) = (record.previous, event);
-        for _ in 0..MAX_QUORUM_RESPONSE_LOOKBACK_EVENTS {
+        for _ in 0..QUORUM_LOOKBACK_EVENTS {
             // An earlier significant event marks the end of the previous round.
             let Some(earlier) = self.trace.event(at).filter(|_| at < before && !matters(at)) else { break };
             let is_new = |arrow: &MessageArrow| {

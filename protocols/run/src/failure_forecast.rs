@@ -5,7 +5,7 @@
 //! estimates the probability of failure from that moment. The step at which this probability jumps is the point of no
 //! return.
 //!
-//! Each future is a pure function of its number ([`ReseededContinuationsPlan::run_for_forked_future`]), so futures can run on any thread and in any order.
+//! Each future is a pure function of its number ([`ForkPlan::run_for_forked_future`]), so futures can run on any thread and in any order.
 //! They are numbered round-robin across the moments: one round gives every moment a sample, and later rounds refine the
 //! curve.
 //!
@@ -50,7 +50,7 @@ pub struct ForkPoint {
 /// The futures (reseeded continuations of a failing run) to simulate: the base run, the violation to look for and the fork
 /// points.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ReseededContinuationsPlan {
+pub struct ForkPlan {
     base_run: Run,
     goal: SearchGoal,
     first_violation_time: Time,
@@ -124,7 +124,7 @@ pub fn first_violation(playback: &Playback) -> Option<(SearchGoal, Time, EventId
     playback.all_violations().into_iter().min_by_key(|(_, _, event)| *event)
 }
 
-impl ReseededContinuationsPlan {
+impl ForkPlan {
     /// Creates a plan to analyse the earliest violation up to the playback's current position, with `futures_per_fork` reseeded
     /// runs from each fork point. Returns `None` if there is no violation.
     pub fn new(playback: &Playback, futures_per_fork: u32) -> Option<Self> {
@@ -196,7 +196,7 @@ impl ReseededContinuationsPlan {
 
     /// Simulates one future (a reseeded run) to completion, identified by its number in the whole plan. Returns whether it
     /// violates the guarantee, or `None` if the result is inconclusive.
-    pub fn simulate_future_for_violation(&self, future_number: u64) -> Option<bool> {
+    pub fn simulate_future(&self, future_number: u64) -> Option<bool> {
         let (step, which) = self.fork_and_future_index(future_number);
         let mut check = ExecutionUntilViolation::new(self.run_for_forked_future(step, which)?, self.goal);
         while !check.advance_and_check_done(u64::MAX) {}
@@ -246,9 +246,9 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     steps
 }
 
-/// Executes a [`ReseededContinuationsPlan`] and accumulates its results.
-pub struct ForkedFuturesEstimator {
-    plan: ReseededContinuationsPlan,
+/// Executes a [`ForkPlan`] and accumulates its results.
+pub struct FailureForecaster {
+    plan: ForkPlan,
     failure_probability_estimates: Vec<FailureProbabilityEstimate>,
     finished_future_count: u64,
     next_future_number: u64,
@@ -257,9 +257,9 @@ pub struct ForkedFuturesEstimator {
     future_being_simulated: Option<(u64, ExecutionUntilViolation)>,
 }
 
-impl ForkedFuturesEstimator {
+impl FailureForecaster {
     /// Creates an estimator for `plan` that has not simulated anything yet.
-    pub fn new(plan: ReseededContinuationsPlan) -> Self {
+    pub fn new(plan: ForkPlan) -> Self {
         let failure_probability_estimates =
             vec![FailureProbabilityEstimate::default(); plan.fork_points.len()];
         Self {
@@ -272,7 +272,7 @@ impl ForkedFuturesEstimator {
     }
 
     /// The plan being executed.
-    pub fn plan(&self) -> &ReseededContinuationsPlan {
+    pub fn plan(&self) -> &ForkPlan {
         &self.plan
     }
 

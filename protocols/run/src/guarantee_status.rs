@@ -109,10 +109,10 @@ pub(crate) fn guarantee_statuses(
                 let broken = crate::liveness::first_liveness_violation(trace, claimed_by_lab, shown.at);
                 (Some(broken.is_none()), broken)
             }
-            (_, Some(guarantee)) => history_verdict_and_violation(guarantee, checker, trace, event_count),
+            (_, Some(guarantee)) => history_verdict(guarantee, checker, trace, event_count),
             (name, None) => {
                 is_monitored = not_offered_reason.is_none();
-                invariant_holds_and_violation(run, trace, name, event_count)
+                invariant_verdict(run, trace, name, event_count)
             }
         };
         // Labs need not monitor guarantees that the settings do not offer, so the absence of a violation proves
@@ -201,7 +201,7 @@ pub fn is_violation_a_failure(run: &Run, trace: &Trace, invariant: &str, event: 
 
 /// Returns whether the lab's invariant `name` holds over the first `event_count` events, and its first violation if not. Both are
 /// `None` if the lab has no such invariant.
-fn invariant_holds_and_violation(
+fn invariant_verdict(
     run: &Run,
     trace: &Trace,
     name: &str,
@@ -233,7 +233,7 @@ fn first_invariant_violation<'a>(
 
 /// Returns whether the clients' history satisfies `guarantee` after the first `event_count` events (`None` if undecided), and the
 /// violation if it does not.
-fn history_verdict_and_violation(
+fn history_verdict(
     guarantee: Guarantee,
     checker: &LiveChecker,
     trace: &Trace,

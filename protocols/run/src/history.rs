@@ -56,7 +56,7 @@ pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::
 }
 
 /// The number of operation invocations and completions that occur within the first `event_count` events.
-pub(crate) fn history_step_count_before_event(trace: &Trace, event_count: EventId) -> usize {
+pub(crate) fn history_step_count(trace: &Trace, event_count: EventId) -> usize {
     trace.history.partition_point(|(event, _)| *event < event_count)
 }
 

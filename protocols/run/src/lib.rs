@@ -67,7 +67,7 @@ pub mod text_format;
 pub mod warnings;
 
 pub use api::run_json_request;
-pub use blame::{is_external_lab, mark_lab_as_third_party};
+pub use blame::{is_third_party_lab, mark_lab_as_third_party};
 pub use explanation::ExplanationStep;
 pub use guarantee_status::ViolationCause;
 pub use link::DecodeLinkError;

@@ -129,9 +129,9 @@ pub struct LiveChecker {
     is_main_guarantee_claimed: bool,
     checkers: Option<LiveCheckers>,
     /// The number of history steps passed to the checkers.
-    fed_history_step_count: usize,
+    history_steps_fed: usize,
     /// The running total of operations that have got a response. Entry `i` is the total after step `i` of [`Trace::history`].
-    response_count_after_each_step: Vec<u32>,
+    cumulative_response_counts: Vec<u32>,
     /// The error if the model rejected an operation. No verdict is possible after that.
     model_error: Option<String>,
     /// Whether the checkers have unfinished work.
@@ -207,8 +207,8 @@ impl LiveChecker {
             checked_guarantees,
             is_main_guarantee_claimed,
             checkers,
-            fed_history_step_count: 0,
-            response_count_after_each_step: Vec::new(),
+            history_steps_fed: 0,
+            cumulative_response_counts: Vec::new(),
             model_error: None,
             has_pending_work: false,
             current_counterexample_search: None,
@@ -239,15 +239,15 @@ impl LiveChecker {
 
     /// Passes the history steps added since the last call to the checkers.
     pub fn feed_new_history_steps(&mut self, trace: &Trace) {
-        for at in self.fed_history_step_count..trace.history.len() {
+        for at in self.history_steps_fed..trace.history.len() {
             let (_, step) = trace.history[at];
-            let mut answered = self.response_count_after_each_step.last().copied().unwrap_or(0);
+            let mut answered = self.cumulative_response_counts.last().copied().unwrap_or(0);
             if let HistoryStep::Completed(id) = step {
                 let outcome = history::find_operation(trace, id).map(|operation| operation.outcome);
                 answered +=
                     u32::from(matches!(outcome, Some(OperationOutcome::Ok | OperationOutcome::Failed)));
             }
-            self.response_count_after_each_step.push(answered);
+            self.cumulative_response_counts.push(answered);
             if let Some(judges) = self.checkers.as_mut().filter(|_| self.model_error.is_none()) {
                 if let Err(error) = history::feed_step_to_checkers(judges, trace, at) {
                     self.model_error = Some(error.to_string());
@@ -256,7 +256,7 @@ impl LiveChecker {
             }
             self.lost_write_detector.process_history_step(trace, at);
         }
-        self.fed_history_step_count = trace.history.len();
+        self.history_steps_fed = trace.history.len();
     }
 
     /// Rebuilds the checkers after the trace has been truncated.
@@ -383,19 +383,17 @@ impl LiveChecker {
         trace: &Trace,
         event_count: EventId,
     ) -> LiveVerdict {
-        let steps = history::history_step_count_before_event(trace, event_count);
+        let steps = history::history_step_count(trace, event_count);
         let answered = steps
             .checked_sub(1)
-            .and_then(|last| self.response_count_after_each_step.get(last))
+            .and_then(|last| self.cumulative_response_counts.get(last))
             .copied()
             .unwrap_or(0);
         let invoked = trace.story.operations.partition_point(|operation| operation.invoked_by < event_count);
         let (answered, open) =
             (u64::from(answered), invoked as u64 - u64::from(answered).min(invoked as u64));
-        let judges = self
-            .checkers
-            .as_ref()
-            .filter(|_| self.model_error.is_none() && steps <= self.fed_history_step_count);
+        let judges =
+            self.checkers.as_ref().filter(|_| self.model_error.is_none() && steps <= self.history_steps_fed);
         let Some(judges) = judges else { return LiveVerdict::NotDecided { answered, open } };
         let Some(last) = steps.checked_sub(1) else { return LiveVerdict::Holds { answered, open } };
         match judges.verdict_at(guarantee, last as u64) {

@@ -98,7 +98,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
             CommandEffectOnClusterHealth::InjectsFault => {
                 stretches.extend(since.take().map(|since| (since, mark.at)))
             }
-            CommandEffectOnClusterHealth::MayStartRecoveryLengthWork => {
+            CommandEffectOnClusterHealth::RestartsLivenessDeadline => {
                 if let Some(since) = &mut since {
                     stretches.push((*since, mark.at));
                     *since = mark.at.max(over);
@@ -133,7 +133,7 @@ enum CommandEffectOnClusterHealth {
     InjectsFault,
     /// The command is not a fault, but it may start work, such as an upgrade, that takes as long as recovering from one. The
     /// bound on waiting time therefore starts again.
-    MayStartRecoveryLengthWork,
+    RestartsLivenessDeadline,
     NeitherHarmsNorHeals,
 }
 
@@ -173,7 +173,7 @@ fn command_health_effect(
         Ok(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Ok(Command::Verb { .. }) => CommandEffectOnClusterHealth::MayStartRecoveryLengthWork,
+        Ok(Command::Verb { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
         _ => CommandEffectOnClusterHealth::InjectsFault,
     }
 }

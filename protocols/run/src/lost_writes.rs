@@ -38,7 +38,7 @@ struct KeyWriteHistory {
     acknowledged_writes: Vec<AcknowledgedWrite>,
     /// For each value written to the key, how many writes of that value were invoked, and the index in [`Trace::history`] of the
     /// latest acknowledgement, if any.
-    write_count_and_ack_by_value: BTreeMap<Value, (u32, Option<usize>)>,
+    write_stats_by_value: BTreeMap<Value, (u32, Option<usize>)>,
     /// Whether the key has operations, such as deletes or appends, that can legitimately remove a value.
     has_deletes_or_other_updates: bool,
 }
@@ -49,7 +49,7 @@ struct AcknowledgedWrite {
     invocation_index: usize,
     write: OperationId,
     /// The index in `acknowledged_writes` of the most recently invoked write, out of this write and those acknowledged before it.
-    latest_invoked_index_so_far: usize,
+    last_invoked_write_index: usize,
 }
 
 impl LostWriteDetector {
@@ -62,7 +62,7 @@ impl LostWriteDetector {
         let key = self.writes_by_key.entry(operation.key.clone()).or_default();
         if matches!(step, HistoryStep::Invoked(_)) {
             match written_value(operation) {
-                Some(value) => key.write_count_and_ack_by_value.entry(value.clone()).or_default().0 += 1,
+                Some(value) => key.write_stats_by_value.entry(value.clone()).or_default().0 += 1,
                 None if observed_value(operation).is_none() && !is_read(operation) => {
                     key.has_deletes_or_other_updates = true
                 }
@@ -74,17 +74,17 @@ impl LostWriteDetector {
             && let Some(value) = written_value(operation)
         {
             let invocation_index = history_index_of_invocation(trace, operation);
-            if let Some(writer) = key.write_count_and_ack_by_value.get_mut(value) {
+            if let Some(writer) = key.write_stats_by_value.get_mut(value) {
                 writer.1 = Some(history_index);
             }
             let last = key.acknowledged_writes.last().copied();
             let index = key.acknowledged_writes.len();
-            let latest_invoked_index_so_far =
-                match last.map(|last| key.acknowledged_writes[last.latest_invoked_index_so_far]) {
-                    Some(latest_invoked_index_so_far)
-                        if latest_invoked_index_so_far.invocation_index > invocation_index =>
+            let last_invoked_write_index =
+                match last.map(|last| key.acknowledged_writes[last.last_invoked_write_index]) {
+                    Some(last_invoked_write_index)
+                        if last_invoked_write_index.invocation_index > invocation_index =>
                     {
-                        last.map_or(index, |last| last.latest_invoked_index_so_far)
+                        last.map_or(index, |last| last.last_invoked_write_index)
                     }
                     _ => index,
                 };
@@ -92,7 +92,7 @@ impl LostWriteDetector {
                 response_index: history_index,
                 invocation_index,
                 write: id,
-                latest_invoked_index_so_far,
+                last_invoked_write_index,
             });
         }
         if let Some(seen) = observed_value(operation) {
@@ -122,7 +122,7 @@ impl LostWriteDetector {
             return;
         }
         // When the observed value had certainly been written: at the start, or when its only write was acknowledged.
-        let since = match (observed_value, key.write_count_and_ack_by_value.get(observed_value)) {
+        let since = match (observed_value, key.write_stats_by_value.get(observed_value)) {
             (Value::Nil, None) => None,
             (_, Some((1, Some(answered)))) => Some(*answered),
             _ => return,
@@ -131,7 +131,7 @@ impl LostWriteDetector {
         let before = key.acknowledged_writes.partition_point(|write| write.response_index < asked);
         let Some(latest) = before
             .checked_sub(1)
-            .map(|last| key.acknowledged_writes[key.acknowledged_writes[last].latest_invoked_index_so_far])
+            .map(|last| key.acknowledged_writes[key.acknowledged_writes[last].last_invoked_write_index])
         else {
             return;
         };
@@ -141,8 +141,7 @@ impl LostWriteDetector {
             return;
         }
         let Some(write) = crate::history::find_operation(trace, latest.write) else { return };
-        if written_value(write) != Some(observed_value) && is_read_evidence_about_write(trace, write, reader)
-        {
+        if written_value(write) != Some(observed_value) && can_read_prove_loss(trace, write, reader) {
             self.lost_writes.push(LostWrite {
                 write: latest.write,
                 exposing_read: reader.id,
@@ -155,7 +154,7 @@ impl LostWriteDetector {
     /// Returns a violation for the earliest acknowledged write that is lost, and has not reappeared, after the first
     /// `event_count` events. Returns `None` if there is no such write.
     pub fn first_violation(&self, trace: &Trace, event_count: EventId) -> Option<GuaranteeViolation> {
-        let steps = crate::history::history_step_count_before_event(trace, event_count);
+        let steps = crate::history::history_step_count(trace, event_count);
         let lost = self.lost_writes.iter().find(|l| {
             l.missing_since_history_index < steps
                 && l.reappeared_at_history_index.is_none_or(|until| until >= steps)
@@ -216,7 +215,7 @@ fn history_index_of_invocation(trace: &Trace, operation: &OperationRecord) -> us
 /// Whether `read` can show that `write` was lost, rather than being a stale read from an old leader. It can if the same node
 /// answered both in the same term (role version), if the read was answered in a later term, or if a term or answering node is
 /// unknown.
-fn is_read_evidence_about_write(trace: &Trace, write: &OperationRecord, read: &OperationRecord) -> bool {
+fn can_read_prove_loss(trace: &Trace, write: &OperationRecord, read: &OperationRecord) -> bool {
     let (Some(first), Some(second)) = (write.answered_by, read.answered_by) else { return true };
     let version = |actor: ActorId, history_index: Option<Time>| {
         let bands = &trace.story.lane(actor)?.bands;

@@ -8,7 +8,7 @@ use sim::trace::Trace;
 
 /// The IDs of the measures for which higher values are better in every lab. A lab marks its own such measures with
 /// [`Name::higher_is_better`].
-const LOWER_IS_WORSE_MEASURES: &[&str] = &["answered", "availability", "committed", "goodput", "snapshots"];
+const HIGHER_IS_BETTER_MEASURES: &[&str] = &["answered", "availability", "committed", "goodput", "snapshots"];
 
 /// The minimum number of responses needed to report each percentile. With fewer, the percentile would just be the
 /// maximum.
@@ -16,7 +16,7 @@ const MIN_RESPONSES_PER_PERCENTILE: [(&str, usize); 2] = [("latency_p999", 200),
 
 /// Whether higher values are better for the lab's measure with this ID, as they are for availability but not for latency.
 pub fn is_higher_measure_better(lab: &dyn Lab, id: &str) -> bool {
-    LOWER_IS_WORSE_MEASURES.contains(&id)
+    HIGHER_IS_BETTER_MEASURES.contains(&id)
         || lab.names().get(NameKind::Measure, id).is_some_and(Name::is_higher_value_better)
 }
 
@@ -43,7 +43,7 @@ mod tests {
     /// An ID that no lab uses means that a metric was renamed, and its best values would now be reported as its worst.
     #[test]
     fn every_listed_id_is_a_metric_of_some_lab() {
-        for id in LOWER_IS_WORSE_MEASURES {
+        for id in HIGHER_IS_BETTER_MEASURES {
             assert!(
                 catalog::LABS.iter().any(|lab| lab.measures().iter().any(|measure| measure.id == *id)),
                 "{id}"

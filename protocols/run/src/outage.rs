@@ -21,7 +21,7 @@ pub struct Outage {
 /// The maximum number of recent operations examined to detect an outage. It keeps the check fast enough to run in one UI frame.
 const MAX_RECENT_OPERATIONS_EXAMINED: usize = 1_000;
 /// How long clients must wait before an outage is reported, as a multiple of the median latency of recent operations.
-const OUTAGE_MEDIAN_LATENCY_MULTIPLE: u64 = 8;
+const OUTAGE_LATENCY_MULTIPLIER: u64 = 8;
 /// The shortest wait that is ever reported as an outage, however low the median latency is.
 const MIN_WAIT_COUNTED_AS_OUTAGE: Span = Span::millis(500);
 /// The wait after which an outage of all clients is reported, however high the median latency is.
@@ -68,8 +68,7 @@ fn outage_threshold(operations: &[&OperationRecord], now: Time) -> Span {
     let mut took: Vec<Span> = took.collect();
     took.sort_unstable();
     let median = took.get(took.len() / 2).copied().unwrap_or(MAX_WAIT_BEFORE_REPORTING_OUTAGE);
-    (median * OUTAGE_MEDIAN_LATENCY_MULTIPLE)
-        .clamp(MIN_WAIT_COUNTED_AS_OUTAGE, MAX_WAIT_BEFORE_REPORTING_OUTAGE)
+    (median * OUTAGE_LATENCY_MULTIPLIER).clamp(MIN_WAIT_COUNTED_AS_OUTAGE, MAX_WAIT_BEFORE_REPORTING_OUTAGE)
 }
 
 fn outage_among(operations: &[&OperationRecord], now: Time, outage_threshold: Span) -> Option<Outage> {

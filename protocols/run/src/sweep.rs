@@ -349,7 +349,7 @@ pub struct SweepSummary {
     pub twice: u64,
     /// The outcomes of the client operations, summed over all seeds.
     pub operations: OperationCounts,
-    violating_seed_counts_by_invariant: Vec<u64>,
+    reached_counts_by_invariant: Vec<u64>,
     samples_by_measure: Vec<Vec<f64>>,
 }
 
@@ -364,7 +364,7 @@ impl SweepSummary {
             undecided: 0,
             twice: 0,
             operations: OperationCounts::default(),
-            violating_seed_counts_by_invariant: vec![0; run.lab().invariants().len()],
+            reached_counts_by_invariant: vec![0; run.lab().invariants().len()],
             samples_by_measure: vec![Vec::new(); run.lab().measures().len()],
         }
     }
@@ -376,7 +376,7 @@ impl SweepSummary {
         self.events += result.events;
         self.operations.add(&result.operations);
         self.undecided += u64::from(!result.undecided.is_empty() || result.stopped.is_some());
-        for (count, reached) in self.violating_seed_counts_by_invariant.iter_mut().zip(&result.reached) {
+        for (count, reached) in self.reached_counts_by_invariant.iter_mut().zip(&result.reached) {
             *count += u64::from(*reached);
         }
         for (all, value) in self.samples_by_measure.iter_mut().zip(&result.measures) {
@@ -387,7 +387,7 @@ impl SweepSummary {
     /// Returns the name of each coverage goal (a condition that should `sometimes` occur), with the number of seeds that reached
     /// it.
     pub fn coverage_goal_counts(&self) -> Vec<(&'static str, u64)> {
-        let invariants = self.run.lab().invariants().iter().zip(&self.violating_seed_counts_by_invariant);
+        let invariants = self.run.lab().invariants().iter().zip(&self.reached_counts_by_invariant);
         invariants
             .filter(|(i, _)| i.mode == InvariantMode::Sometimes)
             .map(|(i, count)| (i.name, *count))

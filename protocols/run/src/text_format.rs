@@ -53,7 +53,7 @@ pub struct ParseRunError {
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum ParseRunErrorKind {
     /// The `potholes` header is missing. Holds the start of the first line.
-    #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_how_file_starts(.0))]
+    #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_first_line(.0))]
     NotARun(String),
     /// The format version is not supported.
     #[error(
@@ -127,7 +127,7 @@ fn truncate_for_error(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
-fn describe_how_file_starts(first_line: &str) -> String {
+fn describe_first_line(first_line: &str) -> String {
     if first_line.is_empty() {
         "this file is empty".to_owned()
     } else {
@@ -185,7 +185,7 @@ pub fn has_run_header(text: &str) -> bool {
 
 /// Whether the text of a run has a `shown` line, which records the time that was on screen. Potholes writes that line last in
 /// every file and link, so a text without it may be truncated.
-pub(crate) fn has_shown_moment_line(text: &str) -> bool {
+pub(crate) fn has_shown_line(text: &str) -> bool {
     text.lines().any(|line| split_first_word(line.trim()).0 == "shown")
 }
 
@@ -196,7 +196,7 @@ fn may_be_truncated(text: &str) -> bool {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let lab = lines.find(|line| split_first_word(line).0 == "lab").unwrap_or_default();
     let by_hand = lab.split_whitespace().count() == 2 && lines.next().is_some();
-    !by_hand && !has_shown_moment_line(text)
+    !by_hand && !has_shown_line(text)
 }
 
 /// The warning for a run's text that lacks its final `shown` line and so may be truncated.
@@ -209,13 +209,13 @@ struct RunTextParser {
     warning: Option<String>,
     has_seed_line: bool,
     has_chaos_line: bool,
-    has_length_line: bool,
+    has_run_length_line: bool,
     expected_digest: Option<u64>,
     shown_moment: Option<RunPosition>,
     /// The source of the user's program, joined from the `|` lines read so far.
     program_source: Option<String>,
     /// The recorded output of an external program, joined from the `recording` lines read so far.
-    recording_read_so_far: Option<String>,
+    recorded_program_output: Option<String>,
     /// The line number of each command. Commands are validated at the end, once all parameters are known.
     command_line_numbers: Vec<u32>,
 }
@@ -303,7 +303,7 @@ impl RunTextParser {
                     .ok_or_else(|| ParseRunErrorKind::Chaos(truncate_for_error(rest)))?;
             }
             "for" => {
-                reject_duplicate_statement(!std::mem::replace(&mut self.has_length_line, true), "for")?;
+                reject_duplicate_statement(!std::mem::replace(&mut self.has_run_length_line, true), "for")?;
                 self.run_mut()?.end = parse_run_length(rest)?;
             }
             "recording"
@@ -313,7 +313,7 @@ impl RunTextParser {
                         .as_ref()
                         .is_some_and(|text| text.starts_with(code::EXTERNAL_PROGRAM_HEADER)) =>
             {
-                self.recording_read_so_far.get_or_insert_default().push_str(rest);
+                self.recorded_program_output.get_or_insert_default().push_str(rest);
             }
             "at" => self.parse_timed_command_line(rest, false, line)?,
             "off" => match split_first_word(rest) {
@@ -345,7 +345,7 @@ impl RunTextParser {
         let at_end = |cause| ParseRunError { line: last_line_number, cause };
         let mut run = self.run.ok_or_else(|| at_end(ParseRunErrorKind::MissingLab))?;
         run.parameters.set_code(self.program_source.as_deref().map(
-            |text| match &self.recording_read_so_far {
+            |text| match &self.recorded_program_output {
                 Some(recording) => ProgramSource::external(text, Vec::new(), Some(recording)),
                 None => ProgramSource::new(text),
             },
@@ -477,11 +477,11 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         warning: None,
         has_seed_line: false,
         has_chaos_line: false,
-        has_length_line: false,
+        has_run_length_line: false,
         expected_digest: None,
         shown_moment: None,
         program_source: None,
-        recording_read_so_far: None,
+        recorded_program_output: None,
         command_line_numbers: Vec::new(),
     };
     let mut has_header = false;

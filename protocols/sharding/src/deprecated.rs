@@ -134,7 +134,7 @@ macro_rules! aliases {
         impl Settings {
             const KEEPER: ActorId => METADATA_SERVICE;
             fn scheme(&self) -> PlacementScheme => effective_scheme;
-            fn tuning(&self) -> PlacementTuning => placement_parameters;
+            fn tuning(&self) -> PlacementTuning => placement_tuning;
             fn servers(&self) -> impl Iterator<Item = ActorId> + use<> => server_ids;
             fn by_range(&self) -> bool => is_range_partitioned;
             fn space(&self) -> u16 => key_position_count;

@@ -24,7 +24,7 @@ pub struct ResourceBudget {
 
 impl ResourceBudget {
     /// Scales `amount`, an initial capacity or refill rate, by the factor by which this budget has grown at time `now`.
-    fn scale_by_budget_growth(&self, amount: u64, now: Time) -> u64 {
+    fn apply_growth(&self, amount: u64, now: Time) -> u64 {
         let Some(period) = self.growth_period else { return amount };
         let extra = u128::from(amount) * u128::from(now.0.min(BUDGETS_STOP_GROWING_AFTER.0))
             / u128::from(period.0.max(1));
@@ -72,11 +72,11 @@ impl TokenBuckets {
             );
         let bucket = &mut self.0[index];
         let elapsed = u128::from(now.0.saturating_sub(bucket.updated_at.0));
-        let refill = elapsed * u128::from(budget.scale_by_budget_growth(budget.refill_per_second, now));
+        let refill = elapsed * u128::from(budget.apply_growth(budget.refill_per_second, now));
         bucket.spent_token_billionths =
             bucket.spent_token_billionths.saturating_sub(refill).saturating_add(u128::from(amount) * second);
         bucket.updated_at = now;
-        let capacity = budget.scale_by_budget_growth(budget.burst_capacity, now);
+        let capacity = budget.apply_growth(budget.burst_capacity, now);
         let spent = u64::try_from(bucket.spent_token_billionths.div_ceil(second)).unwrap_or(u64::MAX);
         BudgetBalance { available: capacity.saturating_sub(spent), capacity }
     }

@@ -70,7 +70,7 @@ impl fmt::Display for ChaosLevel {
 impl ChaosLevel {
     /// Returns the probability that each fault class is enabled in a run, in basis points, and a percentage that scales the
     /// class's mean interval between faults (see [`stream_id_and_interval_millis`]).
-    const fn enable_chance_and_interval_percent(self) -> (u32, u64) {
+    const fn fault_intensity(self) -> (u32, u64) {
         match self {
             ChaosLevel::None => (0, 100),
             ChaosLevel::Low => (3_500, 300),
@@ -133,13 +133,13 @@ pub fn plan_faults(
     if level == ChaosLevel::None || faults.is_empty() || heal_time == Time::ZERO {
         return Vec::new();
     }
-    let (share, pace) = level.enable_chance_and_interval_percent();
+    let (share, pace) = level.fault_intensity();
     let (mut commands, mut lasting, mut disabled_classes) = (Vec::new(), Vec::new(), Vec::new());
     for class in faults {
         let (stream, gap) = stream_id_and_interval_millis(class);
         let mut draw = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, stream, 0, 0);
         if draw.random_bool_basis_points(share) {
-            FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands_into(
+            FaultGenerator::new(class, targets, heal_time, draw).generate_into(
                 gap * pace / 100,
                 &mut commands,
                 &mut lasting,
@@ -153,7 +153,7 @@ pub fn plan_faults(
         let pick = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, 0, 0, 0)
             .random_below(disabled_classes.len() as u64);
         let (class, gap, draw) = disabled_classes.swap_remove(pick as usize);
-        FaultGenerator::new(class, targets, heal_time, draw).generate_fault_commands_into(
+        FaultGenerator::new(class, targets, heal_time, draw).generate_into(
             gap * pace / 100,
             &mut commands,
             &mut lasting,
@@ -173,26 +173,19 @@ struct FaultGenerator<'a> {
     heal_time: Time,
     rng: KeyedRng,
     /// The nodes that turn Byzantine or lose their disk. They are chosen once per run.
-    byzantine_or_disk_loss_nodes: Vec<ActorId>,
+    faulty_nodes: Vec<ActorId>,
     commands: Vec<TimedCommand>,
 }
 
 impl<'a> FaultGenerator<'a> {
     fn new(class: &'a FaultClass, targets: &'a ChaosTargets, heal_time: Time, rng: KeyedRng) -> Self {
-        Self {
-            class,
-            targets,
-            heal_time,
-            rng,
-            byzantine_or_disk_loss_nodes: Vec::new(),
-            commands: Vec::new(),
-        }
+        Self { class, targets, heal_time, rng, faulty_nodes: Vec::new(), commands: Vec::new() }
     }
 
     /// Generates all faults of this class for the run, on average about `mean_interval_ms` milliseconds apart (the rate varies
     /// per run). Appends their commands to `commands`, except that Byzantine faults that start after the final `heal` go to
     /// `post_heal_commands`.
-    fn generate_fault_commands_into(
+    fn generate_into(
         mut self,
         mean_interval_ms: u64,
         commands: &mut Vec<TimedCommand>,
@@ -210,12 +203,12 @@ impl<'a> FaultGenerator<'a> {
         let mut left = MAX_FAULTS_PER_CLASS;
         while at < heal_time && left > 0 {
             self.inject_fault(Time::millis(at));
-            at += self.sample_interval(mean_interval_ms).max(1);
+            at += self.sample_exponential(mean_interval_ms).max(1);
             left -= 1;
         }
         commands.append(&mut self.commands);
         if matches!(self.class, FaultClass::Lies { .. }) && self.rng.random_bool_basis_points(5_000) {
-            for liar in std::mem::take(&mut self.byzantine_or_disk_loss_nodes) {
+            for liar in std::mem::take(&mut self.faulty_nodes) {
                 self.inject_byzantine_fault(self.heal_time + Span::millis(1), liar, false);
             }
             post_heal_commands.append(&mut self.commands);
@@ -223,7 +216,7 @@ impl<'a> FaultGenerator<'a> {
     }
 
     /// Samples an exponentially distributed interval with this mean.
-    fn sample_interval(&mut self, mean: u64) -> u64 {
+    fn sample_exponential(&mut self, mean: u64) -> u64 {
         (-libm::log(self.rng.random_fraction()) * mean as f64) as u64
     }
 
@@ -252,7 +245,7 @@ impl<'a> FaultGenerator<'a> {
         let mut nodes = self.initial_nodes();
         self.shuffle(&mut nodes);
         nodes.truncate(usize::from(count));
-        self.byzantine_or_disk_loss_nodes = nodes;
+        self.faulty_nodes = nodes;
     }
 
     fn schedule(&mut self, at: Time, command: Command) {
@@ -503,9 +496,9 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn inject_disk_wipe(&mut self, at: Time) {
-        let Some(node) = self.byzantine_or_disk_loss_nodes.first().copied() else { return };
+        let Some(node) = self.faulty_nodes.first().copied() else { return };
         // Wipe only once per run: losing two disks could lose data that a majority had stored.
-        self.byzantine_or_disk_loss_nodes.clear();
+        self.faulty_nodes.clear();
         self.schedule(
             at,
             Command::Disk { who: ActorSelector::Actor(node), change: DiskFaultOrRepair::Wipe, span: None },
@@ -515,9 +508,8 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn inject_random_byzantine_fault(&mut self, at: Time) {
-        if !self.byzantine_or_disk_loss_nodes.is_empty() {
-            let liar = self.byzantine_or_disk_loss_nodes
-                [self.rng.random_below(self.byzantine_or_disk_loss_nodes.len() as u64) as usize];
+        if !self.faulty_nodes.is_empty() {
+            let liar = self.faulty_nodes[self.rng.random_below(self.faulty_nodes.len() as u64) as usize];
             self.inject_byzantine_fault(at, liar, true);
         }
     }

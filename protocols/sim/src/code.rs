@@ -124,7 +124,7 @@ impl fmt::Debug for ProgramSource {
 #[non_exhaustive]
 pub struct ProgramTimers {
     /// The distinct timer names that appear in the program as string literals.
-    pub names_given_as_string_literals: Vec<String>,
+    pub literal_names: Vec<String>,
     /// Whether the program also sets a timer whose name is not a string literal. If so, any timer name may be valid.
     pub has_computed_names: bool,
 }
@@ -145,8 +145,8 @@ impl ProgramTimers {
                 _ => None,
             };
             match literal {
-                Some(name) if timers.names_given_as_string_literals.iter().any(|known| known == name) => {}
-                Some(name) => timers.names_given_as_string_literals.push(name.to_owned()),
+                Some(name) if timers.literal_names.iter().any(|known| known == name) => {}
+                Some(name) => timers.literal_names.push(name.to_owned()),
                 None => timers.has_computed_names = true,
             }
         }
@@ -272,14 +272,11 @@ mod tests {
         let scan = |text| ProgramTimers::from_source(text, "set");
         let literal = scan(r#"set("a", 1); /* set("b", 1) */ set( "c" , 2); set("a", 3); log("d")"#);
         assert_eq!(
-            (literal.names_given_as_string_literals, literal.has_computed_names),
+            (literal.literal_names, literal.has_computed_names),
             (vec!["a".into(), "c".into()], false)
         );
         for text in ["set(NAME, 1)", r#"set("a" + b, 1)"#, "set(`a${b}`, 1)", "set"] {
-            assert!(
-                scan(text).has_computed_names && scan(text).names_given_as_string_literals.is_empty(),
-                "{text}"
-            );
+            assert!(scan(text).has_computed_names && scan(text).literal_names.is_empty(), "{text}");
         }
     }
 

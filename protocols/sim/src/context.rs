@@ -59,7 +59,7 @@ impl<'a, P: Protocol> Context<'a, P> {
     /// Consumes the context when its handler returns. Returns the handler's simulated processing time and, if the handler aborted
     /// the node, the reason.
     #[inline]
-    pub(crate) fn into_duration_and_abort_reason(self) -> (Span, Option<AbortReason>) {
+    pub(crate) fn into_handler_outcome(self) -> (Span, Option<AbortReason>) {
         (self.handler_processing_time, self.abort_reason)
     }
 }
@@ -182,8 +182,8 @@ impl<P: Protocol> Context<'_, P> {
     /// Reports that this handler used as much real CPU time as `event_equivalents` typical events. A caller that simulates a
     /// limited number of events at a time can then stop earlier and stay responsive. The run's outcome is not affected.
     pub fn report_cpu_cost(&mut self, event_equivalents: u64) {
-        self.kernel.extra_slice_cost_in_events =
-            self.kernel.extra_slice_cost_in_events.saturating_add(event_equivalents);
+        self.kernel.extra_cpu_cost_in_events =
+            self.kernel.extra_cpu_cost_in_events.saturating_add(event_equivalents);
     }
 
     /// Deducts `amount` from a resource budget that all nodes share, and returns the remaining balance. Spend 0 to read the

@@ -270,7 +270,7 @@ macro_rules! aliases {
             fn at(actor_clock: Time, reference_clock: Option<Time>) -> Self => with_clocks;
             fn clock(&self) -> Time => actor_monotonic_time;
             fn reference(&self) -> Option<Time> => reference_clock_time;
-            fn in_a_whole(self, is_healthy: bool) -> Self => with_fault_free_flag;
+            fn in_a_whole(self, is_healthy: bool) -> Self => with_cluster_healthy;
             fn whole(&self) -> bool => is_cluster_healthy;
             fn broken(&mut self, invariant: impl Place, sentence: String) => violation;
             fn all_broken(&self) -> impl Iterator<Item = (usize, &str)> => all_violations;
@@ -355,15 +355,15 @@ macro_rules! aliases {
     } };
     (trace) => { derive::renamed! {
         struct Links => CausalLinks;
-        use LinksOf => ConsecutiveEventsCausalLinks;
+        use LinksOf => CausalLinksBlock;
         struct Actors => ActorSet;
         struct Events => EventLog;
         struct Note => DecisionNote;
         use Recorder => TraceRecorder;
         use Facts => FactLog;
         impl EventKind { Start => ActorStarted; Synced => DiskSynced; Verb => LabCommand; }
-        impl ConsecutiveEventsCausalLinks<'_> {
-            fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => member_event_mask_if_closed;
+        impl CausalLinksBlock<'_> {
+            fn all_that_is_of(&self, actors: &ActorSet) -> Option<u64> => self_contained_event_mask;
         }
         impl ActorSet {
             fn none_of(all_actors: impl IntoIterator<Item = ActorId>) -> Self => empty_for;
@@ -372,7 +372,7 @@ macro_rules! aliases {
         }
         impl EventLog {
             fn links(&self, index: usize) -> Option<CausalLinks> => causal_links;
-            fn links_of_64(&self, block_index: usize) -> ConsecutiveEventsCausalLinks<'_> => causal_links_block;
+            fn links_of_64(&self, block_index: usize) -> CausalLinksBlock<'_> => causal_links_block;
         }
         impl Trace {
             fn weight(&self) -> u64 => size_bytes;
@@ -381,7 +381,7 @@ macro_rules! aliases {
         impl<'a> TraceRecorder<'a> {
             fn silent() -> Self => discarding;
             fn into(trace: &'a mut Trace) -> Self => for_trace;
-            fn notes(notes: &'a mut Vec<DecisionNote>) -> Self => recording_only_decision_notes;
+            fn notes(notes: &'a mut Vec<DecisionNote>) -> Self => for_decision_notes;
         }
     } };
     (view) => { derive::renamed! {

@@ -131,8 +131,8 @@ impl PartialEq for FactRecord<'_> {
 struct FactMetadata {
     at: Time,
     event_index: u32,
-    /// The fact's index in `FactLog::kernel_fact_names_and_sentences` if `is_kernel_fact` is set, and otherwise in
-    /// `FactLog::facts_reported_by_protocol`.
+    /// The fact's index in `FactLog::kernel_facts` if `is_kernel_fact` is set, and otherwise in
+    /// `FactLog::protocol_facts`.
     storage_index: u32,
     actor: ActorId,
     is_kernel_fact: bool,
@@ -144,9 +144,9 @@ struct FactMetadata {
 pub struct FactLog {
     metadata: PagedVec<FactMetadata>,
     /// The facts that the protocol reported. `None` until the first one.
-    facts_reported_by_protocol: Option<Box<dyn Column>>,
+    protocol_facts: Option<Box<dyn Column>>,
     /// The name and user-facing description of each fact that the kernel reported, such as a crash.
-    kernel_fact_names_and_sentences: Vec<(&'static str, Arc<str>)>,
+    kernel_facts: Vec<(&'static str, Arc<str>)>,
     /// The display titles and aliases of the lab that reported these facts; see [`Trace::names`](crate::Trace::names).
     pub(crate) display_names: DisplayNames,
 }
@@ -172,10 +172,10 @@ impl FactLog {
             *self.metadata.get(index)?;
         let storage_index = storage_index as usize;
         let (name, storage) = if is_kernel_fact {
-            let (name, sentence) = self.kernel_fact_names_and_sentences.get(storage_index)?;
+            let (name, sentence) = self.kernel_facts.get(storage_index)?;
             (*name, FactStorage::KernelSentence(sentence))
         } else {
-            let column = self.facts_reported_by_protocol.as_deref()?;
+            let column = self.protocol_facts.as_deref()?;
             (column.name(storage_index), FactStorage::Protocol(column, storage_index))
         };
         let values = LazyFactValues { storage, cache: OnceCell::new() };
@@ -194,8 +194,7 @@ impl FactLog {
     /// Records a fact that the protocol reported.
     pub(crate) fn push_protocol_fact<F: Fact>(&mut self, at: Time, event: EventId, actor: ActorId, fact: F) {
         let is_significant = fact.matters();
-        let column =
-            self.facts_reported_by_protocol.get_or_insert_with(|| Box::new(TypedFactColumn::<F>::default()));
+        let column = self.protocol_facts.get_or_insert_with(|| Box::new(TypedFactColumn::<F>::default()));
         // A run has one protocol, so the downcast cannot fail.
         let Some(stated) = column.as_any().downcast_mut::<TypedFactColumn<F>>() else { return };
         let storage_index = stated.facts.len() as u32;
@@ -219,8 +218,8 @@ impl FactLog {
         name: &'static str,
         sentence: Arc<str>,
     ) {
-        let storage_index = self.kernel_fact_names_and_sentences.len() as u32;
-        self.kernel_fact_names_and_sentences.push((name, sentence));
+        let storage_index = self.kernel_facts.len() as u32;
+        self.kernel_facts.push((name, sentence));
         self.metadata.push(FactMetadata {
             at,
             event_index: narrow_id_to_u32(event.0),
@@ -233,19 +232,12 @@ impl FactLog {
 
     /// The facts that the protocol reported, as values of its own type. `None` if there are none or `F` is another type.
     pub(crate) fn typed_protocol_facts<F: Fact>(&self) -> Option<&PagedVec<F>> {
-        Some(
-            &self
-                .facts_reported_by_protocol
-                .as_deref()?
-                .as_any_ref()
-                .downcast_ref::<TypedFactColumn<F>>()?
-                .facts,
-        )
+        Some(&self.protocol_facts.as_deref()?.as_any_ref().downcast_ref::<TypedFactColumn<F>>()?.facts)
     }
 
     /// Whether the protocol has reported any fact.
     pub(crate) fn has_protocol_facts(&self) -> bool {
-        self.facts_reported_by_protocol.is_some()
+        self.protocol_facts.is_some()
     }
 
     /// Returns the time and actor of the fact at `index` in this log, and the fact's index in [`FactLog::typed_protocol_facts`].
@@ -295,9 +287,9 @@ impl FactLog {
         };
         let (own, stated) = (first(true), first(false));
         if let Some(own) = own {
-            self.kernel_fact_names_and_sentences.truncate(own);
+            self.kernel_facts.truncate(own);
         }
-        if let (Some(stated), Some(column)) = (stated, &mut self.facts_reported_by_protocol) {
+        if let (Some(stated), Some(column)) = (stated, &mut self.protocol_facts) {
             column.truncate(stated);
         }
         self.metadata.truncate(len);
@@ -305,24 +297,20 @@ impl FactLog {
 
     /// The approximate memory use, in bytes.
     pub fn size_bytes(&self) -> u64 {
-        let own: usize =
-            self.kernel_fact_names_and_sentences.iter().map(|(_, sentence)| sentence.len() + 48).sum();
+        let own: usize = self.kernel_facts.iter().map(|(_, sentence)| sentence.len() + 48).sum();
         self.metadata.size_bytes()
-            + self.facts_reported_by_protocol.as_ref().map_or(0, |column| column.size_bytes())
+            + self.protocol_facts.as_ref().map_or(0, |column| column.size_bytes())
             + own as u64
     }
 }
 
 impl Clone for FactLog {
     fn clone(&self) -> Self {
-        let facts_reported_by_protocol = self
-            .facts_reported_by_protocol
-            .as_ref()
-            .map(|facts_reported_by_protocol| facts_reported_by_protocol.clone_box());
+        let protocol_facts = self.protocol_facts.as_ref().map(|protocol_facts| protocol_facts.clone_box());
         Self {
             metadata: self.metadata.clone(),
-            facts_reported_by_protocol,
-            kernel_fact_names_and_sentences: self.kernel_fact_names_and_sentences.clone(),
+            protocol_facts,
+            kernel_facts: self.kernel_facts.clone(),
             display_names: self.display_names,
         }
     }

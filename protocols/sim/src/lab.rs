@@ -125,7 +125,7 @@ pub trait Running: Send {
     }
     /// Advances like [`Running::advance`] without recording a trace. Returns a record of each time that an actor applied one of
     /// the protocol's rules, as listed on the lab's [rule card](crate::rules).
-    fn advance_reading_rules(&mut self, until: RunPosition, max_events: u64) -> Vec<RuleFiring> {
+    fn advance_collecting_rules(&mut self, until: RunPosition, max_events: u64) -> Vec<RuleFiring> {
         self.advance(until, max_events, &mut TraceRecorder::discarding());
         Vec::new()
     }

@@ -68,9 +68,9 @@ impl RandomPurpose {
 /// For each [`RandomPurpose`], the hash of the run's seed and that purpose. Every [`KeyedRng`] key starts from one of these
 /// hashes, so they are computed only once.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct RandomKeyPrefixByPurpose([u64; RandomPurpose::COUNT]);
+pub(crate) struct RngKeyPrefixes([u64; RandomPurpose::COUNT]);
 
-impl RandomKeyPrefixByPurpose {
+impl RngKeyPrefixes {
     pub fn new(seed: u64) -> Self {
         let mut keys = [0; RandomPurpose::COUNT];
         for (key, purpose) in keys.iter_mut().zip(1..) {
@@ -81,7 +81,7 @@ impl RandomKeyPrefixByPurpose {
 
     /// Returns these key prefixes with `number` mixed in, which changes all later random numbers of the run. The `redraw` command
     /// uses this to try an alternative future.
-    pub fn reseeded_for_alternative_future(mut self, number: u32) -> Self {
+    pub fn reseeded_with(mut self, number: u32) -> Self {
         for key in &mut self.0 {
             *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), number.into());
         }
@@ -194,7 +194,7 @@ mod tests {
         let first = |a, b, c, d| KeyedRng::new(a, RandomPurpose::MessageLatency, b, c, d).random_u64();
         let base = first(1, 2, 3, 4);
         assert_eq!(base, first(1, 2, 3, 4));
-        let keys = RandomKeyPrefixByPurpose::new(1);
+        let keys = RngKeyPrefixes::new(1);
         assert_eq!(base, keys.rng_for(RandomPurpose::MessageLatency, 2, 3, 4).random_u64());
         assert_eq!(
             keys.rng_for(RandomPurpose::Workload, 2, 3, 4),

@@ -123,7 +123,7 @@ impl Roster {
     }
 
     /// Whether the lab declares which actors are connected.
-    pub fn declares_connection_topology(&self) -> bool {
+    pub fn has_declared_connections(&self) -> bool {
         !self.connections.is_empty()
     }
 

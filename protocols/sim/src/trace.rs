@@ -88,11 +88,11 @@ pub struct CausalLinks {
 
 /// The [`CausalLinks`] of a block of up to 64 consecutive events, as returned by [`EventLog::causal_links_block`].
 #[derive(Clone, Copy, Debug)]
-pub struct ConsecutiveEventsCausalLinks<'a> {
+pub struct CausalLinksBlock<'a> {
     packed_events: &'a [PackedEvent],
 }
 
-impl ConsecutiveEventsCausalLinks<'_> {
+impl CausalLinksBlock<'_> {
     /// Iterates over the links in event order.
     #[inline(always)]
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = CausalLinks> + ExactSizeIterator + '_ {
@@ -103,14 +103,13 @@ impl ConsecutiveEventsCausalLinks<'_> {
     /// Returns `None` if any of those events may have been caused from outside `actors`. That can be ruled out only for message
     /// deliveries, disk syncs, and timers that are the first event at their virtual time.
     #[inline]
-    pub fn member_event_mask_if_closed(&self, actors: &ActorSet) -> Option<u64> {
+    pub fn self_contained_event_mask(&self, actors: &ActorSet) -> Option<u64> {
         // Check every event, to avoid branching.
         let (mut word, mut sure) = (0, true);
         for (bit, event) in self.packed_events.iter().enumerate() {
             let within = actors.is_member_by_actor_id[usize::from(event.raw_actor_id)];
             word |= u64::from(within) << bit;
-            sure &=
-                !within | actors.contains_all_in_hash_bucket[usize::from(event.bucket_of_triggering_actor)];
+            sure &= !within | actors.has_whole_bucket[usize::from(event.bucket_of_triggering_actor)];
         }
         sure.then_some(word)
     }
@@ -122,7 +121,7 @@ pub struct ActorSet {
     /// Membership, indexed by raw actor ID.
     is_member_by_actor_id: Vec<bool>,
     /// For each [`actor_hash_bucket`], whether the set contains every actor in that bucket.
-    contains_all_in_hash_bucket: [bool; 256],
+    has_whole_bucket: [bool; 256],
     /// For each value of [`actor_hash_bucket`], how many of the run's actors hash to it and are not in the set.
     non_member_count_by_bucket: [u16; 256],
 }
@@ -136,7 +135,7 @@ impl ActorSet {
             .for_each(|actor| non_member_count_by_bucket[usize::from(actor_hash_bucket(actor))] += 1);
         Self {
             is_member_by_actor_id: vec![false; usize::from(u16::MAX) + 1],
-            contains_all_in_hash_bucket: [false; 256],
+            has_whole_bucket: [false; 256],
             non_member_count_by_bucket,
         }
     }
@@ -152,7 +151,7 @@ impl ActorSet {
         if !std::mem::replace(&mut self.is_member_by_actor_id[usize::from(actor.raw())], true) {
             let name = usize::from(actor_hash_bucket(actor));
             self.non_member_count_by_bucket[name] = self.non_member_count_by_bucket[name].saturating_sub(1);
-            self.contains_all_in_hash_bucket[name] = self.non_member_count_by_bucket[name] == 0;
+            self.has_whole_bucket[name] = self.non_member_count_by_bucket[name] == 0;
         }
     }
 }
@@ -199,7 +198,7 @@ impl PackedEvent {
 
 /// The value that a [`PackedEvent`] holds in place of a timer ID that does not fit in 32 bits. The real ID is in
 /// [`EventLog::wide_timer_ids_by_event`].
-const OVERSIZED_TIMER_MARKER: u32 = u32::MAX;
+const WIDE_TIMER_MARKER: u32 = u32::MAX;
 
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -226,7 +225,7 @@ impl List for EventLog {
         let kind = match kind_tag {
             1 => EventKind::ActorStarted,
             2 => EventKind::Deliver(MessageId(widen_id_to_u64(event_kind_payload))),
-            3 => EventKind::Timer(self.unpack_timer(index, event_kind_payload)),
+            3 => EventKind::Timer(self.unpack_timer_id(index, event_kind_payload)),
             4 => EventKind::DiskSynced,
             5 => EventKind::DiskFailed,
             6 => EventKind::Command(event_kind_payload),
@@ -253,8 +252,8 @@ impl EventLog {
 
     /// Returns the [`CausalLinks`] of a block of up to 64 events, starting at event `64 * block_index`, for bulk scans.
     #[inline]
-    pub fn causal_links_block(&self, block_index: usize) -> ConsecutiveEventsCausalLinks<'_> {
-        ConsecutiveEventsCausalLinks { packed_events: self.packed.slice_within_page(block_index * 64, 64) }
+    pub fn causal_links_block(&self, block_index: usize) -> CausalLinksBlock<'_> {
+        CausalLinksBlock { packed_events: self.packed.slice_within_page(block_index * 64, 64) }
     }
 
     /// Appends an event.
@@ -262,7 +261,7 @@ impl EventLog {
     pub fn push(&mut self, record: EventRecord) {
         let event_kind_payload = match record.kind {
             EventKind::Deliver(id) | EventKind::Lost(id) => narrow_id_to_u32(id.0),
-            EventKind::Timer(packed) => self.narrow_timer_id_to_u32(packed),
+            EventKind::Timer(packed) => self.pack_timer_id(packed),
             EventKind::Command(mark) => mark,
             _ => 0,
         };
@@ -299,9 +298,9 @@ impl EventLog {
     }
 
     #[inline]
-    fn narrow_timer_id_to_u32(&mut self, packed: u64) -> u32 {
+    fn pack_timer_id(&mut self, packed: u64) -> u32 {
         let narrow = narrow_id_to_u32(packed);
-        if narrow == OVERSIZED_TIMER_MARKER {
+        if narrow == WIDE_TIMER_MARKER {
             self.store_wide_timer_id(packed);
         }
         narrow
@@ -312,8 +311,8 @@ impl EventLog {
         self.wide_timer_ids_by_event.push((self.packed.len() as u32, packed));
     }
 
-    fn unpack_timer(&self, index: usize, payload: u32) -> u64 {
-        if payload != OVERSIZED_TIMER_MARKER {
+    fn unpack_timer_id(&self, index: usize, payload: u32) -> u64 {
+        if payload != WIDE_TIMER_MARKER {
             return payload.into();
         }
         let found = self.wide_timer_ids_by_event.binary_search_by_key(&(index as u32), |(event, _)| *event);
@@ -468,7 +467,7 @@ impl<'a> TraceRecorder<'a> {
     }
 
     /// Creates a recorder that collects only the nodes' notes.
-    pub fn recording_only_decision_notes(notes: &'a mut Vec<DecisionNote>) -> Self {
+    pub fn for_decision_notes(notes: &'a mut Vec<DecisionNote>) -> Self {
         Self { trace: None, notes: Some(notes) }
     }
 }
@@ -495,16 +494,16 @@ mod tests {
         push(3, Some(n(1)), EventKind::Timer(5), 0);
         let three = push(3, Some(n(2)), EventKind::DiskSynced, 1);
         let mut actors = ActorSet::empty_for([1, 2, 256].map(n));
-        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), Some(0));
+        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), Some(0));
         actors.insert(n(2));
-        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), None, "n2 heard of n1");
+        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), None, "n2 heard of n1");
         actors.insert(n(1));
-        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), None, "or of n256");
+        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), None, "or of n256");
         actors.insert(n(256));
-        assert_eq!(three.causal_links_block(0).member_event_mask_if_closed(&actors), Some(0b1111));
+        assert_eq!(three.causal_links_block(0).self_contained_event_mask(&actors), Some(0b1111));
         let second = push(3, Some(n(1)), EventKind::Timer(6), 2);
         assert_eq!(
-            second.causal_links_block(0).member_event_mask_if_closed(&actors),
+            second.causal_links_block(0).self_contained_event_mask(&actors),
             None,
             "a command may be behind it"
         );
@@ -521,7 +520,7 @@ mod tests {
             EventKind::Deliver(MessageId(7)),
             EventKind::Timer(3),
             EventKind::Timer(u64::MAX),
-            EventKind::Timer(OVERSIZED_TIMER_MARKER.into()),
+            EventKind::Timer(WIDE_TIMER_MARKER.into()),
             EventKind::DiskSynced,
             EventKind::DiskFailed,
             EventKind::Command(9),

@@ -31,13 +31,13 @@ macro_rules! aliases {
             OneMachine => WeightsMatchSingleMachine;
             Once => SampleProcessedOncePerStep;
             Kept => CheckpointSurvivesCrash;
-            Waits => WaitForLateGradientObserved;
-            GivenUp => FailedWorkerRemovalObserved;
-            Found => CorruptGradientDetected;
-            NoSamples => EmptyBatchShareObserved;
-            Again => RedoneStepsObserved;
-            Refused => TrainRejectionObserved;
-            GaveUp => ClientGiveUpObserved;
+            Waits => SometimesGradientIsLate;
+            GivenUp => SometimesFailedWorkerRemoved;
+            Found => SometimesCorruptGradientDetected;
+            NoSamples => SometimesWorkerGetsNoSamples;
+            Again => SometimesStepsRepeated;
+            Refused => SometimesTrainingRequestRejected;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (descent::learning) => { sim::renamed! {

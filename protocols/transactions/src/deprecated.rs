@@ -105,13 +105,13 @@ macro_rules! aliases {
             fn read(verb: &str, args: &[Arc<str>]) -> Result<Self, String> => parse;
             fn steps(&self, name: &Arc<str>, values_read: Option<&[(Account, LedgerEntries)]>) -> Vec<Value> => to_history_ops;
             fn reads(&self, values_read: &[(Account, LedgerEntries)]) -> impl Iterator<Item = Value> => to_read_ops;
-            fn command(steps: &[Value]) -> Option<(&'static str, String)> => command_from_micro_ops;
+            fn command(steps: &[Value]) -> Option<(&'static str, String)> => command_from_history_ops;
         }
     } };
     (household::view) => { sim::renamed! {
         struct Shown => ShownAccount;
         struct Held => ShownLock;
-        fn accounts(shown: &SortedMap<Account, ShownAccount>, shard_of: impl Fn(Account) -> ActorId, opening: Coins) -> StatePanel => accounts_strip;
+        fn accounts(shown: &SortedMap<Account, ShownAccount>, shard_of: impl Fn(Account) -> ActorId, opening: Coins) -> StatePanel => accounts_table_panel;
     } };
     (percolator) => { sim::renamed! {
         use stamp => timestamp;
@@ -126,14 +126,14 @@ macro_rules! aliases {
         impl Invariant {
             Atomic => Atomicity;
             Covered => NoHouseholdOverdrawn;
-            Finished => LockRollForwardObserved;
-            RolledBack => ReaderRollbackObserved;
-            Gone => SlowWorkerRolledBack;
-            Anew => TransactionRetryObserved;
-            Skew => WriteSkewRejectionObserved;
-            NotEnough => InsufficientFundsObserved;
-            Oracle => OracleRestartObserved;
-            GaveUp => ClientGiveUpObserved;
+            Finished => SometimesLockRollForward;
+            RolledBack => SometimesReaderRollsBackLock;
+            Gone => SometimesSlowWorkerRolledBack;
+            Anew => SometimesTransactionRetry;
+            Skew => SometimesWriteSkewRejection;
+            NotEnough => SometimesInsufficientFunds;
+            Oracle => SometimesOracleRestart;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (percolator::message) => { sim::renamed! {
@@ -214,18 +214,18 @@ macro_rules! aliases {
             Once => StepAppliedAtMostOnce;
             Overdrawn => NoAccountOverdrawn;
             Ends => EveryOrderEnds;
-            Done => CompletedOrderObserved;
-            Undone => CompensatedOrderObserved;
-            Cancelled => CancelledOrderObserved;
-            Overtaken => EarlyCompensationObserved;
-            Known => DuplicateStepObserved;
-            Retry => DuplicateRequestObserved;
-            Survives => OrderResumedObserved;
-            LostRecord => UnsyncedRecordLossObserved;
-            SoldOut => SoldOutShowObserved;
-            NotEnough => InsufficientFundsObserved;
-            Misses => AuditShortfallObserved;
-            GaveUp => ClientGiveUpObserved;
+            Done => SometimesCompletedOrder;
+            Undone => SometimesCompensatedOrder;
+            Cancelled => SometimesCancelledOrder;
+            Overtaken => SometimesCompensationOvertakesStep;
+            Known => SometimesDuplicateStep;
+            Retry => SometimesDuplicateRequest;
+            Survives => SometimesOrderResumed;
+            LostRecord => SometimesUnsyncedRecordLoss;
+            SoldOut => SometimesSoldOutShow;
+            NotEnough => SometimesInsufficientFunds;
+            Misses => SometimesAuditShortfall;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (saga::log) => { sim::renamed! {
@@ -326,12 +326,12 @@ macro_rules! aliases {
             Atomic => Atomicity;
             Stays => SnapshotsAreStable;
             Rise => TimestampsIncrease;
-            Waits => SafeTimeWaitObserved;
-            Inherited => InheritedPrepareObserved;
-            Wounded => WoundWaitAbortObserved;
-            Aborted => PreparedAbortObserved;
-            Leads => LeaderReelectionObserved;
-            GaveUp => ClientGiveUpObserved;
+            Waits => SometimesSafeTimeWait;
+            Inherited => SometimesLeaderInheritsPreparedTransaction;
+            Wounded => SometimesWoundWaitAbort;
+            Aborted => SometimesPreparedTransactionAborts;
+            Leads => SometimesLeaderReelection;
+            GaveUp => SometimesClientGivesUp;
         }
     } };
     (spanner::leader) => { sim::renamed! {
@@ -458,20 +458,20 @@ macro_rules! aliases {
             Overdrawn => NoAccountOverdrawn;
             Locks => NoOrphanedLocks;
             Ends => InDoubtResolved;
-            Gone => CoordinatorCrashUndecided;
-            Blocked => InDoubtBlockingObserved;
-            DoubtSurvives => InDoubtAfterRestartObserved;
-            DecisionSurvives => CommitResendObserved;
-            Presumed => PresumedAbortObserved;
-            Helped => OutcomeLearnedFromPeer;
-            Died => WaitDieAbortObserved;
-            Waited => LockWaitObserved;
-            NotEnough => InsufficientFundsObserved;
-            No => ParticipantVotedNo;
-            Retry => DuplicateRequestObserved;
-            LostRecord => UnsyncedRecordLossObserved;
-            GaveUp => ClientGiveUpObserved;
-            Audit => SuccessfulAuditObserved;
+            Gone => SometimesCoordinatorCrashUndecided;
+            Blocked => SometimesInDoubtBlocking;
+            DoubtSurvives => SometimesInDoubtAfterRestart;
+            DecisionSurvives => SometimesCommitResend;
+            Presumed => SometimesPresumedAbort;
+            Helped => SometimesOutcomeLearnedFromPeer;
+            Died => SometimesWaitDieAbort;
+            Waited => SometimesLockWait;
+            NotEnough => SometimesInsufficientFunds;
+            No => SometimesParticipantVotedNo;
+            Retry => SometimesDuplicateRequest;
+            LostRecord => SometimesUnsyncedRecordLoss;
+            GaveUp => SometimesClientGivesUp;
+            Audit => SometimesSuccessfulAudit;
         }
     } };
     (two_phase::locks) => { sim::renamed! {

@@ -14,13 +14,13 @@ use serde_json::Value;
 use crate::{WorkloadOptions, WorkloadRequest};
 
 /// On average, one operation in this many changes the set of logs that the client polls.
-const OPS_PER_CONSUMER_ASSIGN: u32 = 64;
+const OPS_PER_LOG_ASSIGNMENT: u32 = 64;
 /// When a client is assigned new logs to poll, one time in this many it also gets every log that has unpolled messages.
 const ASSIGNMENTS_PER_FULL_CATCH_UP: u32 = 3;
 
 /// A log that the generator still sends messages to, because it has not yet been retired.
 #[derive(Clone, Copy, Debug)]
-struct LogStillReceivingSends {
+struct ActiveLog {
     log_key: u64,
     sent_message_count: u32,
 }
@@ -30,7 +30,7 @@ struct LogStillReceivingSends {
 #[derive(Clone, Debug)]
 pub struct KafkaGenerator {
     /// The logs in use, from the most popular to the least.
-    active_logs: Vec<LogStillReceivingSends>,
+    active_logs: Vec<ActiveLog>,
     next_log_key: u64,
     max_messages_per_log: u32,
     /// The highest acknowledged offset of each log.
@@ -54,7 +54,7 @@ impl KafkaGenerator {
         Self {
             active_logs: (0..log_count)
                 .rev()
-                .map(|log_key| LogStillReceivingSends { log_key, sent_message_count: 0 })
+                .map(|log_key| ActiveLog { log_key, sent_message_count: 0 })
                 .collect(),
             next_log_key: log_count,
             max_messages_per_log: options.writes.max(1),
@@ -68,7 +68,7 @@ impl KafkaGenerator {
         // The number of trailing zeros is geometrically distributed.
         let rank = rng.next_u64().trailing_zeros() as usize % self.active_logs.len();
         let log = &mut self.active_logs[rank];
-        if rng.random_range(0..OPS_PER_CONSUMER_ASSIGN) == 0 {
+        if rng.random_range(0..OPS_PER_LOG_ASSIGNMENT) == 0 {
             let mut logs = BTreeSet::from([log.log_key.to_string()]);
             if rng.random_range(0..ASSIGNMENTS_PER_FULL_CATCH_UP) == 0 {
                 let is_unpolled =
@@ -83,7 +83,7 @@ impl KafkaGenerator {
             return WorkloadRequest::poll_logs(&consumer.next_offset_by_log);
         }
         if log.sent_message_count == self.max_messages_per_log {
-            *log = LogStillReceivingSends { log_key: self.next_log_key, sent_message_count: 0 };
+            *log = ActiveLog { log_key: self.next_log_key, sent_message_count: 0 };
             self.next_log_key += 1;
             // Elle also chooses again at this point, which makes polls slightly more common than sends.
             return self.next_request(consumer, rng);
@@ -112,7 +112,7 @@ impl KafkaGenerator {
             }
             // [["send", log, [offset, message]]]
             "send" => {
-                raise_offset(
+                advance_offset(
                     &mut self.max_acked_offset_by_log,
                     results[0][1].as_str()?,
                     results[0][2][0].as_i64()?,
@@ -128,8 +128,8 @@ impl KafkaGenerator {
                     let is_known = consumer.next_offset_by_log.contains_key(log)
                         || self.max_acked_offset_by_log.contains_key(log);
                     let Some(highest) = offsets.max().filter(|_| is_known) else { continue };
-                    raise_offset(&mut consumer.next_offset_by_log, log, highest.saturating_add(1));
-                    raise_offset(&mut self.max_polled_offset_by_log, log, highest);
+                    advance_offset(&mut consumer.next_offset_by_log, log, highest.saturating_add(1));
+                    advance_offset(&mut self.max_polled_offset_by_log, log, highest);
                     polled.insert(log.clone(), highest);
                 }
                 consumer.target_offset_by_log.retain(|log, end| polled.get(log) < Some(&*end));
@@ -143,7 +143,7 @@ impl KafkaGenerator {
     pub fn consumer_for_final_polls(&self) -> KafkaConsumer {
         let mut target_offset_by_log = self.max_acked_offset_by_log.clone();
         for (log, end) in &self.max_polled_offset_by_log {
-            raise_offset(&mut target_offset_by_log, log, *end);
+            advance_offset(&mut target_offset_by_log, log, *end);
         }
         let next_offset_by_log = target_offset_by_log.keys().map(|log| (log.clone(), 0)).collect();
         KafkaConsumer { next_offset_by_log, target_offset_by_log }
@@ -162,7 +162,7 @@ impl KafkaConsumer {
     }
 }
 
-fn raise_offset(offsets: &mut BTreeMap<String, i64>, log: &str, offset: i64) {
+fn advance_offset(offsets: &mut BTreeMap<String, i64>, log: &str, offset: i64) {
     let known = offsets.entry(log.to_owned()).or_insert(offset);
     *known = offset.max(*known);
 }

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::truncate;
 
 /// How many of the most recent versions of the store `seq-kv` may serve a read from. This bounds how stale a read can be.
-const SEQ_KV_READABLE_VERSION_COUNT: u64 = 32;
+const SEQ_KV_VERSION_WINDOW: u64 = 32;
 /// A store's default capacity, in bytes.
 const DEFAULT_STORE_CAPACITY_BYTES: u64 = 64 << 20;
 
@@ -64,7 +64,7 @@ impl MultiVersionStore {
     /// Writes a new version. Returns the bytes freed by discarding values that no read can see any more.
     fn put(&mut self, key: String, value: ValueWithRequestSize) -> u64 {
         self.latest_version += 1;
-        let oldest = self.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
+        let oldest = self.latest_version.saturating_sub(SEQ_KV_VERSION_WINDOW - 1);
         let values = self.versions_by_key.entry(key).or_default();
         values.push((self.latest_version, value));
         let unseen = values.partition_point(|(since, _)| *since <= oldest).saturating_sub(1);
@@ -105,7 +105,7 @@ impl LwwReplica {
 }
 
 /// The effect of a request on a key: the new value, if any, and the response.
-type NewValueAndResponse = (Option<Value>, Value);
+type KeyRequestOutcome = (Option<Value>, Value);
 
 impl MaelstromService {
     /// The names of the services, in the order of [`MaelstromService::all_services`].
@@ -203,7 +203,7 @@ impl MaelstromService {
                 reply
             }
             ServiceState::SequentiallyConsistent(states) => {
-                let oldest = states.latest_version.saturating_sub(SEQ_KV_READABLE_VERSION_COUNT - 1);
+                let oldest = states.latest_version.saturating_sub(SEQ_KV_VERSION_WINDOW - 1);
                 let last = states.version_seen_by_caller.get(caller).copied().unwrap_or(0).max(oldest);
                 let state = rng.random_range(last..=states.latest_version);
                 let current = states.value_at_version(&key, state);
@@ -277,7 +277,7 @@ fn evaluate_key_value_request(
     service_name: &str,
     body: &Value,
     current: Option<&ValueWithRequestSize>,
-) -> NewValueAndResponse {
+) -> KeyRequestOutcome {
     let current = current.map(|held| &held.value);
     let has = |field: &str| body.get(field).is_some();
     let absent = || (None, error_body(20, "key does not exist"));

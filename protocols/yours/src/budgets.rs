@@ -15,7 +15,7 @@ use sim::budget::ResourceBudget;
 /// after one period and triple after two.
 const LIMIT_GROWTH_PERIOD: Span = Span::secs(120);
 /// The most memory that one event may ever allocate, in bytes. The per-event limit grows during a run, but not beyond this.
-const MAX_EVENT_ALLOCATION_BYTES: u64 = 256 * MB;
+const MAX_ALLOCATED_BYTES_PER_EVENT: u64 = 256 * MB;
 /// The number of interpreter steps in the token bucket that all nodes share, at the start of a run.
 const INITIAL_STEP_BUDGET: u64 = 10_000_000;
 /// The maximum memory of all messages in flight. It does not grow, so that delaying a link cannot exhaust the host's memory.
@@ -34,8 +34,8 @@ pub(crate) struct RunBudgets {
     bytes_sent: ResourceBudget,
     /// The budget for the bytes in replies to clients. It does not grow over time, because replies stay in memory for the whole
     /// run.
-    bytes_replied: ResourceBudget,
-    bytes_logged: ResourceBudget,
+    reply_bytes_budget: ResourceBudget,
+    log_bytes_budget: ResourceBudget,
 }
 
 impl RunBudgets {
@@ -63,8 +63,8 @@ impl RunBudgets {
             step_budget: growing("steps", INITIAL_STEP_BUDGET, steps_per_second),
             message_budget: flat("messages", 50_000, node_count * (1_500 * node_count + 10 * requests)),
             bytes_sent: growing("sent", 64 * MB, node_count * (MB * node_count + 32 * KB * requests)),
-            bytes_replied: flat("replied", 32 * MB, 64 * KB * requests),
-            bytes_logged: flat("logged", 4 * MB, node_count * (32 * KB + KB * requests)),
+            reply_bytes_budget: flat("replied", 32 * MB, 64 * KB * requests),
+            log_bytes_budget: flat("logged", 4 * MB, node_count * (32 * KB + KB * requests)),
         }
     }
 
@@ -83,7 +83,7 @@ impl RunBudgets {
         let EventLimits { max_steps, max_allocated_bytes, max_value_bytes } = INITIAL_LIMITS;
         Ok(EventLimits {
             max_steps: max_steps * factor,
-            max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_EVENT_ALLOCATION_BYTES),
+            max_allocated_bytes: (max_allocated_bytes * factor).min(MAX_ALLOCATED_BYTES_PER_EVENT),
             max_value_bytes: max_value_bytes * factor,
         })
     }
@@ -123,8 +123,8 @@ impl RunBudgets {
     }
 
     pub fn charge_reply(&self, heap_bytes: u64, context: &mut Context<'_>) -> Result<(), String> {
-        if context.spend_budget(&self.bytes_replied, heap_bytes).available == 0 {
-            let limit = format_bytes(self.bytes_replied.refill_per_second);
+        if context.spend_budget(&self.reply_bytes_budget, heap_bytes).available == 0 {
+            let limit = format_bytes(self.reply_bytes_budget.refill_per_second);
             return Err(format!("too many bytes sent: replies to clients keep exceeding {limit} per second"));
         }
         Ok(())
@@ -132,8 +132,8 @@ impl RunBudgets {
 
     pub fn charge_log_line(&self, text: &str, context: &mut Context<'_>) -> Result<(), String> {
         let bytes = LOG_LINE_OVERHEAD_BYTES + text.len() as u64;
-        if context.spend_budget(&self.bytes_logged, bytes).available == 0 {
-            let limit = format_bytes(self.bytes_logged.refill_per_second);
+        if context.spend_budget(&self.log_bytes_budget, bytes).available == 0 {
+            let limit = format_bytes(self.log_bytes_budget.refill_per_second);
             return Err(format!("too much output: log and print keep exceeding {limit} per second"));
         }
         Ok(())

@@ -13,7 +13,7 @@ use workload::{RequestOutcome, WorkloadRequest};
 
 /// Roughly how many values all clients together write before they switch to only reading, in the workloads that limit writes.
 /// This keeps lists readable and cheap to copy.
-const TARGET_WRITTEN_VALUE_COUNT: u64 = 600;
+const TARGET_TOTAL_WRITES: u64 = 600;
 
 /// The requests that a user can send manually. The workload determines which of them apply.
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
@@ -198,8 +198,7 @@ impl Requests for WorkloadClient {
             return generator.next_read_only_request().map(|read| PlannedRequest::Own(Arc::new(read)));
         }
         // Switch to reads after enough writes, so that lists stay readable and cheap to copy at every event.
-        let is_enough =
-            client.last_request_number() * u64::from(settings.clients) >= 2 * TARGET_WRITTEN_VALUE_COUNT;
+        let is_enough = client.last_request_number() * u64::from(settings.clients) >= 2 * TARGET_TOTAL_WRITES;
         // A course's command reaches that number within seconds, and only a set's replies keep growing.
         let is_limited = settings.program.external.is_none() || settings.workload.is_set_workload();
         let own = match settings.workload.read_only_request() {
@@ -300,7 +299,7 @@ fn error_text(code: u32, message: &str) -> Arc<str> {
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let verb = USER_COMMANDS.iter().find(|verb| verb.name == operation.function)?.name;
     let mut words = Vec::from_iter(Some(operation.key.to_string()).filter(|key| !key.is_empty()));
-    operation.input.iter().for_each(|value| push_command_words(value, &mut words));
+    operation.input.iter().for_each(|value| push_command_arguments(value, &mut words));
     match verb {
         // A poll of many logs has more arguments than a command allows.
         "poll" => return None,
@@ -312,9 +311,9 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
 
 /// Appends `value` to `words` as command arguments. Lists are flattened, and `Nil`, which stands for the unknown result of a
 /// read, is skipped.
-fn push_command_words(value: &Value, words: &mut Vec<String>) {
+fn push_command_arguments(value: &Value, words: &mut Vec<String>) {
     match value {
-        Value::List(items) => items.iter().for_each(|item| push_command_words(item, words)),
+        Value::List(items) => items.iter().for_each(|item| push_command_arguments(item, words)),
         Value::Nil => {}
         value => words.push(value.to_string()),
     }

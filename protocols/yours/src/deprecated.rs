@@ -36,8 +36,8 @@ macro_rules! aliases {
             OnePlace => OneMessagePerOffset;
             NothingSkipped => NoSkippedMessages;
             Served => RequestsServedAfterHealing;
-            StartsAgain => NodeRestarts;
-            GivesUp => ClientTimesOut;
+            StartsAgain => SometimesNodeRestarts;
+            GivesUp => SometimesClientTimesOut;
         }
     } };
     (message) => { sim::renamed! {

@@ -38,10 +38,10 @@ pub enum Invariant {
     RequestsServedAfterHealing,
     /// A node restarts with only the data on its disk.
     #[sometimes("a node starts again")]
-    NodeRestarts,
+    SometimesNodeRestarts,
     /// A client times out and does not know whether its request took effect.
     #[sometimes("a client gives up")]
-    ClientTimesOut,
+    SometimesClientTimesOut,
 }
 
 crate::deprecated::aliases!(invariants);

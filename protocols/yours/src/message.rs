@@ -64,14 +64,14 @@ impl Message {
         }
     }
 
-    pub(crate) fn sent_by_external_program(self, forwarded_from: Option<sim::ActorId>) -> Self {
+    pub(crate) fn mark_as_external(self, forwarded_from: Option<sim::ActorId>) -> Self {
         Self { forwarded_from, is_external: true, ..self }
     }
 
     /// Keeps the value that the body was made from, unless it is large or would change on a round trip through JSON.
     pub(crate) fn with_cached_value(self, value: Option<Value>) -> Self {
         let cached_value = value.filter(|value| {
-            value.size().bytes <= MAX_CACHED_VALUE_BYTES && value.size().char_item_count == 0
+            value.size().bytes <= MAX_CACHED_VALUE_BYTES && value.size().char_value_count == 0
         });
         Self { cached_value: CachedValue(cached_value), ..self }
     }

@@ -114,7 +114,7 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             _ => None,
         };
         match fact {
-            Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::NodeRestarts),
+            Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::SometimesNodeRestarts),
             Fact::Fails { line, text } => {
                 let (location, error) = (errors::location_phrase(*line), errors::error_display_text(text));
                 report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
@@ -153,7 +153,7 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             }
             Fact::GaveUp { .. } => {
                 self.on_unserved_request(actor, report);
-                report.goal_reached(Invariant::ClientTimesOut);
+                report.goal_reached(Invariant::SometimesClientTimesOut);
             }
             _ => {}
         }

@@ -11,9 +11,9 @@ pub(super) fn display_wording(text: &str) -> Cow<'_, str> {
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
-    Name::setting("workload", "Workload").with_equivalent("Maelstrom: --workload"),
-    Name::setting("nodes", "Nodes").with_equivalent("Maelstrom: --node-count"),
-    Name::setting("clients", "Clients").with_equivalent("Maelstrom: --concurrency"),
+    Name::setting("workload", "Workload").with_real_system_setting("Maelstrom: --workload"),
+    Name::setting("nodes", "Nodes").with_real_system_setting("Maelstrom: --node-count"),
+    Name::setting("clients", "Clients").with_real_system_setting("Maelstrom: --concurrency"),
     Name::setting("timeout", "Client timeout"),
     Name::setting("settle", "Convergence time").with_alias("convergence_time"),
     Name::setting("fault_model", "Fault model"),
@@ -21,7 +21,8 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("fault_model=frequent-duplicates", "All faults, with frequent duplicates"),
     Name::choice("fault_model=no-duplicates", "No duplicated messages"),
     Name::choice("fault_model=no-crashes-or-duplicates", "No crashes or duplicated messages"),
-    Name::setting("consistency", "Consistency model").with_equivalent("Maelstrom: --consistency-models"),
+    Name::setting("consistency", "Consistency model")
+        .with_real_system_setting("Maelstrom: --consistency-models"),
     Name::choice("consistency=strict-serializable", "Strict serializability"),
     Name::choice("consistency=strong-session-serializable", "Strong session serializability"),
     Name::choice("consistency=strong-session-snapshot-isolation", "Strong session snapshot isolation"),

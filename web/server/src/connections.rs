@@ -98,7 +98,7 @@ impl ConnectionSlot {
     }
 
     /// Records that the request has arrived in full, so that a full server no longer closes this connection to admit a new one.
-    pub(crate) fn protect_from_idle_eviction(&self) {
+    pub(crate) fn mark_request_received(&self) {
         if let Some(own) =
             self.pool.lock_open_connections().iter_mut().find(|open| Arc::ptr_eq(&open.stream, &self.stream))
         {

@@ -8,7 +8,7 @@ macro_rules! aliases {
         struct Made => GeneratedResponse;
         use Maker => ResponseGenerator;
         use HandedIn => SubmissionRequest;
-        use Taken => SubmissionReplyMessage;
+        use Taken => SubmissionOutcome;
         use Taker => SubmissionHandler;
         struct Site => Website;
         use Files => StaticFiles;

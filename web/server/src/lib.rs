@@ -65,10 +65,10 @@ pub struct SubmissionRequest<'a> {
 }
 
 /// The message for the student: `Ok` if the submission was accepted, and `Err` if it was rejected.
-pub type SubmissionReplyMessage = Result<String, String>;
+pub type SubmissionOutcome = Result<String, String>;
 
 /// A callback that accepts or rejects a POST request, such as a student's hand-in, and returns the message to show to the sender.
-pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionReplyMessage + Send + Sync;
+pub type SubmissionHandler = dyn Fn(SubmissionRequest<'_>) -> SubmissionOutcome + Send + Sync;
 
 /// Everything that a [`Server`] serves: static files, generated pages and, optionally, a handler for POST requests.
 pub struct Website {
@@ -246,7 +246,7 @@ fn serve_connection(slot: &ConnectionSlot, site: &Website, gzip_cache: &GzipCach
     let head_only = line.as_ref().is_ok_and(|line| line.starts_with("HEAD "));
     let response = line.and_then(|line| {
         let request = read_request(&line, &mut reader, site.taker.is_some())?;
-        slot.protect_from_idle_eviction();
+        slot.mark_request_received();
         build_response(&request, site, gzip_cache)
     });
     response.unwrap_or_else(|status| Response::rejection(status, site)).send(slot, head_only)

@@ -19,7 +19,7 @@ pub enum BuildProfile {
     /// The build that is published: profile `web`, optimised and checked against the size limit.
     Release,
     /// A fast build for development: profile `dev`, with no size limit.
-    DevProfile,
+    Development,
 }
 
 /// Builds the web app into the `dist` folder of the workspace. `url` is its base URL, as in [`dist::assemble_dist_files`].
@@ -31,10 +31,10 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &s
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
     println!("{}", toolchain.build_log_line());
     let compiled_wasm = compile_wasm(workspace, &toolchain, build_profile)?;
-    let (wasm, script) = generate_bound_wasm_and_js(workspace, &compiled_wasm)?;
+    let (wasm, script) = run_wasm_bindgen(workspace, &compiled_wasm)?;
     let wasm = match build_profile {
         BuildProfile::Release => optimise_wasm(workspace, wasm)?,
-        BuildProfile::DevProfile => wasm,
+        BuildProfile::Development => wasm,
     };
     let wasm = optimise::strip_name_section(&wasm).map_err(Error::WasmBindgenFailed)?;
     let mut texts = vec![DistFile {
@@ -52,7 +52,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &s
         BuildProfile::Release => {
             dist::replace_dist_folder_contents(&workspace.dist_dir, &files, Some(&small))?
         }
-        BuildProfile::DevProfile => dist::replace_dist_folder_contents(&workspace.dist_dir, &files, None)?,
+        BuildProfile::Development => dist::replace_dist_folder_contents(&workspace.dist_dir, &files, None)?,
     };
     println!("{}", dist::format_size_table(&sizes));
     println!("built web/dist in {:.0} s", began.elapsed().as_secs_f64());
@@ -60,10 +60,14 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &s
 }
 
 /// Runs the compiler and returns the path of the WebAssembly module.
-fn compile_wasm(workspace: &Workspace, toolchain: &Toolchain, build_profile: BuildProfile) -> Result<PathBuf> {
+fn compile_wasm(
+    workspace: &Workspace,
+    toolchain: &Toolchain,
+    build_profile: BuildProfile,
+) -> Result<PathBuf> {
     let (profile, folder) = match build_profile {
         BuildProfile::Release => ("web", "web"),
-        BuildProfile::DevProfile => ("dev", "debug"),
+        BuildProfile::Development => ("dev", "debug"),
     };
     let mut cargo = toolchain.cargo_build_command();
     cargo
@@ -103,7 +107,7 @@ fn set_rustflags(cargo: &mut Command, workspace: &Workspace) {
 }
 
 /// Runs `wasm-bindgen`. Returns the module with its bindings resolved, and the JavaScript that loads it.
-fn generate_bound_wasm_and_js(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
+fn run_wasm_bindgen(workspace: &Workspace, compiled_wasm: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
     let folder = workspace.target_dir.join("bound");
     let mut bindgen = wasm_bindgen_cli_support::Bindgen::new();
     bindgen

@@ -44,12 +44,12 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
     texts.extend(
         glossary::all_terms().map(|term| (format!("term/{}", term.name()), term.definition().to_owned())),
     );
-    Ok(pack_named_texts_into_file(&texts))
+    Ok(pack_named_texts(&texts))
 }
 
 /// Packs `(name, text)` pairs into the contents of one file. Each text is preceded by a form feed and a line with its name, and
 /// an empty entry named `end` comes last.
-pub fn pack_named_texts_into_file(texts: &[(String, String)]) -> Vec<u8> {
+pub fn pack_named_texts(texts: &[(String, String)]) -> Vec<u8> {
     let texts = texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).chain([("end", "")]);
     texts.flat_map(|(name, text)| format!("{BUNDLED_TEXT_SEPARATOR}{name}\n{text}").into_bytes()).collect()
 }

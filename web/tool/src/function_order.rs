@@ -74,8 +74,8 @@ fn defined_functions(module: &[u8]) -> Result<Vec<WasmFunction<'_>>, BinaryReade
 /// An inverted index of the eight-byte sequences in function bodies.
 struct ByteSequenceIndex {
     /// For each byte sequence that occurs in several function bodies, the indices of those bodies.
-    bodies_by_shared_sequence: Vec<Vec<usize>>,
-    /// For each function, the byte sequences that it shares with other functions, as indices into `bodies_by_shared_sequence`.
+    functions_by_shared_sequence: Vec<Vec<usize>>,
+    /// For each function, the byte sequences that it shares with other functions, as indices into `functions_by_shared_sequence`.
     shared_sequences_by_function: Vec<Vec<usize>>,
     /// For each function, the number of distinct eight-byte sequences in its body.
     distinct_sequences_per_function: Vec<usize>,
@@ -95,19 +95,19 @@ impl ByteSequenceIndex {
         pairs.dedup();
         let (mut shared_sequences_by_function, mut distinct_sequences_per_function) =
             (vec![Vec::new(); bodies.len()], vec![0; bodies.len()]);
-        let mut bodies_by_shared_sequence = Vec::new();
+        let mut functions_by_shared_sequence = Vec::new();
         for group in pairs.chunk_by(|a, b| a.0 == b.0) {
             let group: Vec<usize> = group.iter().map(|(_, at)| *at as usize).collect();
             group.iter().for_each(|at| distinct_sequences_per_function[*at] += 1);
             if (2..=MAX_FUNCTIONS_PER_BYTE_SEQUENCE).contains(&group.len()) {
-                group
-                    .iter()
-                    .for_each(|at| shared_sequences_by_function[*at].push(bodies_by_shared_sequence.len()));
-                bodies_by_shared_sequence.push(group);
+                group.iter().for_each(|at| {
+                    shared_sequences_by_function[*at].push(functions_by_shared_sequence.len())
+                });
+                functions_by_shared_sequence.push(group);
             }
         }
         ByteSequenceIndex {
-            bodies_by_shared_sequence,
+            functions_by_shared_sequence,
             shared_sequences_by_function,
             distinct_sequences_per_function,
         }
@@ -118,7 +118,7 @@ impl ByteSequenceIndex {
 /// order. Similarity is the Dice coefficient of their sets of eight-byte sequences.
 fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let ByteSequenceIndex {
-        mut bodies_by_shared_sequence,
+        mut functions_by_shared_sequence,
         shared_sequences_by_function,
         distinct_sequences_per_function,
     } = ByteSequenceIndex::from_function_bodies(bodies);
@@ -130,8 +130,8 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         order.push(current);
         let mut candidates = Vec::new();
         for &sequence in &shared_sequences_by_function[current] {
-            bodies_by_shared_sequence[sequence].retain(|other| *other != current);
-            for &other in &bodies_by_shared_sequence[sequence] {
+            functions_by_shared_sequence[sequence].retain(|other| *other != current);
+            for &other in &functions_by_shared_sequence[sequence] {
                 if in_common[other] == 0 {
                     candidates.push(other);
                 }

@@ -107,7 +107,7 @@ impl BuildArguments {
     }
 
     fn profile(&self) -> BuildProfile {
-        if self.quick { BuildProfile::DevProfile } else { BuildProfile::Release }
+        if self.quick { BuildProfile::Development } else { BuildProfile::Release }
     }
 }
 

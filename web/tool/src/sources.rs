@@ -5,9 +5,7 @@
 
 use std::path::Path;
 
-use crate::deferred_text::{
-    lab_id_from_rule_card, list_files_recursively, pack_named_texts_into_file, read_text,
-};
+use crate::deferred_text::{lab_id_from_rule_card, list_files_recursively, pack_named_texts, read_text};
 use crate::dist::{DistFile, LAB_SOURCE_FILE_PREFIX};
 use crate::error::Result;
 
@@ -41,7 +39,7 @@ pub fn collect_lab_sources(root: &Path) -> Result<Vec<DistFile>> {
             "{LAB_SOURCE_FILE_PREFIX}{}.txt",
             lab_id_from_rule_card(&read_text(&folder.join("card.md"))?)
         );
-        files.push(DistFile { name, bytes: pack_named_texts_into_file(&texts) });
+        files.push(DistFile { name, bytes: pack_named_texts(&texts) });
     }
     Ok(files)
 }

@@ -24,7 +24,7 @@ const FINAL_READ_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// too much by chance.
 const MIN_OPERATIONS_FOR_RATE_WARNING: f64 = 100.0;
 /// A run that achieves less than this fraction of the requested rate gets a warning.
-const LOW_RATE_WARNING_FRACTION: f64 = 0.75;
+const MIN_ACHIEVED_RATE_FRACTION: f64 = 0.75;
 
 /// The state of one client.
 pub(super) struct ClientState {
@@ -56,9 +56,13 @@ pub(super) struct PendingRequest {
 impl ClientState {
     pub(super) fn new(config: &RunConfig, client_index: u32, participant: ParticipantIndex) -> Self {
         let short = |number: u32| u16::try_from(number).unwrap_or(u16::MAX);
-        let workload_client =
-            WorkloadClient::with_options(config.workload, short(client_index), short(config.clients), config.asked)
-                .without_zero_writes();
+        let workload_client = WorkloadClient::with_options(
+            config.workload,
+            short(client_index),
+            short(config.clients),
+            config.asked,
+        )
+        .without_zero_writes();
         Self {
             participant,
             process_id: client_index.into(),
@@ -82,7 +86,7 @@ impl EventLoop<'_> {
             self.request_overdue_since.get_or_insert(scheduled_at);
             return;
         };
-        self.end_all_clients_busy_interval();
+        self.accumulate_client_busy_time();
         let client = &mut self.clients[client_index];
         let request = match self.config.workload {
             Workload::Kafka => self.kafka_generator.next_request(&client.consumer, &mut self.rng),
@@ -103,9 +107,9 @@ impl EventLoop<'_> {
         (!idle.is_empty()).then(|| idle[self.rng.random_range(0..idle.len() as u64) as usize])
     }
 
-    pub(super) fn end_all_clients_busy_interval(&mut self) {
+    pub(super) fn accumulate_client_busy_time(&mut self) {
         if let Some(since) = self.request_overdue_since.take() {
-            self.time_without_idle_client_ns += self.elapsed_ns().saturating_sub(since);
+            self.all_clients_busy_ns += self.elapsed_ns().saturating_sub(since);
         }
     }
 
@@ -115,12 +119,12 @@ impl EventLoop<'_> {
         let achieved = self.started_operation_count as f64 / seconds;
         if self.early_end_reason.is_some()
             || rate * seconds < MIN_OPERATIONS_FOR_RATE_WARNING
-            || achieved >= rate * LOW_RATE_WARNING_FRACTION
+            || achieved >= rate * MIN_ACHIEVED_RATE_FRACTION
         {
             return;
         }
         let missed_seconds = seconds * (1.0 - achieved / rate);
-        let cause = if self.time_without_idle_client_ns as f64 / 1e9 >= missed_seconds / 2.0 {
+        let cause = if self.all_clients_busy_ns as f64 / 1e9 >= missed_seconds / 2.0 {
             "they were all waiting for responses. Either the nodes or this machine are too slow for that rate; a \
              higher --concurrency may help"
         } else {

@@ -63,7 +63,7 @@ impl EventLoop<'_> {
         };
         // An empty poll may be stale. Lost messages are found in the history, after the final reads.
         for (rule, reason) in self.log_checker.check_response(&response, &|_| false) {
-            if self.reported_log_anomalies.insert(rule) {
+            if self.reported_kafka_anomalies.insert(rule) {
                 self.record_finding(
                     "answer",
                     Some(node),

@@ -64,7 +64,7 @@ impl EventLoop<'_> {
                     &self.join_participant_names(targets.iter().copied()),
                 );
                 for who in targets {
-                    let mark = self.marker_for_spawned_processes(who);
+                    let mark = self.node_process_marker(who);
                     let node = &mut self.nodes[who as usize];
                     (node.program, node.awaited_setup_reply) = (None, None);
                     // Ignore any output still queued from this incarnation.

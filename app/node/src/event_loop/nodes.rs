@@ -14,7 +14,7 @@ impl EventLoop<'_> {
     pub(super) fn start_node(&mut self, node_index: ParticipantIndex) -> std::io::Result<()> {
         let incarnation = self.nodes[node_index as usize].incarnation + 1;
         let RunConfig { program, arguments, limits, .. } = self.config;
-        let mark = self.marker_for_spawned_processes(node_index);
+        let mark = self.node_process_marker(node_index);
         let start = SpawnOptions {
             node: node_index,
             incarnation,
@@ -26,13 +26,13 @@ impl EventLoop<'_> {
         let program = RunningProgram::spawn(&start, &self.program_events.0)?;
         let node = &mut self.nodes[node_index as usize];
         (node.program, node.incarnation) = (Some(program), incarnation);
-        node.unterminated_output = None;
+        node.unterminated_message = None;
         self.send_init(node_index);
         Ok(())
     }
 
     /// Returns the value of the environment marker that tags this node's process and its descendants, in the form `PID.RUN.NODE.`
-    pub(super) fn marker_for_spawned_processes(&self, node_index: ParticipantIndex) -> String {
+    pub(super) fn node_process_marker(&self, node_index: ParticipantIndex) -> String {
         format!("{}{}.", self.process_marker_prefix, self.participant_names[node_index as usize])
     }
 

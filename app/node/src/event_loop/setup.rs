@@ -91,7 +91,7 @@ impl EventLoop<'_> {
             let (Some(awaited), Some(program)) = (&mut node.awaited_setup_reply, &node.program) else {
                 continue;
             };
-            let is_stuck = node.unterminated_output.is_some() || program.is_awaiting_input_without_output();
+            let is_stuck = node.unterminated_message.is_some() || program.is_awaiting_input_without_output();
             awaited.stuck_since = is_stuck.then(|| awaited.stuck_since.unwrap_or(now));
             let is_late =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
@@ -110,7 +110,7 @@ impl EventLoop<'_> {
         is_late: bool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) {
-        if let Some(output) = self.nodes[node_index as usize].unterminated_output.take() {
+        if let Some(output) = self.nodes[node_index as usize].unterminated_message.take() {
             let sentence =
                 "wrote a message without a newline after it. End every message with \\n".to_owned();
             return self.record_finding("noise", Some(node_index), sentence, Some(output));

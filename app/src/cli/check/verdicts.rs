@@ -8,7 +8,7 @@ use crate::cli::table::Table;
 use crate::cli::wording;
 
 /// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
-const MAX_OPERATIONS_OR_REASONS_SHOWN: usize = 16;
+const MAX_COUNTEREXAMPLE_ITEMS: usize = 16;
 /// The longest label of an operation, in characters.
 const MAX_OPERATION_LABEL_CHARS: usize = 72;
 
@@ -69,15 +69,15 @@ pub(in crate::cli) fn append_counterexample_lines(claims: &[GuaranteeResult], li
 /// Formats a counterexample as lines of text: a one-sentence summary, a table of the operations involved, and the reasoning.
 fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let omitted = |count: usize, noun: &str| {
-        (count > MAX_OPERATIONS_OR_REASONS_SHOWN).then(|| {
+        (count > MAX_COUNTEREXAMPLE_ITEMS).then(|| {
             format!(
                 "… and {} (use --json to see them all)",
-                pluralize((count - MAX_OPERATIONS_OR_REASONS_SHOWN) as u64, noun)
+                pluralize((count - MAX_COUNTEREXAMPLE_ITEMS) as u64, noun)
             )
         })
     };
     let mut operations = Table::new();
-    for operation in evidence.operations.iter().take(MAX_OPERATIONS_OR_REASONS_SHOWN) {
+    for operation in evidence.operations.iter().take(MAX_COUNTEREXAMPLE_ITEMS) {
         let name = operation.name.as_deref().unwrap_or_default();
         operations.add_row([
             name,
@@ -90,7 +90,7 @@ fn format_counterexample(evidence: &Counterexample) -> Vec<String> {
     let mut lines = vec![wording::to_sentence(&evidence.sentence)];
     lines.extend(operations.format_lines());
     lines.extend(omitted(evidence.operations.len(), "more operation"));
-    lines.extend(evidence.because.iter().take(MAX_OPERATIONS_OR_REASONS_SHOWN).cloned());
+    lines.extend(evidence.because.iter().take(MAX_COUNTEREXAMPLE_ITEMS).cloned());
     lines.extend(omitted(evidence.because.len(), "more reason"));
     lines
 }

@@ -13,7 +13,7 @@ use crate::cli::marking::AssignmentFile;
 use args::GradeArgs;
 
 /// The number of events to simulate between checks of the grading time limit.
-const SIM_EVENTS_PER_SLICE: u64 = 4_000;
+const EVENTS_PER_DEADLINE_CHECK: u64 = 4_000;
 
 /// Grades a student's executable by running it as the nodes of the assignment's starting run. No worker process is needed,
 /// because the supervisor already limits the program's resources.
@@ -40,7 +40,7 @@ pub(super) fn grade_program(
         .map(|()| {
             let deadline = Instant::now() + Duration::from_secs(args.time_limit.into());
             let mut grader = Grader::new(&assignment, &run, RunPosition::end_of(run.end));
-            while !grader.advance(SIM_EVENTS_PER_SLICE) {
+            while !grader.advance(EVENTS_PER_DEADLINE_CHECK) {
                 if Instant::now() > deadline {
                     let why = format!(
                         "grading took more than {} s; raise --time-limit and try again",

@@ -116,7 +116,7 @@ fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
         ]);
         add_paragraph(&mut table, setting.doc);
         if let Some(counterpart) =
-            names.get(NameKind::Setting, setting.id).and_then(Name::equivalent_setting_in_real_system)
+            names.get(NameKind::Setting, setting.id).and_then(Name::real_system_setting)
         {
             let joint = if counterpart.contains(": ") { " in" } else { ":" };
             add_paragraph(&mut table, &format!("Counterpart{joint} {counterpart}"));

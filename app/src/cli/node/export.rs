@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use ::node::FinishedRun;
-use ::run::export::perfetto::{
-    self, ChromeTraceWriter, format_as_micros, separate_slices_and_compute_durations, to_json_string,
-};
+use ::run::export::perfetto::{self, ChromeTraceWriter, format_as_micros, lay_out_slices, to_json_string};
 use ::run::export::{ExportError, ExportFormat, TimeRange, shiviz};
 use check::read::NetworkMessage;
 use sim::Time;
@@ -34,20 +32,20 @@ struct MessageEvent<'a> {
 
 impl MessageEvent<'_> {
     /// Returns the event's label: `NAME → RECIPIENT` for a send, or `NAME ← SENDER` for an arrival.
-    fn name_and_peer_label(&self) -> String {
+    fn display_label(&self) -> String {
         let NetworkMessage { from, to, name, .. } = self.message;
         if self.is_arrival { format!("{name} ← {from}") } else { format!("{name} → {to}") }
     }
 }
 
 /// A finished run, together with the time range of it to export. Both ends of the range are inclusive.
-struct ExportedTimeWindow<'a> {
+struct ExportScope<'a> {
     finished_run: &'a FinishedRun,
     start_ns: u64,
     end_ns: u64,
 }
 
-impl ExportedTimeWindow<'_> {
+impl ExportScope<'_> {
     fn contains(&self, at_ns: u64) -> bool {
         (self.start_ns..=self.end_ns).contains(&at_ns)
     }
@@ -99,7 +97,7 @@ pub(super) fn render_export(
     window: Option<TimeRange>,
 ) -> Result<String, CliError> {
     let (start_ns, to) = window.map_or((0, None), |window| (window.from.0, window.to));
-    let export_window = ExportedTimeWindow { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
+    let export_window = ExportScope { finished_run, start_ns, end_ns: to.map_or(u64::MAX, |to| to.0) };
     let messages = finished_run.messages();
     let events = export_window.message_events_in_range(&messages);
     if events.is_empty() {
@@ -125,7 +123,7 @@ pub(super) fn render_export(
 }
 
 /// Formats a ShiViz log. Each event has two lines: its description, then its host and vector clock.
-fn format_shiviz_log(export_window: &ExportedTimeWindow<'_>, events: &[MessageEvent<'_>]) -> String {
+fn format_shiviz_log(export_window: &ExportScope<'_>, events: &[MessageEvent<'_>]) -> String {
     let names = export_window.finished_run.participant_names();
     let mut clocks: Vec<BTreeMap<u64, u64>> = vec![BTreeMap::new(); names.len()];
     // The vector clock of each message in flight.
@@ -147,7 +145,7 @@ fn format_shiviz_log(export_window: &ExportedTimeWindow<'_>, events: &[MessageEv
             .map(|(host, count)| format!("{}:{count}", to_json_string(&names[*host as usize])))
             .collect();
         // Writing to a String cannot fail.
-        let _ = writeln!(file, "{} ({})", event.name_and_peer_label(), Time(event.at_ns));
+        let _ = writeln!(file, "{} ({})", event.display_label(), Time(event.at_ns));
         let _ = writeln!(file, "{} {{{}}}", names[event.node_or_client_index as usize], counts.join(", "));
     }
     file
@@ -155,10 +153,7 @@ fn format_shiviz_log(export_window: &ExportedTimeWindow<'_>, events: &[MessageEv
 
 /// Formats a Perfetto trace. Each node and client is a process, with slices for its messages and its standard error. Client
 /// requests span their duration, and faults are global.
-fn format_perfetto_trace(
-    export_window: &ExportedTimeWindow<'_>,
-    mut events: Vec<MessageEvent<'_>>,
-) -> String {
+fn format_perfetto_trace(export_window: &ExportScope<'_>, mut events: Vec<MessageEvent<'_>>) -> String {
     let (finished_run, names) = (export_window.finished_run, export_window.finished_run.participant_names());
     let mut records = ChromeTraceWriter::new(&format!(
         "{} on {}",
@@ -170,12 +165,10 @@ fn format_perfetto_trace(
         records.name_process(process(host), name);
         records.name_thread(process(host), PERFETTO_MESSAGES_THREAD_ID, "messages");
     }
-    let lengths = separate_slices_and_compute_durations(
-        events.iter_mut().map(|event| (event.node_or_client_index, &mut event.at_ns)),
-    );
+    let lengths =
+        lay_out_slices(events.iter_mut().map(|event| (event.node_or_client_index, &mut event.at_ns)));
     for (event, length) in events.iter().zip(lengths) {
-        let (name, kind) =
-            (to_json_string(&event.name_and_peer_label()), to_json_string(&event.message.name));
+        let (name, kind) = (to_json_string(&event.display_label()), to_json_string(&event.message.name));
         let (pid, ts, dur) =
             (process(event.node_or_client_index), format_as_micros(event.at_ns), format_as_micros(length));
         let place = format!("\"pid\":{pid},\"tid\":{PERFETTO_MESSAGES_THREAD_ID},\"ts\":{ts}");

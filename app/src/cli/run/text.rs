@@ -24,7 +24,7 @@ struct GuaranteeOutcome<'a> {
     /// Whether the guarantee also applies under the faults that occurred in this run.
     applies_under_injected_faults: bool,
     /// The time of the violation and a sentence that describes it, if the guarantee was violated.
-    violation_time_and_description: Option<(Time, &'a str)>,
+    violation: Option<(Time, &'a str)>,
     /// A description of the design flaw ("pothole"), fault or bug that caused the violation.
     violation_cause: Option<String>,
     checker_report: Option<&'a GuaranteeVerdictReport>,
@@ -39,7 +39,7 @@ impl<'a> GuaranteeOutcome<'a> {
             promised: applies_under_injected_faults,
             ..
         } = *claim;
-        let violation_time_and_description =
+        let violation =
             claim.evidence.as_ref().map(|evidence| (Time(evidence.at_ns), evidence.sentence.as_str()));
         // Where the guarantee does not apply, `why_not` already names the cause.
         let violation_cause = claim.blame.clone().filter(|_| applies_under_injected_faults);
@@ -48,7 +48,7 @@ impl<'a> GuaranteeOutcome<'a> {
             is_satisfied,
             affects_exit_code,
             applies_under_injected_faults,
-            violation_time_and_description,
+            violation,
             violation_cause,
             checker_report: Some(claim),
         }
@@ -67,12 +67,8 @@ impl<'a> GuaranteeOutcome<'a> {
             promised: applies_under_injected_faults,
             ..
         } = *invariant;
-        let found = execution
-            .trace()
-            .violations
-            .iter()
-            .find(|violation_time_and_description| violation_time_and_description.invariant == index);
-        let violation_time_and_description = found.map(|found| found.at).zip(invariant.sentence.as_deref());
+        let found = execution.trace().violations.iter().find(|violation| violation.invariant == index);
+        let violation = found.map(|found| found.at).zip(invariant.sentence.as_deref());
         let violation_cause = found
             .filter(|_| affects_exit_code)
             .map(|found| execution.attribute_violation(id, found.event).describe_for_lab(lab));
@@ -81,7 +77,7 @@ impl<'a> GuaranteeOutcome<'a> {
             is_satisfied,
             affects_exit_code,
             applies_under_injected_faults,
-            violation_time_and_description,
+            violation,
             violation_cause,
             checker_report: None,
         }
@@ -196,9 +192,8 @@ fn guarantee_outcomes<'a>(
             None => outcomes.push(guarantee),
         }
     }
-    outcomes.sort_by_key(|outcome| {
-        (outcome.is_satisfied != Some(false), outcome.violation_time_and_description.map(|(at, _)| at))
-    });
+    outcomes
+        .sort_by_key(|outcome| (outcome.is_satisfied != Some(false), outcome.violation.map(|(at, _)| at)));
     outcomes
 }
 
@@ -208,7 +203,7 @@ fn format_verdict(
     report: &RunReport,
     outcomes: &[GuaranteeOutcome<'_>],
 ) -> String {
-    let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation_time_and_description {
+    let headline = |outcome: &GuaranteeOutcome<'_>| match outcome.violation {
         Some((at, how)) => match outcome.more_accurate_anomaly_name(execution) {
             Some(anomaly) => format!(" at {at}: {anomaly}"),
             None => format!(" at {at}: {}", guarantees::violation_headline(lab, outcome.id, how)),
@@ -246,14 +241,11 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
             &guarantees::describe_guarantee(lab, outcome.id).title,
             &wording::guarantee_cli_name(lab, outcome.id),
         ]);
-        outcome
-            .violation_time_and_description
-            .iter()
-            .for_each(|(_, how)| table.add_detail_line(to_sentence(how)));
+        outcome.violation.iter().for_each(|(_, how)| table.add_detail_line(to_sentence(how)));
         outcome
             .checker_report
             .into_iter()
-            .flat_map(evidence_and_verdict_reason_lines)
+            .flat_map(verdict_detail_lines)
             .for_each(|line| table.add_detail_line(line));
         if let Some(cause) = outcome.violation_cause.as_ref().filter(|cause| !causes.contains(cause)) {
             table.add_detail_line(cause);
@@ -265,7 +257,7 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>]) -> Table
 
 /// Returns the detail lines to print under a guarantee: the counterexample if there is one, then the reason why the check was
 /// undecided or the guarantee does not apply.
-fn evidence_and_verdict_reason_lines(claim: &GuaranteeVerdictReport) -> Vec<String> {
+fn verdict_detail_lines(claim: &GuaranteeVerdictReport) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(evidence) = &claim.evidence {
         let mut operations = Table::new();

@@ -6,7 +6,7 @@ use sim::kit::pluralize;
 use sim::names::NameKind;
 use sim::{Lab, Time};
 
-use super::{internal_bug_title_and_headline, violated_property_id};
+use super::{internal_bug_labels, violated_property_id};
 use crate::cli::table::Table;
 use crate::cli::wording::{self, format_measure_value, to_sentence};
 
@@ -20,7 +20,7 @@ pub(super) fn sorted_by_time(violations: &[SweepViolationRecord]) -> Vec<&SweepV
 /// Formats the violations of one seed, if it has any.
 pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationRecord]) -> Option<String> {
     let first = violations.first()?;
-    let headline = match internal_bug_title_and_headline(lab, violated_property_id(first)) {
+    let headline = match internal_bug_labels(lab, violated_property_id(first)) {
         Some((_, headline)) => headline.to_owned(),
         None => guarantees::violation_headline(lab, violated_property_id(first), &first.sentence),
     };
@@ -28,7 +28,7 @@ pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationReco
     let mut causes = Vec::new();
     for violation in violations {
         let id = violated_property_id(violation);
-        match internal_bug_title_and_headline(lab, id) {
+        match internal_bug_labels(lab, id) {
             Some((title, _)) => table.add_row([title]),
             None => table.add_row([
                 guarantees::describe_guarantee(lab, id).title.into_owned(),

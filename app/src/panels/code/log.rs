@@ -26,10 +26,10 @@ pub(crate) struct LogPane {
     /// The number of facts, from the start of the trace, that have already been searched for log entries.
     scanned_fact_count: usize,
     /// For each log entry, its index in the trace's list of facts.
-    fact_index_per_log_entry: Vec<usize>,
+    entry_fact_indices: Vec<usize>,
     /// The number of log entries up to the playback position and the pane's height, as of the previous frame. The log scrolls to
     /// the playback position only when one of them changes.
-    auto_scroll_cache_key: Option<(usize, f32)>,
+    last_scroll_inputs: Option<(usize, f32)>,
     /// Whether automatic scrolling is suspended because the user clicked an entry. It keeps the log still while playback moves to
     /// that entry.
     skip_autoscroll_after_click: bool,
@@ -67,7 +67,7 @@ impl LogEntry {
 impl LogPane {
     /// Searches the next batch of the trace's facts for log entries and records their indices. Returns true once the whole trace
     /// has been searched.
-    fn index_facts_and_check_done(&mut self, playback: &Playback) -> bool {
+    fn extend_index(&mut self, playback: &Playback) -> bool {
         let facts = &playback.trace().facts;
         if self.trace_version != playback.trace_version() || self.scanned_fact_count > facts.len() {
             *self = LogPane { trace_version: playback.trace_version(), ..LogPane::default() };
@@ -76,7 +76,7 @@ impl LogPane {
         let is_entry = |fact_index: &usize| {
             facts.get(*fact_index).is_some_and(|fact| matches!(fact.name, "says" | "fails"))
         };
-        self.fact_index_per_log_entry.extend((self.scanned_fact_count..end).filter(is_entry));
+        self.entry_fact_indices.extend((self.scanned_fact_count..end).filter(is_entry));
         self.scanned_fact_count = end;
         end == facts.len()
     }
@@ -85,13 +85,13 @@ impl LogPane {
     /// returns the number of the source line that logged it.
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> Option<u32> {
         let playback = &state.playback;
-        if !self.index_facts_and_check_done(playback) {
+        if !self.extend_index(playback) {
             ui.ctx().request_repaint();
         }
         let facts_so_far = playback.trace().facts.first_index_at_or_after(playback.shown_event_count());
-        let past = self.fact_index_per_log_entry.partition_point(|fact_index| *fact_index < facts_so_far);
+        let past = self.entry_fact_indices.partition_point(|fact_index| *fact_index < facts_so_far);
         // Later entries could give away the answer to an open prediction.
-        let count = if state.is_prediction_pending() { past } else { self.fact_index_per_log_entry.len() };
+        let count = if state.is_prediction_pending() { past } else { self.entry_fact_indices.len() };
         if count == 0 {
             ui.add_space(spacing::TIGHT_GAP);
             ui.label(theme::secondary_text(
@@ -102,7 +102,7 @@ impl LogPane {
         }
         let row = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { ROW_HEIGHT };
         let height = ui.available_height();
-        let has_moved = self.auto_scroll_cache_key.replace((past, height)) != Some((past, height))
+        let has_moved = self.last_scroll_inputs.replace((past, height)) != Some((past, height))
             && !self.skip_autoscroll_after_click;
         self.skip_autoscroll_after_click &= state.working.is_some();
         let mut clicked = None;
@@ -117,8 +117,7 @@ impl LogPane {
                 ui.ctx().request_repaint();
             }
             for index in rows {
-                let Some(entry) = LogEntry::from_fact_at(playback, self.fact_index_per_log_entry[index])
-                else {
+                let Some(entry) = LogEntry::from_fact_at(playback, self.entry_fact_indices[index]) else {
                     continue;
                 };
                 if show_entry_row(ui, &entry, row, (index + 1).cmp(&past)).clicked() {
@@ -193,15 +192,15 @@ mod tests {
         playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
         let logged = playback.trace().facts.iter().filter(|fact| fact.name == "says").count();
         let mut log = LogPane::default();
-        assert!(!log.index_facts_and_check_done(&playback));
+        assert!(!log.extend_index(&playback));
         assert_eq!(log.scanned_fact_count, MAX_FACTS_SCANNED_PER_FRAME);
-        assert!(log.index_facts_and_check_done(&playback) && log.index_facts_and_check_done(&playback));
-        assert_eq!(log.fact_index_per_log_entry.len(), logged);
+        assert!(log.extend_index(&playback) && log.extend_index(&playback));
+        assert_eq!(log.entry_fact_indices.len(), logged);
 
         playback.set_program(None);
         playback.jump_to(RunPosition::end_of(Time::millis(100)));
         assert!(
-            log.index_facts_and_check_done(&playback) && log.fact_index_per_log_entry.is_empty(),
+            log.extend_index(&playback) && log.entry_fact_indices.is_empty(),
             "another program starts a new log"
         );
     }

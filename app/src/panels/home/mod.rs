@@ -328,7 +328,7 @@ impl HomePage {
         show_tile_groups(
             ui,
             &groups,
-            TileGrid::with_subtitles(ui.available_width()),
+            TileGrid::with_long_subtitles(ui.available_width()),
             false,
             |ui, grid, rect, group, at| {
                 let lab = troubles[group].1[at];

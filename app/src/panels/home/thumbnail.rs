@@ -51,7 +51,7 @@ struct ThumbnailDrawing {
     is_dark_theme: bool,
     shapes: Vec<Shape>,
     /// The icons to paint over the shapes, each as (icon, centre, size, colour).
-    icons_with_centre_size_colour: Vec<(Icon, Pos2, f32, Color32)>,
+    placed_icons: Vec<(Icon, Pos2, f32, Color32)>,
 }
 
 /// Caches the home page's cluster thumbnails, so that each run is simulated once and not on every frame.
@@ -105,7 +105,7 @@ impl ThumbnailCache {
             shape.translate(corner);
             shape
         }));
-        for (icon, at, size, colour) in &drawing.icons_with_centre_size_colour {
+        for (icon, at, size, colour) in &drawing.placed_icons {
             icons::paint_icon(ui.painter(), *icon, *at + corner, *size, *colour);
         }
     }
@@ -240,12 +240,7 @@ impl ThumbnailScene {
         if leads {
             let crown = if actor.stale { Icon::StaleLeaderCrown } else { Icon::LeaderCrown };
             let size = (radius * 1.1).max(7.0);
-            drawing.icons_with_centre_size_colour.push((
-                crown,
-                at - vec2(0.0, radius + size * 0.42),
-                size,
-                palette.leader,
-            ));
+            drawing.placed_icons.push((crown, at - vec2(0.0, radius + size * 0.42), size, palette.leader));
         }
     }
 }

@@ -64,7 +64,7 @@ impl TileGrid {
     }
 
     /// Like [`TileGrid::for_width`], but with larger tiles that fit a title of 30 characters and a subtitle of 40.
-    pub fn with_subtitles(width: f32) -> Self {
+    pub fn with_long_subtitles(width: f32) -> Self {
         Self::new(width, 164.0, 4)
     }
 
@@ -221,7 +221,7 @@ mod tests {
             assert!(tile.contains_rect(shape.thumbnail_rect(tile)), "{width}");
         }
         assert_eq!(
-            [TileGrid::for_width(1_080.0).column_count, TileGrid::with_subtitles(1_080.0).column_count],
+            [TileGrid::for_width(1_080.0).column_count, TileGrid::with_long_subtitles(1_080.0).column_count],
             [6, 6]
         );
     }
@@ -232,7 +232,7 @@ mod tests {
         theme::install_theme(&context);
         let check = |ui: &mut Ui| {
             // 524 gives the narrowest cards, and 288 is the page on the smallest phones.
-            for shape in [288.0, 358.0, 524.0, 812.0, 1_080.0].map(TileGrid::with_subtitles) {
+            for shape in [288.0, 358.0, 524.0, 812.0, 1_080.0].map(TileGrid::with_long_subtitles) {
                 for (heading, labs) in crate::state::home::labs_by_problem() {
                     let room = (shape.tile_size.x * labs.len().min(shape.column_count) as f32, 1);
                     let galley = layout_limited_lines(

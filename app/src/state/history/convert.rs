@@ -25,7 +25,7 @@ pub(super) struct ConvertedHistory {
 }
 
 /// An operation or a transaction from an imported history, converted to one common form. Its times are in nanoseconds.
-struct UnsortedHistoryOperation {
+struct NormalizedOperation {
     history_index: u32,
     lane: u32,
     process_id: u64,
@@ -130,7 +130,7 @@ fn client_for_lane(lane: u32) -> ActorId {
     ActorId::client(lane.min(MAX_TIMELINE_LANE) as u16 + 1)
 }
 
-fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Vec<UnsortedHistoryOperation> {
+fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Vec<NormalizedOperation> {
     let origin = |history_index: usize| imported.origins.get(history_index).copied();
     match &imported.subject {
         HistoryContents::Objects(history) => {
@@ -142,7 +142,7 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                 let completed = operation.completed.map(time_of);
                 // The synthetic writes that set initial values complete before everything else.
                 let made_up = (history_index < imported.made_up as usize).then_some(i64::MIN);
-                UnsortedHistoryOperation {
+                NormalizedOperation {
                     history_index: history_index as u32,
                     lane: operation.lane,
                     process_id: operation.process,
@@ -170,7 +170,7 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                 let ended = transaction.ended.map_or(began + UNTIMED_EVENT_SPACING_NS, |moment| {
                     moment.at as i64 * UNTIMED_EVENT_SPACING_NS
                 });
-                UnsortedHistoryOperation {
+                NormalizedOperation {
                     history_index,
                     lane: transaction.process,
                     process_id: history.original_process_id(transaction.process),

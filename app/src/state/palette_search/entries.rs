@@ -186,13 +186,11 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             title,
             open(vec![UiAction::ShowTab(SidePanelTab::Settings)]),
         );
-        let description = match names
-            .get(NameKind::Setting, setting.id)
-            .and_then(|name| name.equivalent_setting_in_real_system())
-        {
-            Some(counterpart) => format!("{} ({counterpart})", setting.doc),
-            None => setting.doc.to_owned(),
-        };
+        let description =
+            match names.get(NameKind::Setting, setting.id).and_then(|name| name.real_system_setting()) {
+                Some(counterpart) => format!("{} ({counterpart})", setting.doc),
+                None => setting.doc.to_owned(),
+            };
         entries.push(
             SearchEntry { of, also: names.alias_or_id(NameKind::Setting, setting.id), ..entry }
                 .with_description(description),
@@ -224,19 +222,19 @@ fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
                 _ => ("Partition", command_synonyms(Key::PartitionNodes)),
             };
             entries.push(SearchEntry { also, ..fault(format!("{verb} {name}"), command) });
-            add_clock_disk_misc_faults(state, actor.id, entries);
+            add_fault_menu_entries(state, actor.id, entries);
         }
     }
 }
 
 /// Appends a search entry for each fault in the clock, disk and "other" fault menus of the node `actor`, labelled with the
 /// fault's effect.
-fn add_clock_disk_misc_faults(state: &State, actor: ActorId, entries: &mut Vec<SearchEntry>) {
+fn add_fault_menu_entries(state: &State, actor: ActorId, entries: &mut Vec<SearchEntry>) {
     let names = state.lab().names();
     let choices = [
         faults::clock_fault_menu(actor),
         faults::disk_fault_menu(actor),
-        faults::other_faults_menu(actor, state.lab()),
+        faults::misc_fault_menu(actor, state.lab()),
     ];
     for command in choices.into_iter().flatten().map(|choice| choice.command) {
         let (label, spelling) =

@@ -74,7 +74,7 @@ impl SearchIndex {
         let query_letters: String = words::split_lowercase_words(query).collect();
         let scored = matcher.score_documents(query).into_iter().zip(&self.entries);
         let mut results: Vec<(f32, &SearchEntry)> = scored
-            .map(|(score, entry)| (adjust_score_for_kind(score, entry, query, &query_letters), entry))
+            .map(|(score, entry)| (ranking_score(score, entry, query, &query_letters), entry))
             .collect();
         let best = results.iter().map(|(score, _)| *score).fold(0.0, f32::max);
         results.retain(|(score, _)| *score > best * MIN_FRACTION_OF_BEST_SCORE);
@@ -107,7 +107,7 @@ fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
 
 /// Adjusts the text-match `score` of `entry` for ranking: weights it by the entry's kind, and rewards a query that equals the
 /// label or abbreviates a command. `query_letters` is the query without spaces and punctuation.
-fn adjust_score_for_kind(score: f32, entry: &SearchEntry, query: &str, query_letters: &str) -> f32 {
+fn ranking_score(score: f32, entry: &SearchEntry, query: &str, query_letters: &str) -> f32 {
     if entry.kind == SearchEntryKind::WindowCommand
         && score < INITIALS_MATCH_SCORE
         && matches_initials(query_letters, &entry.label)

@@ -170,8 +170,7 @@ impl<'a> WeightedPhrases<'a> {
     fn add_setting_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
         let id = lab.names().id_for_alias(NameKind::Setting, entry.also);
         self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
-        let counterpart =
-            lab.names().get(NameKind::Setting, id).and_then(|name| name.equivalent_setting_in_real_system());
+        let counterpart = lab.names().get(NameKind::Setting, id).and_then(|name| name.real_system_setting());
         self.add_phrases(
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
             NAME_PHRASE_WEIGHT,

@@ -3,7 +3,7 @@
 use nix::libc;
 
 use super::random::{Random, RngPurpose};
-use super::vdso::PregrantedClockReadings;
+use super::vdso::ClockLease;
 use crate::ClockReadings;
 
 pub(super) const MICROSECOND: u64 = 1_000;
@@ -68,24 +68,19 @@ impl VirtualClock {
     /// Returns a clock's reading in nanoseconds, after advancing virtual time by a random fraction of a microsecond. Two readings
     /// therefore always differ, and nodes that start together and seed a generator from the time get different sequences.
     pub fn read(&mut self, kind: ClockKind) -> u64 {
-        self.advance_returning_tick_length(1);
+        self.advance_ticks(1);
         self.peek_reading(kind)
     }
 
     /// Reserves a batch of clock readings that the vDSO can return without a system call. The clock advances past all of them at
     /// once, whether or not the program uses them.
-    pub fn reserve_readings_for_vdso(&mut self) -> PregrantedClockReadings {
+    pub fn reserve_readings_for_vdso(&mut self) -> ClockLease {
         let (monotonic, wall) = (self.peek_reading(ClockKind::Monotonic), self.peek_reading(ClockKind::Wall));
-        [
-            CLOCK_READS_PER_VDSO_LEASE,
-            self.advance_returning_tick_length(CLOCK_READS_PER_VDSO_LEASE),
-            monotonic,
-            wall,
-        ]
+        [CLOCK_READS_PER_VDSO_LEASE, self.advance_ticks(CLOCK_READS_PER_VDSO_LEASE), monotonic, wall]
     }
 
     /// Picks a random tick length of 50 to 299 ns, advances the clock by `count` such ticks, and returns the tick length.
-    fn advance_returning_tick_length(&mut self, count: u64) -> u64 {
+    fn advance_ticks(&mut self, count: u64) -> u64 {
         let tick = 50 + self.tick_rng.below(250);
         self.now = self.now.saturating_add(count * tick);
         self.cpu_time += count * tick;

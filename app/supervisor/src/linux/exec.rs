@@ -20,10 +20,9 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
     if registers.cs != USER_CS_64_BIT {
         return Err(Error::UnsupportedSyscall { syscall: "execve", feature: "a 32-bit executable" }.into());
     }
-    let (mut table, auxiliary_start) = read_stack_and_auxv_index(tracee, registers.rsp)?;
+    let (mut table, auxiliary_start) = read_initial_stack(tracee, registers.rsp)?;
     // The lease and the flags take the place of the end of the table, which moves down to make room.
-    let lease_address =
-        registers.rsp + 8 * table.len() as u64 - size_of::<vdso::PregrantedClockReadings>() as u64;
+    let lease_address = registers.rsp + 8 * table.len() as u64 - size_of::<vdso::ClockLease>() as u64;
     for entry in table[auxiliary_start..].chunks_exact_mut(2) {
         match entry[0] {
             libc::AT_RANDOM => tracee.write(entry[1], &entropy.bytes(16))?,
@@ -53,7 +52,7 @@ pub(super) fn patch_exec_image(tracee: Tracee, entropy: &mut Random) -> Result<u
 
 /// Reads a new program's initial stack at `address`: the argument count, the argument and environment pointers, and the auxiliary
 /// vector. Returns these 8-byte words and the index at which the auxiliary vector starts.
-fn read_stack_and_auxv_index(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
+fn read_initial_stack(tracee: Tracee, address: u64) -> Result<(Vec<u64>, usize)> {
     let mut table = Vec::new();
     let read_next = |table: &mut Vec<u64>| -> Result<u64> {
         let word = tracee.read_word(address + 8 * table.len() as u64)?;

@@ -27,9 +27,9 @@ impl Tracer {
 
     /// Waits for one event of any thread, while the watchdog watches `watched`, and records threads that appear or end.
     fn wait_for_any_event(&mut self, watched: Tracee) -> Result<(Pid, TraceeEvent)> {
-        self.watchdog_progress.record_waiting_for_thread(watched.0);
+        self.watchdog_state.record_waiting_for_thread(watched.0);
         let result = next_event();
-        self.watchdog_progress.clear_awaited_thread();
+        self.watchdog_state.clear_awaited_thread();
         let (tid, event) = result
             .map_err(|errno| Error::TracingFailed { reason: format!("waitpid failed with {errno}") })?;
         match event {
@@ -37,7 +37,7 @@ impl Tracer {
             TraceeEvent::Interrupted if tid != watched.0 => self.threads_stopped_before_clone_event.push(tid),
             _ => {}
         }
-        self.watchdog_progress.kill_reason().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
+        self.watchdog_state.kill_reason().map_or(Ok((tid, event)), |error| Err(error.clone().into()))
     }
 
     /// Waits until a dying thread is gone, with any process that is dying with it. Nothing else may run before that, because
@@ -116,12 +116,12 @@ impl Tracer {
         self.on_exit_or_exec(process);
         let lease_address = exec::patch_exec_image(Tracee(process), &mut self.entropy_rng)?;
         *self.thread_mut(Tracee(process))? = Thread::new(Tracee(process), process, lease_address);
-        self.clock_lease_holder_and_expiry = None;
+        self.clock_lease = None;
         Ok(SchedulerAction::Reschedule)
     }
 
     /// Handles `clone`, `fork` and `vfork`. Wherever the kernel has stored the child's real ID, the virtual ID replaces it.
-    pub fn clone_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub fn handle_clone(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if self.threads.len() >= self.limits.max_threads {
             return Err(Error::TooManyThreads { limit: self.limits.max_threads }.into());
         }
@@ -178,7 +178,7 @@ impl Tracer {
 
     /// Handles `exit`, which ends one thread. A process's main thread is held back until it is the last one, because the kernel
     /// would not report its end while other threads are alive.
-    pub fn exit_thread(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub fn handle_exit(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let must_wait = call.tracee.0 == call.process && self.count_threads(call.process) > 1;
         let thread = self.thread_mut(call.tracee)?;
         thread.is_exiting = true;

@@ -32,7 +32,7 @@ use nix::unistd::Pid;
 
 use crate::{ClockReadings, Error, LaunchConfig, ProcessLimits, StepOutput};
 use tracer::Tracer;
-use watchdog::{TracerStateSharedWithWatchdog, Watchdog};
+use watchdog::{Watchdog, WatchdogState};
 
 /// Checks for the required kernel facilities by loading this executable under the supervisor, which uses each of them. The
 /// process is killed before it runs.
@@ -47,10 +47,10 @@ pub(crate) struct Process {
     // Fields are dropped in order: closing this channel tells the tracer thread to kill the program and finish.
     requests: Sender<StepRequest>,
     replies: Receiver<Result<StepOutput, Error>>,
-    shared_state: Arc<TracerStateSharedWithWatchdog>,
+    shared_state: Arc<WatchdogState>,
     limits: ProcessLimits,
     /// The result of every further step, once the program has exited or failed.
-    result_after_exit_or_failure: Option<Result<StepOutput, Error>>,
+    final_result: Option<Result<StepOutput, Error>>,
     _tracer_thread: JoinOnDrop,
 }
 
@@ -58,7 +58,7 @@ impl Process {
     pub(crate) fn spawn(launch: &LaunchConfig) -> Result<Self, Error> {
         let (requests, request_receiver) = mpsc::channel();
         let (reply_sender, replies) = mpsc::channel();
-        let shared_state = Arc::new(TracerStateSharedWithWatchdog::default());
+        let shared_state = Arc::new(WatchdogState::default());
         let cpu = sched_getcpu().ok();
         let thread = std::thread::Builder::new().name("tracer".to_owned()).spawn({
             let (launch, shared_state) = (launch.clone(), Arc::clone(&shared_state));
@@ -66,7 +66,9 @@ impl Process {
                 if let Some(cpu) = cpu {
                     pin_to_cpu(cpu);
                 }
-                if let Err(error) = serve_step_requests(&launch, shared_state, &request_receiver, &reply_sender) {
+                if let Err(error) =
+                    serve_step_requests(&launch, shared_state, &request_receiver, &reply_sender)
+                {
                     let _ = reply_sender.send(Err(error));
                 }
             }
@@ -80,7 +82,7 @@ impl Process {
             replies,
             shared_state,
             limits: launch.limits,
-            result_after_exit_or_failure: None,
+            final_result: None,
             _tracer_thread: JoinOnDrop(Some(thread)),
         };
         process.wait_for_step_output()?;
@@ -88,13 +90,13 @@ impl Process {
     }
 
     pub(crate) fn step(&mut self, clocks: ClockReadings, input: Option<&str>) -> Result<StepOutput, Error> {
-        if let Some(ending) = &self.result_after_exit_or_failure {
+        if let Some(ending) = &self.final_result {
             return ending.clone();
         }
         // If the tracer thread is gone, waiting for its reply reports that.
         let _ = self.requests.send((clocks, input.map(str::to_owned)));
         let reply = self.wait_for_step_output();
-        self.result_after_exit_or_failure = match &reply {
+        self.final_result = match &reply {
             Ok(step) => step.exit.map(|exit| Ok(StepOutput { exit: Some(exit), ..StepOutput::default() })),
             Err(error) => Some(Err(error.clone())),
         };
@@ -119,7 +121,7 @@ impl Process {
 /// request. The program is killed when this function returns.
 fn serve_step_requests(
     launch: &LaunchConfig,
-    shared_state: Arc<TracerStateSharedWithWatchdog>,
+    shared_state: Arc<WatchdogState>,
     requests: &Receiver<StepRequest>,
     replies: &Sender<Result<StepOutput, Error>>,
 ) -> Result<(), Error> {

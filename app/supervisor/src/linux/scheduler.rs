@@ -8,15 +8,15 @@ use crate::Error;
 
 /// The longest wait that is completed within the current step by advancing the clock. A longer wait ends the step, and the caller
 /// has to schedule another one.
-const MAX_WAIT_WITHOUT_ALARM_NS: u64 = 100 * MICROSECOND;
+const MAX_SKIPPED_WAIT_NS: u64 = 100 * MICROSECOND;
 /// The most virtual time that one step may skip to complete short waits. A wait that ends later is left for a later step.
 const MAX_STEP_CLOCK_ADVANCE_NS: u64 = 2 * MILLISECOND;
 /// Deadlines at or after this virtual time (about 146 years) are treated as never expiring.
-const INFINITE_DEADLINE_NS: u64 = 1 << 62;
+const NEVER_THRESHOLD_NS: u64 = 1 << 62;
 
 /// The number of polls between the forced sleeps of a thread that polls without waiting or doing I/O. It applies until the thread
 /// reaches `BUSY_WAIT_POLL_THRESHOLD`.
-const IDLE_POLLS_BEFORE_THROTTLING: u64 = 200;
+const POLLS_PER_THROTTLE: u64 = 200;
 /// The number of polls after which a thread is considered to be busy-waiting. Further polls are wasted work, so it is then put to
 /// sleep every `BUSY_POLLS_PER_THROTTLE` polls.
 const BUSY_WAIT_POLL_THRESHOLD: u64 = 2_000;
@@ -59,9 +59,7 @@ impl Tracer {
                 continue;
             }
             match self.earliest_deadline() {
-                Some(deadline)
-                    if deadline <= horizon.min(self.clock.deadline_after(MAX_WAIT_WITHOUT_ALARM_NS)) =>
-                {
+                Some(deadline) if deadline <= horizon.min(self.clock.deadline_after(MAX_SKIPPED_WAIT_NS)) => {
                     self.clock.advance_to(deadline)
                 }
                 deadline => return Ok(deadline),
@@ -93,9 +91,9 @@ impl Tracer {
         }
         let mut signal = 0;
         loop {
-            if self.clock_lease_holder_and_expiry != Some((process, self.clock.now())) {
+            if self.clock_lease != Some((process, self.clock.now())) {
                 tracee.write_words(lease_address, &self.clock.reserve_readings_for_vdso())?;
-                self.clock_lease_holder_and_expiry = Some((process, self.clock.now()));
+                self.clock_lease = Some((process, self.clock.now()));
             }
             tracee.resume(std::mem::take(&mut signal))?;
             let event = self.wait_for_stop(tracee)?;
@@ -136,7 +134,7 @@ impl Tracer {
         let thread = self.thread_mut(tracee)?;
         thread.polls_since_wait_or_io += 1;
         let period = if thread.polls_since_wait_or_io < BUSY_WAIT_POLL_THRESHOLD {
-            IDLE_POLLS_BEFORE_THROTTLING
+            POLLS_PER_THROTTLE
         } else {
             BUSY_POLLS_PER_THROTTLE
         };
@@ -146,11 +144,10 @@ impl Tracer {
         if thread.polls_since_wait_or_io > MAX_BUSY_WAIT_POLLS && is_unresponsive {
             return Err(Error::BusyWaiting.into());
         }
-        let doublings =
-            thread.polls_since_wait_or_io.min(BUSY_WAIT_POLL_THRESHOLD) / IDLE_POLLS_BEFORE_THROTTLING;
+        let doublings = thread.polls_since_wait_or_io.min(BUSY_WAIT_POLL_THRESHOLD) / POLLS_PER_THROTTLE;
         thread.state = ThreadState::ThrottledForBusyWaiting;
         thread.wake_deadline =
-            Some(now.saturating_add((MAX_WAIT_WITHOUT_ALARM_NS << doublings).min(MAX_THROTTLE_NS)));
+            Some(now.saturating_add((MAX_SKIPPED_WAIT_NS << doublings).min(MAX_THROTTLE_NS)));
         Ok(SchedulerAction::Reschedule)
     }
 
@@ -159,7 +156,7 @@ impl Tracer {
         threads
             .chain(self.timers.iter().filter_map(|timer| timer.deadline))
             .min()
-            .filter(|&deadline| deadline < INFINITE_DEADLINE_NS)
+            .filter(|&deadline| deadline < NEVER_THRESHOLD_NS)
     }
 
     fn fire_timers_and_thread_timeouts(&mut self) -> Result<()> {

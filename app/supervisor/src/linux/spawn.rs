@@ -26,7 +26,7 @@ const CHILD_STACK_BYTES: usize = 64 * 1024;
 
 /// Everything that the child process needs to set itself up and call `execve`. It is prepared in advance because the child must
 /// not allocate.
-struct PreparedExecArguments<'a> {
+struct ChildSetup<'a> {
     path: &'a CString,
     args: Vec<*const c_char>,
     env: Vec<*const c_char>,
@@ -64,7 +64,7 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
         environment.iter().map(|(name, value)| c_string(&[name.as_os_str(), value].join(OsStr::new("="))));
     let env = env.collect::<Result<Vec<_>, _>>()?;
     let mut filter = filter::build_bpf_program();
-    let plan = PreparedExecArguments {
+    let plan = ChildSetup {
         path: &c_string(path.as_os_str())?,
         args: null_terminated(&args),
         env: null_terminated(&env),
@@ -152,8 +152,8 @@ fn attach(child: Tracee, streams: &mut StdioStreams) -> nix::Result<()> {
 }
 
 extern "C" fn run_child(plan: *mut c_void) -> c_int {
-    // SAFETY: `spawn` passes a `PreparedExecArguments` that stays alive, and that it does not modify, while this function runs.
-    let plan = unsafe { &*plan.cast::<PreparedExecArguments>() };
+    // SAFETY: `spawn` passes a `ChildSetup` that stays alive, and that it does not modify, while this function runs.
+    let plan = unsafe { &*plan.cast::<ChildSetup>() };
     if let Err(failure) = prepare_and_exec(plan) {
         let _ = plan.failure.set(failure);
     }
@@ -162,7 +162,7 @@ extern "C" fn run_child(plan: *mut c_void) -> c_int {
 
 /// Sets up the new child process and executes the program in it. Returns only on failure, with the stage that failed and its
 /// error. The child shares thread-local storage with the tracer thread, so this function must not call the C library.
-fn prepare_and_exec(plan: &PreparedExecArguments) -> Result<(), (SpawnStage, Errno)> {
+fn prepare_and_exec(plan: &ChildSetup) -> Result<(), (SpawnStage, Errno)> {
     let call = |stage, number, args: [usize; 4]| {
         // SAFETY: each pointer in the calls below refers to a live value of the type that the call expects, and only `read`
         // writes through one, to a local byte.

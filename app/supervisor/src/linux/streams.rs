@@ -150,11 +150,7 @@ impl StdioStreams {
 
     /// Returns when the program needs its next step: at `alarm`, or earlier if an unfinished line of standard output would time
     /// out first. Fails if that line has already timed out, or if there is no `alarm` at which the program could finish it.
-    pub fn alarm_or_unfinished_line_deadline(
-        &mut self,
-        now: u64,
-        alarm: Option<u64>,
-    ) -> Result<Option<u64>, Error> {
+    pub fn next_alarm_with_line_check(&mut self, now: u64, alarm: Option<u64>) -> Result<Option<u64>, Error> {
         if self.stdout_bytes.trim_ascii().is_empty() {
             return Ok(alarm);
         }

@@ -13,7 +13,7 @@ use super::streams::StdioStreams;
 use super::thread::Thread;
 use super::timers::Timer;
 use super::tracee::{Result, Tracee, TraceeError, TraceeEvent, next_event};
-use super::watchdog::TracerStateSharedWithWatchdog;
+use super::watchdog::WatchdogState;
 use super::{exec, spawn};
 use crate::{ClockReadings, Error, LaunchConfig, ProcessExit, ProcessLimits, StepOutput};
 
@@ -34,7 +34,7 @@ pub(super) struct Tracer {
     pub clock: VirtualClock,
     /// The process whose vDSO got the latest batch of reserved clock readings, and the virtual time of the last reading in that
     /// batch.
-    pub clock_lease_holder_and_expiry: Option<(Pid, u64)>,
+    pub clock_lease: Option<(Pid, u64)>,
     pub timers: Vec<Timer>,
     pub pid_map: VirtualPidMap,
     pub streams: StdioStreams,
@@ -46,13 +46,13 @@ pub(super) struct Tracer {
     pub ptrace_stops_in_step: u64,
     /// The virtual time of the first input that the program has received since it last wrote a line to standard output, if any.
     pub first_unanswered_input_at: Option<u64>,
-    pub watchdog_progress: Arc<TracerStateSharedWithWatchdog>,
+    pub watchdog_state: Arc<WatchdogState>,
 }
 
 impl Tracer {
     pub fn start(
         launch: &LaunchConfig,
-        watchdog_progress: Arc<TracerStateSharedWithWatchdog>,
+        watchdog_state: Arc<WatchdogState>,
     ) -> std::result::Result<Self, Error> {
         let mut streams = StdioStreams::new(launch.limits).map_err(|error| Error::CannotStart {
             program: launch.program.clone(),
@@ -67,7 +67,7 @@ impl Tracer {
             root_pid: root.0,
             root_exit: None,
             clock: VirtualClock::new(launch.seed),
-            clock_lease_holder_and_expiry: None,
+            clock_lease: None,
             timers: Vec::new(),
             pid_map: VirtualPidMap::new(launch.seed),
             streams,
@@ -78,7 +78,7 @@ impl Tracer {
             limits: launch.limits,
             ptrace_stops_in_step: 0,
             first_unanswered_input_at: None,
-            watchdog_progress,
+            watchdog_state,
         };
         tracer.pid_map.assign(root.0);
         tracer.threads[0].vdso_clock_lease_address = exec::patch_exec_image(root, &mut tracer.entropy_rng)?;
@@ -91,7 +91,7 @@ impl Tracer {
         input: Option<&str>,
     ) -> std::result::Result<StepOutput, Error> {
         self.clock.sync_to(clocks);
-        self.clock_lease_holder_and_expiry = None;
+        self.clock_lease = None;
         self.ptrace_stops_in_step = 0;
         if let Some(line) = input {
             self.streams.queue_input(line)?;
@@ -102,7 +102,7 @@ impl Tracer {
         if !stdout_lines.is_empty() {
             self.first_unanswered_input_at = None;
         }
-        let next_alarm_ns = self.streams.alarm_or_unfinished_line_deadline(self.clock.now(), alarm)?;
+        let next_alarm_ns = self.streams.next_alarm_with_line_check(self.clock.now(), alarm)?;
         Ok(StepOutput { stdout_lines, stderr, next_alarm_ns, exit: self.root_exit })
     }
 

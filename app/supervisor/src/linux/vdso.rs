@@ -1,14 +1,14 @@
 //! A replacement for the kernel's vDSO, which lets a program read the virtual clocks without stopping.
 //!
 //! Most of a runtime's system calls would otherwise be clock readings. The tracer leases a few readings at a time to the
-//! running process, by writing a [`PregrantedClockReadings`] into its memory. When they are used up, the vDSO makes the real system call, so a
+//! running process, by writing a [`ClockLease`] into its memory. When they are used up, the vDSO makes the real system call, so a
 //! thread that polls the clock still comes back to the tracer.
 
 use nix::libc::{self, c_long};
 
 /// A clock lease: a batch of clock readings that the vDSO may return without a system call. The four words are the number of
 /// readings left, the nanoseconds between readings, the last monotonic reading and the last wall clock reading.
-pub(super) type PregrantedClockReadings = [u64; 4];
+pub(super) type ClockLease = [u64; 4];
 
 /// The x86-64 fast path of the vDSO's `clock_gettime(edi, rsi)`, which returns one of the reserved clock readings that `r8`
 /// points to. If none is left or the clock is unsupported, it jumps past its end, where the real system call follows.

@@ -22,7 +22,7 @@ const PROC_CPU_TIME_UNIT: Duration = Duration::from_millis(10);
 
 /// What the tracer thread shares with the watchdog.
 #[derive(Debug, Default)]
-pub(super) struct TracerStateSharedWithWatchdog {
+pub(super) struct WatchdogState {
     /// The number of times that the tracer has started to wait for a thread. The watchdog uses it to tell one wait from the next.
     thread_wait_count: AtomicU64,
     /// The real ID of the thread that the tracer is waiting for, or 0 if it is not waiting.
@@ -31,7 +31,7 @@ pub(super) struct TracerStateSharedWithWatchdog {
     kill_reason: OnceLock<Error>,
 }
 
-impl TracerStateSharedWithWatchdog {
+impl WatchdogState {
     pub fn record_waiting_for_thread(&self, tid: Pid) {
         self.thread_wait_count.fetch_add(1, Ordering::SeqCst);
         self.awaited_tid.store(tid.as_raw(), Ordering::SeqCst);
@@ -47,17 +47,17 @@ impl TracerStateSharedWithWatchdog {
 }
 
 pub(super) struct Watchdog<'a> {
-    shared_state: &'a TracerStateSharedWithWatchdog,
+    shared_state: &'a WatchdogState,
     limits: ProcessLimits,
     /// The tracer's current wait for a thread: its `thread_wait_count`, and the thread's CPU time when the watchdog first saw
     /// this wait.
-    watched_wait_and_initial_cpu: Option<(u64, Duration)>,
-    consecutive_sleep_checks: u32,
+    watched_wait: Option<(u64, Duration)>,
+    consecutive_asleep_checks: u32,
 }
 
 impl<'a> Watchdog<'a> {
-    pub fn new(shared_state: &'a TracerStateSharedWithWatchdog, limits: ProcessLimits) -> Self {
-        Self { shared_state, limits, watched_wait_and_initial_cpu: None, consecutive_sleep_checks: 0 }
+    pub fn new(shared_state: &'a WatchdogState, limits: ProcessLimits) -> Self {
+        Self { shared_state, limits, watched_wait: None, consecutive_asleep_checks: 0 }
     }
 
     /// Kills the running thread's process if it uses too much memory, or if the thread is spinning or stuck.
@@ -77,17 +77,17 @@ impl<'a> Watchdog<'a> {
         if usage.memory_bytes > self.limits.max_memory_bytes {
             return Some(Error::TooMuchMemory { limit: self.limits.max_memory_bytes });
         }
-        let Some((_, start)) = self.watched_wait_and_initial_cpu.filter(|&(observed, _)| observed == wait)
-        else {
-            self.watched_wait_and_initial_cpu = Some((wait, usage.cpu_time));
-            self.consecutive_sleep_checks = 0;
+        let Some((_, start)) = self.watched_wait.filter(|&(observed, _)| observed == wait) else {
+            self.watched_wait = Some((wait, usage.cpu_time));
+            self.consecutive_asleep_checks = 0;
             return None;
         };
-        self.consecutive_sleep_checks = if usage.is_running { 0 } else { self.consecutive_sleep_checks + 1 };
+        self.consecutive_asleep_checks =
+            if usage.is_running { 0 } else { self.consecutive_asleep_checks + 1 };
         if usage.cpu_time.saturating_sub(start) >= self.limits.max_spin_time {
             Some(Error::ThreadSpinning { limit: self.limits.max_spin_time })
         } else {
-            (self.consecutive_sleep_checks > MAX_CONSECUTIVE_ASLEEP_CHECKS)
+            (self.consecutive_asleep_checks > MAX_CONSECUTIVE_ASLEEP_CHECKS)
                 .then_some(Error::BlockedOutsideVirtualTime)
         }
     }
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn only_cpu_time_within_one_wait_counts_as_spinning() {
-        let shared_state = TracerStateSharedWithWatchdog::default();
+        let shared_state = WatchdogState::default();
         let limit = Duration::from_secs(2);
         let mut watchdog =
             Watchdog::new(&shared_state, ProcessLimits { max_spin_time: limit, ..ProcessLimits::default() });
@@ -139,7 +139,7 @@ mod tests {
 
     #[test]
     fn a_thread_that_stays_asleep_is_stalled() {
-        let shared_state = TracerStateSharedWithWatchdog::default();
+        let shared_state = WatchdogState::default();
         let mut watchdog = Watchdog::new(&shared_state, ProcessLimits::default());
         let asleep = ThreadUsage { is_running: false, cpu_time: Duration::ZERO, memory_bytes: 0 };
         for _ in 0..=MAX_CONSECUTIVE_ASLEEP_CHECKS {

@@ -12,7 +12,7 @@ use crate::models::{CounterCall, CounterModel, model_call_ignoring_outcome, mode
 use crate::names::Guarantee;
 use crate::read::{ImportedHistory, OperationSourceInfo};
 
-use super::{Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult};
+use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness};
 
 /// The total number of range merges allowed while listing the sums that a counter's reads may return. The limit is needed because
 /// this is the subset sum problem, which is NP-complete.
@@ -93,7 +93,7 @@ pub(super) fn check_counters_converge(
         }
         None => GuaranteeResult::satisfied_with_witness(
             Guarantee::Convergent,
-            EvidenceGuaranteeHolds::from_description(match count {
+            GuaranteeWitness::from_description(match count {
                 1 => "The final read returned the sum of the additions.".to_owned(),
                 _ => format!("Each of the {count} final reads returned the sum of the additions."),
             }),

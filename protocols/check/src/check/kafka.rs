@@ -4,7 +4,7 @@ use crate::kafka::{KafkaAnomaly, KafkaReport, check_kafka_history};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory};
 
-use super::{Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult, Job};
+use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, Job};
 
 /// The job that checks a Kafka history.
 pub(super) struct KafkaHistoryCheckJob {
@@ -55,12 +55,12 @@ impl Job for KafkaHistoryCheckJob {
                     };
                     GuaranteeResult::undecided_because(*guarantee, reason)
                 }
-                None if !found.history_records_any_offset => {
+                None if !found.has_any_offset => {
                     GuaranteeResult::undecided_because(*guarantee, "the history does not record any offsets")
                 }
                 None => GuaranteeResult::satisfied_with_witness(
                     *guarantee,
-                    EvidenceGuaranteeHolds::from_description("No response violates this guarantee."),
+                    GuaranteeWitness::from_description("No response violates this guarantee."),
                 ),
             }
         };

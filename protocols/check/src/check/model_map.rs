@@ -35,7 +35,7 @@ use crate::isolation::lattice::{
 
 /// The result of checking one model directly.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DirectlyCheckedModelResult {
+pub struct DirectModelResult {
     /// The consistency model that was checked.
     pub model: Model,
     /// Whether the model holds, is violated or is undecided.
@@ -85,21 +85,18 @@ fn models_in_display_order() -> &'static [Model] {
 impl ModelStatusMap {
     /// Builds the map from the direct results. `scope` says whether the history consists of operations or
     /// transactions.
-    pub fn new(
-        direct_results: impl IntoIterator<Item = DirectlyCheckedModelResult>,
-        scope: ModelHistoryKind,
-    ) -> Self {
+    pub fn new(direct_results: impl IntoIterator<Item = DirectModelResult>, scope: ModelHistoryKind) -> Self {
         let direct_results = ModelStatusInference::from_direct_results(direct_results, scope);
         let node = |model: &Model| {
             let model = *model;
-            let (status, reason, evidence) = direct_results.status_reason_and_counterexample(model);
+            let (status, reason, evidence) = direct_results.explain_status(model);
             ConsistencyModelWithStatus {
                 model,
                 title: model.title(),
                 standing: status,
                 reason,
                 evidence,
-                judged: direct_results.results_of_directly_checked_models.contains_key(&model),
+                judged: direct_results.direct_result_by_model.contains_key(&model),
                 availability: model.availability_under_partition(),
                 words: model.words(),
             }
@@ -120,12 +117,7 @@ impl ModelStatusMap {
                 Some(false) => (ModelStatus::Violated, "This run violated the guarantee."),
                 None => (ModelStatus::Undecided, "This guarantee has not been decided yet."),
             };
-            Some(DirectlyCheckedModelResult {
-                model,
-                standing: status,
-                reason: reason.to_owned(),
-                evidence: None,
-            })
+            Some(DirectModelResult { model, standing: status, reason: reason.to_owned(), evidence: None })
         });
         Self::new(known, scope)
     }
@@ -181,27 +173,26 @@ fn equivalent_model_in_other_scope(model: Model) -> Option<Model> {
 struct ModelStatusInference {
     history_kind: ModelHistoryKind,
     /// The results of the models that were checked directly.
-    results_of_directly_checked_models: LiteMap<Model, DirectlyCheckedModelResult>,
+    direct_result_by_model: LiteMap<Model, DirectModelResult>,
     statuses: ModelStatuses,
 }
 
 impl ModelStatusInference {
     fn from_direct_results(
-        known: impl IntoIterator<Item = DirectlyCheckedModelResult>,
+        known: impl IntoIterator<Item = DirectModelResult>,
         history_kind: ModelHistoryKind,
     ) -> Self {
-        let mut results_of_directly_checked_models: LiteMap<Model, DirectlyCheckedModelResult> =
-            LiteMap::default();
+        let mut direct_result_by_model: LiteMap<Model, DirectModelResult> = LiteMap::default();
         for known in known {
-            let is_better = |old: &DirectlyCheckedModelResult| {
+            let is_better = |old: &DirectModelResult| {
                 old.standing == ModelStatus::Undecided && known.standing != ModelStatus::Undecided
             };
-            if results_of_directly_checked_models.get(&known.model).is_none_or(is_better) {
-                results_of_directly_checked_models.insert(known.model, known);
+            if direct_result_by_model.get(&known.model).is_none_or(is_better) {
+                direct_result_by_model.insert(known.model, known);
             }
         }
         let mut statuses = ModelStatuses::default();
-        for known in results_of_directly_checked_models.values() {
+        for known in direct_result_by_model.values() {
             let pair = [Some(known.model), equivalent_model_in_other_scope(known.model)];
             for model in pair.into_iter().flatten() {
                 match known.standing {
@@ -214,31 +205,23 @@ impl ModelStatusInference {
                 }
             }
         }
-        Self { history_kind, results_of_directly_checked_models, statuses }
+        Self { history_kind, direct_result_by_model, statuses }
     }
 
     /// Returns the status of `model`, a sentence that explains it, and the counterexample if there is one.
-    fn status_reason_and_counterexample(
-        &self,
-        model: Model,
-    ) -> (ModelStatus, String, Option<Arc<Counterexample>>) {
+    fn explain_status(&self, model: Model) -> (ModelStatus, String, Option<Arc<Counterexample>>) {
         let status = self.statuses.get(model);
-        if let Some(known) =
-            self.results_of_directly_checked_models.get(&model).filter(|known| known.standing == status)
+        if let Some(known) = self.direct_result_by_model.get(&model).filter(|known| known.standing == status)
         {
             return (status, known.reason.clone(), known.evidence.clone());
         }
         let settled = match status {
-            ModelStatus::Holds => {
-                self.nearest_model_result_implying_status(model, ModelStatus::Holds, |other| {
-                    other.is_at_least_as_strong_as(model)
-                })
-            }
-            ModelStatus::Violated => {
-                self.nearest_model_result_implying_status(model, ModelStatus::Violated, |other| {
-                    model.is_at_least_as_strong_as(other)
-                })
-            }
+            ModelStatus::Holds => self.nearest_deciding_result(model, ModelStatus::Holds, |other| {
+                other.is_at_least_as_strong_as(model)
+            }),
+            ModelStatus::Violated => self.nearest_deciding_result(model, ModelStatus::Violated, |other| {
+                model.is_at_least_as_strong_as(other)
+            }),
             ModelStatus::Undecided => None,
         };
         if let Some((reason, known)) = settled {
@@ -249,17 +232,16 @@ impl ModelStatusInference {
 
     /// Among the directly checked models that have this `status` and pass it on to `model` according to `decides_model`, finds
     /// the one closest to `model` in the hierarchy. Returns a sentence that explains the inference, and that model's result.
-    fn nearest_model_result_implying_status(
+    fn nearest_deciding_result(
         &self,
         model: Model,
         status: ModelStatus,
         decides_model: impl Fn(Model) -> bool,
-    ) -> Option<(String, &DirectlyCheckedModelResult)> {
-        let candidates =
-            || self.results_of_directly_checked_models.values().filter(|known| known.standing == status);
+    ) -> Option<(String, &DirectModelResult)> {
+        let candidates = || self.direct_result_by_model.values().filter(|known| known.standing == status);
         let distance =
             |other: Model| other.all_implied_models().count().abs_diff(model.all_implied_models().count());
-        let plain = |known: &&DirectlyCheckedModelResult| decides_model(known.model);
+        let plain = |known: &&DirectModelResult| decides_model(known.model);
         if let Some(known) = candidates().filter(plain).min_by_key(|known| distance(known.model)) {
             let name = known.model.name_in_prose();
             let reason = match status {
@@ -268,7 +250,7 @@ impl ModelStatusInference {
             };
             return Some((reason, known));
         }
-        let pair = |known: &&DirectlyCheckedModelResult| {
+        let pair = |known: &&DirectModelResult| {
             equivalent_model_in_other_scope(known.model).is_some_and(&decides_model)
         };
         let known = candidates().filter(pair).min_by_key(|known| distance(known.model))?;
@@ -293,7 +275,7 @@ impl ModelStatusInference {
     }
 
     fn undecided_reason(&self, model: Model) -> String {
-        if let Some(known) = self.results_of_directly_checked_models.get(&model) {
+        if let Some(known) = self.direct_result_by_model.get(&model) {
             return known.reason.clone();
         }
         let reason = match (self.history_kind, model.history_kind()) {
@@ -316,8 +298,8 @@ crate::deprecated::aliases!(check::model_map);
 mod tests {
     use super::*;
 
-    fn known(model: Model, standing: ModelStatus) -> DirectlyCheckedModelResult {
-        DirectlyCheckedModelResult { model, standing, reason: "found".to_owned(), evidence: None }
+    fn known(model: Model, standing: ModelStatus) -> DirectModelResult {
+        DirectModelResult { model, standing, reason: "found".to_owned(), evidence: None }
     }
 
     #[test]

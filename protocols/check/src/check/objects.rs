@@ -18,7 +18,7 @@ use super::kafka::KafkaHistoryCheckJob;
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::single_pass::{self, SinglePassCheckJob};
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, EvidenceGuaranteeHolds, GuaranteeResult, HistoryCheckError,
+    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness, HistoryCheckError,
     HistoryCheckOptions, Job, counterexample_from_explanation, guarantee_implies,
 };
 
@@ -321,10 +321,7 @@ impl Job for WeakConsistencyCheckJob {
                     None => "A total order that preserves each client's own order explains every response."
                         .to_owned(),
                 };
-                GuaranteeResult::satisfied_with_witness(
-                    *guarantee,
-                    EvidenceGuaranteeHolds { sentence, order },
-                )
+                GuaranteeResult::satisfied_with_witness(*guarantee, GuaranteeWitness { sentence, order })
             }
             ConsistencyResult::Undecided(why) => GuaranteeResult::undecided_because(*guarantee, why),
             ConsistencyResult::Broken(None) => {

@@ -25,7 +25,7 @@ use crate::value::{Value, Values};
 use super::drains::expand_drains_into_dequeues;
 use super::{
     Counterexample, CounterexampleOperation, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET,
-    EvidenceGuaranteeHolds, GuaranteeResult, HistoryCheckError, HistoryCheckOptions, Job,
+    GuaranteeResult, GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, Job,
     counterexample_from_explanation, objects,
 };
 
@@ -250,7 +250,7 @@ impl RealTimeOrderCheckJob {
                 };
                 GuaranteeResult::satisfied_with_witness(
                     guarantee,
-                    EvidenceGuaranteeHolds { sentence: sentence.to_owned(), order },
+                    GuaranteeWitness { sentence: sentence.to_owned(), order },
                 )
             }
             _ if self.checker.is_full() => GuaranteeResult::undecided_because(

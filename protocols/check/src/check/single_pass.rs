@@ -8,9 +8,7 @@ use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-use super::{
-    Counterexample, CounterexampleOperation, EvidenceGuaranteeHolds, GuaranteeResult, Job, counters,
-};
+use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, Job, counters};
 
 /// The guarantees that one pass over a history of this data model can decide, without a search.
 pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
@@ -71,7 +69,7 @@ fn check_no_negative_balance(imported: &ImportedHistory, history: &History) -> G
     }
     GuaranteeResult::satisfied_with_witness(
         Guarantee::NoNegativeBalance,
-        EvidenceGuaranteeHolds::from_description("No read shows a negative balance."),
+        GuaranteeWitness::from_description("No read shows a negative balance."),
     )
 }
 
@@ -100,6 +98,6 @@ fn check_unique_ids(imported: &ImportedHistory, history: &History) -> GuaranteeR
     }
     GuaranteeResult::satisfied_with_witness(
         Guarantee::Linearizable,
-        EvidenceGuaranteeHolds { sentence: "No ID was returned twice.".to_owned(), order },
+        GuaranteeWitness { sentence: "No ID was returned twice.".to_owned(), order },
     )
 }

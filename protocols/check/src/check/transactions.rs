@@ -13,10 +13,10 @@ use crate::isolation::{
 use crate::names::Guarantee;
 use crate::read::ImportedHistory;
 
-use super::model_map::{DirectlyCheckedModelResult, ModelStatus};
+use super::model_map::{DirectModelResult, ModelStatus};
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::{
-    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, EvidenceGuaranteeHolds, GuaranteeResult,
+    Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult, GuaranteeWitness,
     HistoryCheckOptions, Job, counterexample_from_explanation,
 };
 
@@ -61,8 +61,8 @@ struct IsolationJob {
 impl IsolationJob {
     /// The evidence that `model` holds. If it follows from the transaction order of another requested model, the evidence names
     /// that model instead of repeating the order.
-    fn witness_for_model(&self, report: &IsolationReport, model: Model) -> EvidenceGuaranteeHolds {
-        let Some((by, found)) = report.witness_for(model) else { return EvidenceGuaranteeHolds::default() };
+    fn witness_for_model(&self, report: &IsolationReport, model: Model) -> GuaranteeWitness {
+        let Some((by, found)) = report.witness_for(model) else { return GuaranteeWitness::default() };
         let mut witness = witness_from_order(found, by);
         if !matches!(report.verdict_for(by), ModelVerdict::Holds(_)) {
             // The stronger model is violated only by an internal anomaly, so its order is still valid.
@@ -74,7 +74,7 @@ impl IsolationJob {
         }
         let other = self.requested_models.iter().find(|(_, other)| *other == by).filter(|_| by != model);
         if let Some((guarantee, _)) = other {
-            return EvidenceGuaranteeHolds::implied_by(*guarantee);
+            return GuaranteeWitness::implied_by(*guarantee);
         }
         if by != model {
             witness.sentence = format!("Implied by {}. {}", by.name_in_prose(), witness.sentence);
@@ -85,7 +85,7 @@ impl IsolationJob {
 
 /// Builds the evidence that `model` holds from the transaction order that the isolation checker found, adding a sentence that
 /// describes the order.
-fn witness_from_order(witness_order: &Found, model: Model) -> EvidenceGuaranteeHolds {
+fn witness_from_order(witness_order: &Found, model: Model) -> GuaranteeWitness {
     let (txn_order, sentence) = match witness_order {
         Found::Snapshots(txn_order) => (
             txn_order,
@@ -97,7 +97,7 @@ fn witness_from_order(witness_order: &Found, model: Model) -> EvidenceGuaranteeH
         }
         Found::Order(txn_order) => (txn_order, "There is a commit order in which every read is allowed."),
     };
-    EvidenceGuaranteeHolds {
+    GuaranteeWitness {
         sentence: sentence.to_owned(),
         order: txn_order.iter().map(|op_index| u64::from(*op_index)).collect(),
     }
@@ -157,7 +157,7 @@ impl Job for IsolationJob {
         self.requested_models.iter().map(claim).collect()
     }
 
-    fn known(&self, imported: &ImportedHistory) -> Vec<DirectlyCheckedModelResult> {
+    fn known(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
         let Some(report) = self.isolation_check.report() else { return Vec::new() };
         let history = self.isolation_check.history();
         // Models that are violated by the same finding share its evidence.
@@ -193,7 +193,7 @@ impl Job for IsolationJob {
                     (ModelStatus::Violated, proof.sentence.clone(), Some(proof))
                 }
             };
-            known.push(DirectlyCheckedModelResult { model, standing, reason, evidence });
+            known.push(DirectModelResult { model, standing, reason, evidence });
         }
         known
     }

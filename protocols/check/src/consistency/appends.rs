@@ -47,7 +47,7 @@ pub(super) const MAX_PRAM_SEARCH_OPERATIONS: usize = 20_000;
 pub(super) struct PramOrderSearch {
     history: History,
     /// The process IDs of the sessions that contain a read and have yet to be searched.
-    sessions_with_unsearched_reads: Vec<u64>,
+    unsearched_sessions: Vec<u64>,
     current_search: Option<Box<dyn Decider>>,
     options: ConsistencyOptions,
     search_steps_spent: u64,
@@ -71,7 +71,7 @@ impl PramOrderSearch {
             history.operations().iter().filter(reads).map(|one| one.process).collect();
         Self {
             history: if swaps { History::new() } else { history.clone() },
-            sessions_with_unsearched_reads: if swaps { Vec::new() } else { readers.into_iter().collect() },
+            unsearched_sessions: if swaps { Vec::new() } else { readers.into_iter().collect() },
             current_search: None,
             options: options.clone(),
             search_steps_spent: 0,
@@ -104,7 +104,7 @@ impl Decider for PramOrderSearch {
     fn work(&mut self, budget: &mut u64) {
         while *budget > 0 && self.status == OrderSearchStatus::Running {
             let Some(decider) = &mut self.current_search else {
-                let Some(process) = self.sessions_with_unsearched_reads.pop() else {
+                let Some(process) = self.unsearched_sessions.pop() else {
                     self.status = OrderSearchStatus::Holds(Vec::new());
                     return;
                 };
@@ -156,7 +156,7 @@ type ObjectKey = Option<Arc<str>>;
 
 /// Records when a session first appended or read each fragment. The key is (fragment ID, `true` for a read or `false` for an
 /// append), and the value is the operation's (sequence number in the session, index in the history).
-type FirstOpByFragmentAccess = BTreeMap<(u32, bool), (u32, u32)>;
+type FirstAccessByFragment = BTreeMap<(u32, bool), (u32, u32)>;
 
 /// The fragments that a session has appended and read.
 #[derive(Default)]
@@ -165,7 +165,7 @@ struct SessionAppendState<'a> {
     /// The position at which the session's last operation completed, or `None` if its outcome is unknown.
     last_completed_at: Option<u64>,
     /// The fragments that the session has appended or read, by key.
-    known_fragments_by_key: BTreeMap<&'a ObjectKey, FirstOpByFragmentAccess>,
+    known_fragments_by_key: BTreeMap<&'a ObjectKey, FirstAccessByFragment>,
 }
 
 /// A read and the fragments that it returned, in order.

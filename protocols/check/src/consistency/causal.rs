@@ -105,14 +105,8 @@ impl CausalChecker {
         let Some(observed_write) = observed_write else { return };
         let past = &reads_from.session_by_process[session as usize].causal_past;
         let settled = &mut self.last_reads_by_session[session as usize];
-        let others = settled.writes_constraining_read(reads_from, step.key_id, past, step.own_write_id);
-        settled.order_past_writes_before_observed(
-            reads_from,
-            step.key_id,
-            observed_write,
-            past,
-            step.own_write_id,
-        );
+        let others = settled.writes_to_check_read_against(reads_from, step.key_id, past, step.own_write_id);
+        settled.record_observed_write(reads_from, step.key_id, observed_write, past, step.own_write_id);
         for other in others {
             if other != observed_write
                 && !reads_from

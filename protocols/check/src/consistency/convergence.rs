@@ -53,10 +53,10 @@ pub(super) struct ConvergenceChecker {
     pub divergence_intervals: Vec<AnomalyInterval>,
     /// The periods during which some key had been read by at least two processes since its writes stopped. Outside these periods,
     /// convergence is undecided.
-    pub intervals_with_multiple_readers: Vec<AnomalyInterval>,
+    pub multi_reader_intervals: Vec<AnomalyInterval>,
     /// The number of keys that at least two processes have read since the writes to that key stopped. Only such keys can show
     /// whether clients converged.
-    keys_with_multiple_readers_count: u32,
+    multi_reader_key_count: u32,
     /// The longest time after the last write to a key at which reads of it still disagreed. It is in nanoseconds if the history
     /// has timestamps, and otherwise in history positions.
     pub longest_divergence_after_writes: u64,
@@ -69,8 +69,8 @@ impl ConvergenceChecker {
             settle_time,
             state_by_key: BTreeMap::new(),
             divergence_intervals: Vec::new(),
-            intervals_with_multiple_readers: Vec::new(),
-            keys_with_multiple_readers_count: 0,
+            multi_reader_intervals: Vec::new(),
+            multi_reader_key_count: 0,
             longest_divergence_after_writes: 0,
         }
     }
@@ -122,17 +122,13 @@ impl ConvergenceChecker {
     /// Discards a key's reads so far, because a write has intervened.
     fn discard_reads_before_write(&mut self, key: &Option<Arc<str>>, position: u64) {
         let Self {
-            state_by_key,
-            divergence_intervals,
-            intervals_with_multiple_readers,
-            keys_with_multiple_readers_count,
-            ..
+            state_by_key, divergence_intervals, multi_reader_intervals, multi_reader_key_count, ..
         } = self;
         let Some(key) = state_by_key.get_mut(key) else { return };
         if key.last_read_by_process.len() > 1 {
-            *keys_with_multiple_readers_count -= 1;
-            if *keys_with_multiple_readers_count == 0
-                && let Some(span) = intervals_with_multiple_readers.last_mut()
+            *multi_reader_key_count -= 1;
+            if *multi_reader_key_count == 0
+                && let Some(span) = multi_reader_intervals.last_mut()
             {
                 span.end_position = Some(position);
             }
@@ -197,14 +193,14 @@ impl ConvergenceChecker {
         let before = key.last_read_by_process.len();
         key.last_read_by_process.insert(operation.process, (observed.clone(), op_index));
         if before < 2 && key.last_read_by_process.len() == 2 {
-            if self.keys_with_multiple_readers_count == 0 {
-                self.intervals_with_multiple_readers.push(AnomalyInterval {
+            if self.multi_reader_key_count == 0 {
+                self.multi_reader_intervals.push(AnomalyInterval {
                     start_position: position,
                     end_position: None,
                     suspect_operations: CounterexampleShrinkStart::ShrinkFromAllOperations,
                 });
             }
-            self.keys_with_multiple_readers_count += 1;
+            self.multi_reader_key_count += 1;
         }
         let other = key.last_read_by_process.values().find(|(value, _)| *value != observed).cloned();
         match (other, key.divergence_interval_index) {

@@ -8,7 +8,7 @@ use super::appends::{
 };
 use super::causal::is_causal_consistency_variant;
 use super::incremental::{
-    GuaranteeStatus, HistoryToCheckerReplay, IncrementalConsistencyChecker, REAL_TIME_GUARANTEES,
+    GuaranteeStatus, HistoryReplayer, IncrementalConsistencyChecker, REAL_TIME_GUARANTEES,
     SESSION_ORDER_GUARANTEES, incrementally_checkable_guarantees,
 };
 use super::normalize::{NormalizedHistory, normalize_history};
@@ -19,7 +19,7 @@ use super::{ConsistencyOptions, CounterexampleShrinkStart, ViolationProof};
 use crate::explanation;
 use crate::history::History;
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::CounterBoundsAndBankTotal;
+use crate::proof::ExpectedAggregates;
 
 /// The guarantees weaker than linearizability that can be checked for `model`.
 pub fn supported_guarantees(model: DataModelName) -> Vec<Guarantee> {
@@ -76,12 +76,12 @@ pub struct ConsistencyCheck {
     model: DataModelName,
     options: ConsistencyOptions,
     normalized_history: NormalizedHistory,
-    check_in_real_time_order: Option<EventByEventGuaranteeCheck>,
+    check_in_real_time_order: Option<ReplayCheck>,
     /// The guarantees that ignore real time, checked on a reordered history if that makes a difference.
-    reordered_check: Option<(ReorderedHistory, EventByEventGuaranteeCheck)>,
+    reordered_check: Option<(ReorderedHistory, ReplayCheck)>,
     sequential_search: Option<Box<dyn Decider>>,
     /// The extra checks for what the incremental checkers cannot decide, such as a history with appends or a causal cycle.
-    append_and_causal_cycle_checks: FallbackConsistencyChecks,
+    fallback_checks: FallbackConsistencyChecks,
     /// Violated guarantees that do not have a counterexample yet.
     violations_awaiting_counterexample: VecDeque<Guarantee>,
     counterexample_search: Option<CounterexampleSearch>,
@@ -102,12 +102,12 @@ struct FallbackConsistencyChecks {
 }
 
 /// A group of guarantees, and the replay that checks them by feeding the history to an incremental checker.
-struct EventByEventGuaranteeCheck {
+struct ReplayCheck {
     guarantees: Vec<Guarantee>,
-    replayer: HistoryToCheckerReplay,
+    replayer: HistoryReplayer,
 }
 
-impl EventByEventGuaranteeCheck {
+impl ReplayCheck {
     fn new(
         history: &History,
         model: DataModelName,
@@ -115,7 +115,7 @@ impl EventByEventGuaranteeCheck {
         options: &ConsistencyOptions,
     ) -> Self {
         let watch = IncrementalConsistencyChecker::new(model, &guarantees, options);
-        Self { replayer: HistoryToCheckerReplay::new(watch, history), guarantees }
+        Self { replayer: HistoryReplayer::new(watch, history), guarantees }
     }
 }
 
@@ -151,16 +151,14 @@ impl ConsistencyCheck {
             && let Some(reordering) = reorder_by_reads_from(effective, model)
         {
             let without_time = live.extract_if(.., |one| SESSION_ORDER_GUARANTEES.contains(one)).collect();
-            let mut watched = EventByEventGuaranteeCheck::new(
+            let mut watched = ReplayCheck::new(
                 reordering.history_if_changed.as_ref().unwrap_or(effective),
                 model,
                 without_time,
                 options,
             );
-            watched.replayer.checker = watched
-                .replayer
-                .checker
-                .with_known_ambiguous_writers(&reordering.ambiguities_from_later_writes);
+            watched.replayer.checker =
+                watched.replayer.checker.with_known_ambiguous_writers(&reordering.ambiguous_writers);
             if reordering.has_causal_cycle {
                 watched.replayer.discard_events_to_replay();
                 if model.is_register_like() && watched.guarantees.contains(&Guarantee::Pram) {
@@ -170,7 +168,7 @@ impl ConsistencyCheck {
             reordered_check = Some((reordering, watched));
         }
         let check_in_real_time_order =
-            (!live.is_empty()).then(|| EventByEventGuaranteeCheck::new(effective, model, live, options));
+            (!live.is_empty()).then(|| ReplayCheck::new(effective, model, live, options));
         let is_known = |one: &Guarantee| supported_guarantees(model).contains(one);
         let unknown = |one: &Guarantee| {
             (!is_known(one))
@@ -182,7 +180,7 @@ impl ConsistencyCheck {
             check_in_real_time_order,
             reordered_check,
             sequential_search: None,
-            append_and_causal_cycle_checks: fallback,
+            fallback_checks: fallback,
             violations_awaiting_counterexample: VecDeque::new(),
             counterexample_search: None,
             wants_counterexamples: true,
@@ -216,26 +214,26 @@ impl ConsistencyCheck {
         while steps_left > 0 {
             if self.has_unreplayed_events() {
                 self.replay_history_into_checkers(history, &mut steps_left);
-            } else if self.append_and_causal_cycle_checks.append_visibility_check_result.is_none()
+            } else if self.fallback_checks.append_visibility_check_result.is_none()
                 && self
-                    .append_and_causal_cycle_checks
+                    .fallback_checks
                     .non_incremental_guarantees
                     .iter()
                     .any(|one| SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(one))
             {
                 steps_left = steps_left.saturating_sub(history.operations().len() as u64);
-                self.append_and_causal_cycle_checks.append_visibility_check_result =
+                self.fallback_checks.append_visibility_check_result =
                     Some(AppendSessionViolations::check_history(history));
             } else if self
                 .results_by_guarantee
                 .iter()
-                .any(|(one, found)| self.is_awaiting_final_result(*one, found))
+                .any(|(one, found)| self.is_ready_to_record(*one, found))
             {
                 self.record_replay_results(history);
             } else if let Some(guarantee) = self.violations_awaiting_counterexample.front().copied() {
                 self.advance_counterexample_search(history, guarantee, &mut steps_left);
             } else if let Some(pram) = self
-                .append_and_causal_cycle_checks
+                .fallback_checks
                 .pram_search
                 .as_mut()
                 .filter(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -275,9 +273,9 @@ impl ConsistencyCheck {
 
     /// The status of any guarantee other than sequential consistency, after the replay.
     fn status_after_history_replay(&self, guarantee: Guarantee) -> GuaranteeStatus {
-        if let Some(pram) = self.append_and_causal_cycle_checks.pram_search.as_ref().filter(|pram| {
+        if let Some(pram) = self.fallback_checks.pram_search.as_ref().filter(|pram| {
             let is_known = *pram.answer() != OrderSearchStatus::Unsupported
-                || !self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty();
+                || !self.fallback_checks.non_incremental_guarantees.is_empty();
             guarantee == Guarantee::Pram && is_known
         }) {
             return match pram.answer() {
@@ -291,15 +289,12 @@ impl ConsistencyCheck {
                 ),
             };
         }
-        if self.append_and_causal_cycle_checks.non_incremental_guarantees.contains(&guarantee) {
+        if self.fallback_checks.non_incremental_guarantees.contains(&guarantee) {
             if !SESSION_GUARANTEES_CHECKED_BY_VISIBILITY.contains(&guarantee) {
                 return GuaranteeStatus::Undecided(APPENDS_UNCHECKED_REASON.to_string());
             }
-            let visible = self
-                .append_and_causal_cycle_checks
-                .append_visibility_check_result
-                .as_ref()
-                .and_then(Option::as_ref);
+            let visible =
+                self.fallback_checks.append_visibility_check_result.as_ref().and_then(Option::as_ref);
             return match visible.map(|visible| visible.violations.iter().any(|(one, _)| *one == guarantee)) {
                 Some(true) => GuaranteeStatus::Broken { at: u64::MAX },
                 Some(false) => GuaranteeStatus::Holds,
@@ -330,7 +325,7 @@ impl ConsistencyCheck {
         let mut found = Vec::new();
         let mut search = false;
         for (guarantee, _) in
-            self.results_by_guarantee.iter().filter(|(one, found)| self.is_awaiting_final_result(*one, found))
+            self.results_by_guarantee.iter().filter(|(one, found)| self.is_ready_to_record(*one, found))
         {
             let finding = match self.status_after_history_replay(*guarantee) {
                 GuaranteeStatus::Undecided(_)
@@ -345,10 +340,7 @@ impl ConsistencyCheck {
                 }),
                 GuaranteeStatus::Undecided(why) => ConsistencyResult::Undecided(why),
                 GuaranteeStatus::Broken { .. }
-                    if !self
-                        .append_and_causal_cycle_checks
-                        .non_incremental_guarantees
-                        .contains(guarantee)
+                    if !self.fallback_checks.non_incremental_guarantees.contains(guarantee)
                         && self.could_violation_be_spurious(*guarantee) =>
                 {
                     ConsistencyResult::Undecided(AMBIGUOUS_APPENDS_REASON.to_string())
@@ -358,7 +350,7 @@ impl ConsistencyCheck {
             found.push((*guarantee, finding));
         }
         if search {
-            self.append_and_causal_cycle_checks.pram_search =
+            self.fallback_checks.pram_search =
                 Some(PramOrderSearch::new(self.normalized_or_original(history), &self.options));
         }
         for (guarantee, finding) in found {
@@ -376,15 +368,15 @@ impl ConsistencyCheck {
         let is_small = history.operations().len() <= MAX_PRAM_SEARCH_OPERATIONS;
         is_cell
             && is_small
-            && self.append_and_causal_cycle_checks.pram_search.is_none()
-            && self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty()
+            && self.fallback_checks.pram_search.is_none()
+            && self.fallback_checks.non_incremental_guarantees.is_empty()
     }
 
     /// Whether the result of `guarantee` can be recorded now: `result` is still `None`, and the guarantee is not waiting for the
     /// sequential consistency or PRAM search.
-    fn is_awaiting_final_result(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
+    fn is_ready_to_record(&self, guarantee: Guarantee, result: &Option<ConsistencyResult>) -> bool {
         let searched = || {
-            self.append_and_causal_cycle_checks
+            self.fallback_checks
                 .pram_search
                 .as_ref()
                 .is_some_and(|pram| *pram.answer() == OrderSearchStatus::Running)
@@ -414,7 +406,7 @@ impl ConsistencyCheck {
         let watch = &self.check_in_real_time_order.as_ref()?.replayer.checker;
         match guarantee {
             Guarantee::BoundedStaleness => {
-                let (versions, time) = watch.stalest_by_versions_and_time()?;
+                let (versions, time) = watch.stalest_reads()?;
                 Some(explanation::describe_staleness(
                     versions.versions,
                     time.time,
@@ -452,7 +444,7 @@ impl ConsistencyCheck {
         let effective = self.normalized_or_original(history);
         let whole = |effective: &History| {
             let (all, figures) =
-                (CounterexampleShrinkStart::ShrinkFromAllOperations, CounterBoundsAndBankTotal::default());
+                (CounterexampleShrinkStart::ShrinkFromAllOperations, ExpectedAggregates::default());
             CounterexampleSearch::new(
                 guarantee,
                 self.model,
@@ -463,26 +455,20 @@ impl ConsistencyCheck {
                 figures,
             )
         };
-        if guarantee == Guarantee::Pram && self.append_and_causal_cycle_checks.pram_search.is_some() {
+        if guarantee == Guarantee::Pram && self.fallback_checks.pram_search.is_some() {
             // Use the original history if it has appends, and otherwise the one without the synthetic initial writes.
-            let effective = if self.append_and_causal_cycle_checks.non_incremental_guarantees.is_empty() {
-                effective
-            } else {
-                history
-            };
+            let effective =
+                if self.fallback_checks.non_incremental_guarantees.is_empty() { effective } else { history };
             return whole(effective).with_pram_checked_by_search();
         }
-        if self.append_and_causal_cycle_checks.non_incremental_guarantees.contains(&guarantee) {
-            let visible = self
-                .append_and_causal_cycle_checks
-                .append_visibility_check_result
-                .as_ref()
-                .and_then(Option::as_ref);
+        if self.fallback_checks.non_incremental_guarantees.contains(&guarantee) {
+            let visible =
+                self.fallback_checks.append_visibility_check_result.as_ref().and_then(Option::as_ref);
             let broken =
                 visible.iter().flat_map(|visible| &visible.violations).find(|(one, _)| *one == guarantee);
             let suspects = broken
                 .map_or(CounterexampleShrinkStart::ShrinkFromAllOperations, |(_, suspects)| suspects.clone());
-            let figures = CounterBoundsAndBankTotal::default();
+            let figures = ExpectedAggregates::default();
             return CounterexampleSearch::new(
                 guarantee,
                 self.model,

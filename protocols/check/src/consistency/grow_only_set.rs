@@ -49,7 +49,7 @@ struct SetElementState {
     failed_additions: SmallVec<[u32; 1]>,
     /// The history position, plus 1, at which the element was first known to be in the set, and the index of the read or
     /// acknowledged addition that showed this.
-    first_presence_time_and_op: Option<(u64, u32)>,
+    first_known_present: Option<(u64, u32)>,
     /// The history position, plus 1, at which an addition of the element was first acknowledged.
     acknowledged_at: Option<u64>,
     /// The invocation position, plus 1, of the latest read that returned the element. It is 0 if there is no such read.
@@ -271,8 +271,7 @@ impl GrowOnlySetChecker {
         if !succeeded {
             element.additions.remove(which);
             element.failed_additions.push(op_index);
-            if let Some((_, by)) = element.first_presence_time_and_op.filter(|_| element.additions.is_empty())
-            {
+            if let Some((_, by)) = element.first_known_present.filter(|_| element.additions.is_empty()) {
                 let suspect_operations =
                     CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, by]);
                 violations.record_violation_of_all_guarantees(position, &suspect_operations);
@@ -287,7 +286,7 @@ impl GrowOnlySetChecker {
         let added = &mut element.additions[which];
         added.is_acknowledged = true;
         let index = added.sequence_number;
-        element.first_presence_time_and_op.get_or_insert((position + 1, op_index));
+        element.first_known_present.get_or_insert((position + 1, op_index));
         element.acknowledged_at.get_or_insert(position + 1);
         let own_session = &mut self.sessions[session as usize];
         own_session.causal_past.raise_to_at_least(session, index);
@@ -359,7 +358,7 @@ impl GrowOnlySetChecker {
             );
             return;
         }
-        element.first_presence_time_and_op.get_or_insert((position + 1, op_index));
+        element.first_known_present.get_or_insert((position + 1, op_index));
         element.last_seen_present_at = element.last_seen_present_at.max(read_invoked_at);
         if element.last_seen_present_at > element.last_seen_absent_at
             && let Some(span) = element.lost_interval_index.take()
@@ -410,9 +409,7 @@ impl GrowOnlySetChecker {
             found.extend_from_slice(others);
             CounterexampleShrinkStart::ShrinkFromOperations(found)
         };
-        if let Some((_, by)) =
-            element.first_presence_time_and_op.filter(|(known, _)| *known < read_invoked_at)
-        {
+        if let Some((_, by)) = element.first_known_present.filter(|(known, _)| *known < read_invoked_at) {
             violations.record(Guarantee::NoLostOrStaleElement, position, these(&[by]));
         }
         if self.uncheckable_position_and_reason.is_some() {
@@ -462,7 +459,7 @@ impl GrowOnlySetChecker {
         let is_open =
             seen_by.is_none() && violations.is_requested_and_unviolated(Guarantee::WritesFollowReads);
         if is_open
-            && element.first_presence_time_and_op.is_some()
+            && element.first_known_present.is_some()
             && self.sessions.iter().enumerate().any(was_seen_before)
         {
             violations.record(

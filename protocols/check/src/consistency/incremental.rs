@@ -11,7 +11,7 @@ use super::convergence::{ConvergenceChecker, ConvergentDataType};
 use super::grow_only_set::GrowOnlySetChecker;
 use super::proof::CounterexampleSearch;
 use super::reads_from::{
-    CompletionEffectOnGraph, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
+    CompletionEffect, OUT_OF_MEMORY_REASON, ReadSource, ReadsFromGraph, VectorClockEntryLimit,
 };
 use super::recency::{StaleReadChecker, Staleness};
 use super::reorder::AmbiguousWriters;
@@ -24,7 +24,7 @@ use super::{
 };
 use crate::history::{History, Operation, ordered_invocations_and_completions};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::CounterBoundsAndBankTotal;
+use crate::proof::ExpectedAggregates;
 
 /// The status of a guarantee.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -255,7 +255,7 @@ impl IncrementalConsistencyChecker {
         // Later reads can undo these violations, so the counterexample must consider the whole prefix.
         let whole = matches!(guarantee, Guarantee::Convergent | Guarantee::NoLostWrite);
         let at = if whole { position } else { since };
-        let mut figures = CounterBoundsAndBankTotal::default();
+        let mut figures = ExpectedAggregates::default();
         if let CounterexampleShrinkStart::ExactCounterexample(op_indexes) = suspects
             && let Some(op_index) = op_indexes.last()
         {
@@ -267,10 +267,10 @@ impl IncrementalConsistencyChecker {
 
     /// Returns the two stalest reads so far: the one that missed the most versions, and the one that was out of date for the
     /// longest time. Returns `None` if staleness is not being measured.
-    pub fn stalest_by_versions_and_time(&self) -> Option<(Staleness, Staleness)> {
+    pub fn stalest_reads(&self) -> Option<(Staleness, Staleness)> {
         let CheckersByDataType::Registers(cells) = &self.data_type_checkers else { return None };
         let recency = cells.stale_read_checker.as_ref()?;
-        Some((recency.max_staleness_by_version_count, recency.stalest_read_by_time))
+        Some((recency.stalest_read_by_versions, recency.stalest_read_by_time))
     }
 
     /// The longest time after the last write to a key at which reads of it still disagreed, in the units of
@@ -327,7 +327,7 @@ impl IncrementalConsistencyChecker {
             let compared = self
                 .convergence_checker
                 .as_ref()
-                .map_or(&[][..], |convergence| &convergence.intervals_with_multiple_readers);
+                .map_or(&[][..], |convergence| &convergence.multi_reader_intervals);
             let never = !compared.iter().any(|span| span.contains(position));
             return never.then(|| {
                 "no two processes read the same key after the writes stopped, so the history does not show \
@@ -363,13 +363,13 @@ impl RegisterCheckers {
             return;
         }
         match self.reads_from.on_complete(history, op_index) {
-            Some(CompletionEffectOnGraph::ReadOrWrote { session, operation: step }) => {
+            Some(CompletionEffect::ReadOrWrote { session, operation: step }) => {
                 if step.read_source == Some(ReadSource::NeverWritten) {
                     let mut found: OpIndexes = smallvec![step.op_index];
                     if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_requested_and_unviolated(*one))
                     {
                         found.extend(self.reads_from.failed_writers_of_value(history, step.op_index));
-                        violate_all_session_guarantees(
+                        record_all_session_violations(
                             violations,
                             at,
                             &CounterexampleShrinkStart::ShrinkFromOperations(found),
@@ -385,8 +385,8 @@ impl RegisterCheckers {
                     views.check_operation(reads_from, session, step, at, violations);
                 }
             }
-            Some(CompletionEffectOnGraph::WriteFailedAfterBeingRead { op_index, observer_op_index }) => {
-                violate_all_session_guarantees(
+            Some(CompletionEffect::WriteFailedAfterBeingRead { op_index, observer_op_index }) => {
+                record_all_session_violations(
                     violations,
                     at,
                     &CounterexampleShrinkStart::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
@@ -405,8 +405,7 @@ impl RegisterCheckers {
                     "the appended values are not all distinct, so it is unclear which appends a read observed"
                         .to_string(),
                 )
-            } else if guarantee == Guarantee::NoLostWrite
-                && by_then(recency.first_failed_observed_write_position)
+            } else if guarantee == Guarantee::NoLostWrite && by_then(recency.first_observed_write_failure_at)
             {
                 Some(
                     "a read returned a value that a failed write had also tried to write, so it is unclear which \
@@ -448,7 +447,7 @@ impl RegisterCheckers {
 
 /// Records a violation of every guarantee that depends on session order. This is the result of reading a value that was never
 /// written, or whose write failed.
-fn violate_all_session_guarantees(
+fn record_all_session_violations(
     violations: &mut FirstViolationByGuarantee,
     position: u64,
     suspects: &CounterexampleShrinkStart,
@@ -459,13 +458,13 @@ fn violate_all_session_guarantees(
 }
 
 /// Feeds the events of a complete history to an [`IncrementalConsistencyChecker`], a limited number at a time.
-pub(super) struct HistoryToCheckerReplay {
+pub(super) struct HistoryReplayer {
     pub checker: IncrementalConsistencyChecker,
     events_to_replay: Vec<(u64, u32, bool)>,
     replayed_event_count: usize,
 }
 
-impl HistoryToCheckerReplay {
+impl HistoryReplayer {
     pub(super) fn new(checker: IncrementalConsistencyChecker, history: &History) -> Self {
         Self {
             checker,

@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use super::appends::PramOrderSearch;
 use super::causal::is_causal_consistency_variant;
-use super::incremental::{HistoryToCheckerReplay, IncrementalConsistencyChecker};
+use super::incremental::{HistoryReplayer, IncrementalConsistencyChecker};
 use super::reorder::reorder_by_reads_from;
 use super::sequential::{self, Decider, OrderSearchStatus};
 use super::{ConsistencyOptions, CounterexampleShrinkStart, GuaranteeStatus};
 use crate::history::{History, Operation, Outcome};
 use crate::models::{Any, SingleValueModel};
 use crate::names::{DataModelName, Guarantee};
-use crate::proof::{CounterBoundsAndBankTotal, ProofCandidateOperations, ProofShrinker, ViolationProof};
+use crate::proof::{ExpectedAggregates, ProofCandidateOperations, ProofShrinker, ViolationProof};
 use crate::value::Values;
 
 /// The maximum number of steps to spend searching for a legal order of one candidate counterexample. After that, the candidate
@@ -24,7 +24,7 @@ const MAX_STEPS_PER_SHRINK_TRIAL: u64 = 100_000;
 
 /// A running check of whether a subset of the operations still violates the guarantee.
 enum ShrinkTrial {
-    Replay(Box<(HistoryToCheckerReplay, History)>),
+    Replay(Box<(HistoryReplayer, History)>),
     OrderSearch(Box<dyn Decider>, u64),
 }
 
@@ -35,7 +35,7 @@ pub struct CounterexampleSearch {
     consistency_options: ConsistencyOptions,
     violation_position: u64,
     has_several_keys: bool,
-    expected_totals: CounterBoundsAndBankTotal,
+    expected_totals: ExpectedAggregates,
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
@@ -59,7 +59,7 @@ impl CounterexampleSearch {
         history: &History,
         position: u64,
         suspects: &CounterexampleShrinkStart,
-        expected_totals: CounterBoundsAndBankTotal,
+        expected_totals: ExpectedAggregates,
     ) -> Self {
         let candidate_operations: Vec<Operation> =
             history.operations().iter().map_while(|one| one.as_of_position(position)).collect();
@@ -174,10 +174,10 @@ impl CounterexampleSearch {
                     self.record_trial_result(is_causal_consistency_variant(self.guarantee).then_some(true));
                     return;
                 }
-                watch = watch.with_known_ambiguous_writers(&timeless.ambiguities_from_later_writes);
+                watch = watch.with_known_ambiguous_writers(&timeless.ambiguous_writers);
                 history = timeless.history_if_changed.unwrap_or(history);
             }
-            ShrinkTrial::Replay(Box::new((HistoryToCheckerReplay::new(watch, &history), history)))
+            ShrinkTrial::Replay(Box::new((HistoryReplayer::new(watch, &history), history)))
         });
     }
 
@@ -186,7 +186,7 @@ impl CounterexampleSearch {
     /// operations' positions. Returns `None` if the result is not well formed.
     fn history_of_kept_operations(&self, is_operation_kept: &[bool]) -> Option<(History, u64)> {
         let pool = &self.candidate_operations.operations;
-        let helps = self.candidate_operations.mark_ops_enabling_kept_ops(is_operation_kept, false);
+        let helps = self.candidate_operations.find_enabling_ops(is_operation_kept, false);
         let forgotten: Vec<usize> = (0..pool.len()).filter(|index| helps[*index]).collect();
         let shift = forgotten.len() as u64 * 2;
         let mut operations = Vec::new();
@@ -237,7 +237,7 @@ impl CounterexampleSearch {
             of: pool.len() as u64,
             minimal: self.shrinker.is_minimal && self.is_finished,
             whys: Vec::new(),
-            expected_counter_or_bank_totals: self.expected_totals,
+            expected_aggregates: self.expected_totals,
             model: Some(self.model),
         }
     }
@@ -253,7 +253,7 @@ fn advance_shrink_trial(
     match trial {
         ShrinkTrial::Replay(trial) => {
             let (replay, history) = &mut **trial;
-            let is_violated = |replay: &HistoryToCheckerReplay| {
+            let is_violated = |replay: &HistoryReplayer| {
                 matches!(replay.checker.status_at(guarantee, u64::MAX), GuaranteeStatus::Broken { .. })
             };
             replay.replay_events(history, steps_left).then(|| Some(is_violated(replay)))

@@ -156,7 +156,7 @@ pub(super) struct SessionWritesToKey {
 
 /// What the reads-from graph learned from an operation's completion, for the checkers to act on.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum CompletionEffectOnGraph {
+pub(super) enum CompletionEffect {
     /// `operation` of `session` read a value, wrote one, or did both in that order (a compare-and-set).
     ReadOrWrote { session: u32, operation: SessionOperation },
     /// A write failed although its value had been read.
@@ -174,7 +174,7 @@ impl LastReadByKey {
     /// The writes that a new read of `key` must be checked against, out of those in its causal past `past`. These are the write
     /// that the previous read of `key` returned, and each session's last write to `key` (skipping `excluded_write`) if `past` has
     /// gained writes of that session since. Every other write precedes one of these.
-    pub(super) fn writes_constraining_read(
+    pub(super) fn writes_to_check_read_against(
         &self,
         reads_from: &ReadsFromGraph,
         key: u32,
@@ -200,7 +200,7 @@ impl LastReadByKey {
 
     /// Records that a read of `key` with the causal past `past` returned `observed_write`. All other writes to `key` in `past`
     /// then precede that write, except `own_write`, which the reading operation itself made if it is a compare-and-set.
-    pub(super) fn order_past_writes_before_observed(
+    pub(super) fn record_observed_write(
         &mut self,
         reads_from: &ReadsFromGraph,
         key: u32,
@@ -234,7 +234,7 @@ pub(super) struct ReadsFromGraph {
     /// For each operation of the history, the ID of the write that it attempts, or `NO_INDEX` if it attempts none.
     write_by_op_index: Vec<u32>,
     /// For each write, the operation whose completion showed that the write took effect, or `NO_INDEX`.
-    op_proving_effect_by_write: Vec<u32>,
+    confirming_op_by_write: Vec<u32>,
     /// The position from which the history cannot be analysed, and the reason.
     uncheckable_position_and_reason: Option<(u64, String)>,
     /// A running count of the entries in this graph's vector clocks, which is checked against `clock_entry_limit` to bound memory
@@ -439,18 +439,14 @@ impl ReadsFromGraph {
             cas_expected_value_id,
             write_replaced_by_cas: NO_INDEX,
         });
-        self.op_proving_effect_by_write.push(NO_INDEX);
+        self.confirming_op_by_write.push(NO_INDEX);
         self.writes_by_value[value_id as usize].push(write);
         self.write_by_op_index[op_index as usize] = write;
     }
 
     /// Updates the graph for the completion of the operation at `op_index`. Returns what the checkers must now examine, or `None`
     /// if the completion tells them nothing or the graph has exceeded its memory limit.
-    pub(super) fn on_complete(
-        &mut self,
-        history: &History,
-        op_index: u32,
-    ) -> Option<CompletionEffectOnGraph> {
+    pub(super) fn on_complete(&mut self, history: &History, op_index: u32) -> Option<CompletionEffect> {
         if self.total_vector_clock_entries > self.clock_entry_limit.0 {
             return None;
         }
@@ -469,9 +465,9 @@ impl ReadsFromGraph {
         }
         if operation.outcome == Outcome::Failed && write != NO_INDEX {
             if self.writes[write as usize].sequence_number > 0 {
-                return Some(CompletionEffectOnGraph::WriteFailedAfterBeingRead {
+                return Some(CompletionEffect::WriteFailedAfterBeingRead {
                     op_index,
-                    observer_op_index: self.op_proving_effect_by_write[write as usize],
+                    observer_op_index: self.confirming_op_by_write[write as usize],
                 });
             }
             let value = self.writes[write as usize].value_id;
@@ -501,7 +497,7 @@ impl ReadsFromGraph {
             }
         }
         self.extend_causal_past(session, step, position);
-        Some(CompletionEffectOnGraph::ReadOrWrote { session, operation: step })
+        Some(CompletionEffect::ReadOrWrote { session, operation: step })
     }
 
     /// The history indexes of the failed operations that were invoked before the one at `op_index` and tried to write the value
@@ -551,7 +547,7 @@ impl ReadsFromGraph {
             self.first_ambiguous_read_at.get_or_insert(position);
             return ReadSource::Ambiguous;
         }
-        match self.writers_and_whether_initial(value) {
+        match self.possible_writers(value) {
             ([], true) => ReadSource::Initial,
             ([], false) => ReadSource::NeverWritten,
             ([write], false) => {
@@ -585,7 +581,7 @@ impl ReadsFromGraph {
                 self.first_ambiguous_read_at.get_or_insert(position);
                 break;
             }
-            match self.writers_and_whether_initial(cas_expected_value_id) {
+            match self.possible_writers(cas_expected_value_id) {
                 ([], false) => return false,
                 ([one], false) if !chain.contains(one) => next = *one,
                 ([_], false) => return false,
@@ -601,7 +597,7 @@ impl ReadsFromGraph {
                 self.writes[write as usize];
             let is_plain =
                 cas_expected_value_id != NO_INDEX && !self.known_ambiguous_operations.contains(&op_index);
-            if is_plain && let ([parent], false) = self.writers_and_whether_initial(cas_expected_value_id) {
+            if is_plain && let ([parent], false) = self.possible_writers(cas_expected_value_id) {
                 let parent = *parent;
                 let mut clock = std::mem::take(&mut self.writes[write as usize].causal_past);
                 self.join_write_into_clock(&mut clock, parent);
@@ -612,7 +608,7 @@ impl ReadsFromGraph {
             let own = &mut self.session_by_process[session as usize].writes_known_applied;
             own.push(write);
             self.writes[write as usize].sequence_number = own.len() as u32;
-            self.op_proving_effect_by_write[write as usize] = observer_op_index;
+            self.confirming_op_by_write[write as usize] = observer_op_index;
             let rows = &mut self.writes_by_key[key_id as usize];
             match rows.iter_mut().find(|session_writes| session_writes.session == session) {
                 Some(session_writes) => session_writes.writes.push(write),
@@ -624,7 +620,7 @@ impl ReadsFromGraph {
 
     /// Returns the IDs of the writes that may have written the interned `value`, and whether that value is also the key's initial
     /// value (nil).
-    fn writers_and_whether_initial(&self, value: u32) -> (&[u32], bool) {
+    fn possible_writers(&self, value: u32) -> (&[u32], bool) {
         let known = self.writes_by_value.get_index(value as usize);
         known.map_or((&[], false), |((_, value), writers)| (writers, *value == Value::Nil))
     }

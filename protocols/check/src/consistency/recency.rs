@@ -64,7 +64,7 @@ struct MissedWrite {
     stale_read_invoked_at: u64,
     /// The index of the interval during which this write is missing, in the checker's `missed_write_intervals` or
     /// `lost_write_intervals`.
-    missing_period_index: usize,
+    interval_index: usize,
 }
 
 /// A read that missed an acknowledged write. It is kept until a later, non-overlapping read is also stale, because a write that
@@ -84,7 +84,7 @@ struct KeyStalenessState {
     acked_writes_with_latest_start: Vec<(TimedWrite, u64)>,
     /// For past reads of this key, (acknowledgement time of the returned write, invocation time of the read), sorted by the
     /// former. A pair is dropped once another is at least as late in both.
-    write_completion_read_invocation_pairs: Vec<(u64, u64)>,
+    ack_and_read_start_times: Vec<(u64, u64)>,
     /// The acknowledged writes that at least one read has missed.
     missed_writes: Vec<MissedWrite>,
     /// The acknowledged writes that two non-overlapping reads have missed.
@@ -109,8 +109,8 @@ pub(super) struct StaleReadChecker {
     pub first_append_at: Option<u64>,
     /// The history position at which a write first failed after its value had been read. That read may have wrongly cleared a
     /// missing write, so the missed and lost writes are unreliable from then on.
-    pub first_failed_observed_write_position: Option<u64>,
-    pub max_staleness_by_version_count: Staleness,
+    pub first_observed_write_failure_at: Option<u64>,
+    pub stalest_read_by_versions: Staleness,
     pub stalest_read_by_time: Staleness,
     /// The periods during which at least one read had missed an acknowledged write.
     pub missed_write_intervals: Vec<AnomalyInterval>,
@@ -125,8 +125,8 @@ impl StaleReadChecker {
             value_ids: InternMap::default(),
             staleness_bound,
             first_append_at: None,
-            first_failed_observed_write_position: None,
-            max_staleness_by_version_count: Staleness::default(),
+            first_observed_write_failure_at: None,
+            stalest_read_by_versions: Staleness::default(),
             stalest_read_by_time: Staleness::default(),
             missed_write_intervals: Vec::new(),
             lost_write_intervals: Vec::new(),
@@ -223,7 +223,7 @@ impl StaleReadChecker {
                 // The readers of this value cannot have observed this write, so check them again.
                 let affected_reads = std::mem::take(&mut key.reads_of_unconfirmed_values[number as usize]);
                 if !affected_reads.is_empty() {
-                    self.first_failed_observed_write_position.get_or_insert(completed);
+                    self.first_observed_write_failure_at.get_or_insert(completed);
                 }
                 for reader in affected_reads {
                     let reader_op = &history.operations()[reader as usize];
@@ -301,8 +301,8 @@ impl StaleReadChecker {
                 CounterexampleShrinkStart::ShrinkFromOperations(found),
             );
             let stale = Staleness { versions: newer.count, time, operation: operation.id };
-            if stale.versions > self.max_staleness_by_version_count.versions {
-                self.max_staleness_by_version_count = stale;
+            if stale.versions > self.stalest_read_by_versions.versions {
+                self.stalest_read_by_versions = stale;
             }
             if stale.time > self.stalest_read_by_time.time {
                 self.stalest_read_by_time = stale;
@@ -328,7 +328,7 @@ impl StaleReadChecker {
                 let found = write.missed_write.invoked_at <= returned_write.acknowledged_at
                     && read_invoked_at > write.stale_read_invoked_at;
                 if found {
-                    spans[write.missing_period_index].end_position = Some(position);
+                    spans[write.interval_index].end_position = Some(position);
                 }
                 !found
             });
@@ -348,7 +348,7 @@ impl StaleReadChecker {
     ) {
         let Some(key) = self.state_by_key.get_mut(&operation.key) else { return };
         let read_invoked_at = operation.invoked + 1;
-        if key.latest_read_of_writes_since(missed_write.invoked_at) < read_invoked_at {
+        if key.latest_read_start_for_writes_since(missed_write.invoked_at) < read_invoked_at {
             let found =
                 [op_index, missed_write.op_index].into_iter().chain(returned_write.history_index()).collect();
             record_missed_write(
@@ -391,7 +391,7 @@ impl StaleReadChecker {
             else {
                 continue;
             };
-            if key.latest_read_of_writes_since(write.invoked_at) < first.invoked_at {
+            if key.latest_read_start_for_writes_since(write.invoked_at) < first.invoked_at {
                 let writers =
                     [returned_write, first.returned_write].into_iter().filter_map(TimedWrite::history_index);
                 let mut found: OpIndexes =
@@ -429,14 +429,14 @@ fn record_missed_write(
         let easier = known.missed_write.invoked_at <= missed_write.invoked_at
             && known.stale_read_invoked_at <= read_invoked_at;
         if easier {
-            spans[known.missing_period_index].end_position = Some(position);
+            spans[known.interval_index].end_position = Some(position);
         }
         !easier
     });
     writes.push(MissedWrite {
         missed_write,
         stale_read_invoked_at: read_invoked_at,
-        missing_period_index: spans.len(),
+        interval_index: spans.len(),
     });
     spans.push(AnomalyInterval {
         start_position: position,
@@ -505,24 +505,22 @@ impl KeyStalenessState {
 
     /// Records that a read invoked at `read_invoked_at` returned a write acknowledged at `write_acknowledged_at`.
     fn record_read(&mut self, write_acknowledged_at: u64, read_invoked_at: u64) {
-        if self.latest_read_of_writes_since(write_acknowledged_at) >= read_invoked_at {
+        if self.latest_read_start_for_writes_since(write_acknowledged_at) >= read_invoked_at {
             return;
         }
-        self.write_completion_read_invocation_pairs
+        self.ack_and_read_start_times
             .retain(|(other, other_began)| *other > write_acknowledged_at || *other_began > read_invoked_at);
-        let index = self
-            .write_completion_read_invocation_pairs
-            .partition_point(|(other, _)| *other < write_acknowledged_at);
-        self.write_completion_read_invocation_pairs.insert(index, (write_acknowledged_at, read_invoked_at));
+        let index =
+            self.ack_and_read_start_times.partition_point(|(other, _)| *other < write_acknowledged_at);
+        self.ack_and_read_start_times.insert(index, (write_acknowledged_at, read_invoked_at));
     }
 
     /// Among the reads that returned a write acknowledged at or after `acknowledged_since`, the latest invocation time, or 0 if
     /// there are no such reads.
-    fn latest_read_of_writes_since(&self, acknowledged_since: u64) -> u64 {
-        let index = self
-            .write_completion_read_invocation_pairs
-            .partition_point(|(completed, _)| *completed < acknowledged_since);
-        self.write_completion_read_invocation_pairs[index..]
+    fn latest_read_start_for_writes_since(&self, acknowledged_since: u64) -> u64 {
+        let index =
+            self.ack_and_read_start_times.partition_point(|(completed, _)| *completed < acknowledged_since);
+        self.ack_and_read_start_times[index..]
             .iter()
             .map(|(_, read_invoked_at)| *read_invoked_at)
             .max()

@@ -32,7 +32,7 @@ pub(super) struct ReorderedHistory {
     /// The reordered history, or `None` if the order is unchanged. Operations keep their IDs.
     pub history_if_changed: Option<History>,
     /// The reads and set elements whose writer is ambiguous once later writes are taken into account.
-    pub ambiguities_from_later_writes: AmbiguousWriters,
+    pub ambiguous_writers: AmbiguousWriters,
     /// Whether session order and reads-from form a cycle, so that no order of the events has every write invoked before it is
     /// read.
     pub has_causal_cycle: bool,
@@ -65,7 +65,7 @@ struct ValueWriteState {
     is_initial: bool,
     /// Whether readers may see this value yet: it is the initial value, or a write of it has been invoked and is not a
     /// compare-and-set that is still waiting for its expected value.
-    is_initial_or_write_invoked: bool,
+    is_available: bool,
     /// The processes that have read this value and are blocked until its write is invoked.
     blocked_processes: Vec<u64>,
     /// The history indexes of the compare-and-sets that expect this value. Their own writes are held back until it has been
@@ -88,13 +88,11 @@ pub(super) fn reorder_by_reads_from(history: &History, model: DataModelName) -> 
     let retimed =
         is_reordered.then(|| rebuild_history_in_event_order(history, &order.events_in_new_order)).flatten();
     let reordered = retimed.as_ref().unwrap_or(history);
-    let ambiguities_from_later_writes = facts.find_ambiguous_writers(history, reordered);
-    let differs = is_reordered
-        || order.has_causal_cycle
-        || ambiguities_from_later_writes != AmbiguousWriters::default();
+    let ambiguous_writers = facts.find_ambiguous_writers(history, reordered);
+    let differs = is_reordered || order.has_causal_cycle || ambiguous_writers != AmbiguousWriters::default();
     differs.then_some(ReorderedHistory {
         history_if_changed: retimed,
-        ambiguities_from_later_writes,
+        ambiguous_writers,
         has_causal_cycle: order.has_causal_cycle,
     })
 }
@@ -125,9 +123,9 @@ impl<'a> EventReorderer<'a> {
         };
         for (op_index, operation) in history.operations().iter().enumerate() {
             let access = if facts.is_set_model {
-                facts.elements_read_and_written(operation)
+                facts.set_op_values(operation)
             } else {
-                facts.register_values_read_and_written(operation)
+                facts.register_op_values(operation)
             };
             if let Some(wrote) = access.written_value_id {
                 facts.value_states[wrote as usize].writers.push(op_index as u32);
@@ -170,14 +168,14 @@ impl<'a> EventReorderer<'a> {
             let is_initial = !*is_set_model && *value == Value::Nil;
             value_states.push(ValueWriteState {
                 is_initial,
-                is_initial_or_write_invoked: is_initial,
+                is_available: is_initial,
                 ..ValueWriteState::default()
             });
             value_states.len() as u32 - 1
         })
     }
 
-    fn register_values_read_and_written(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn register_op_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
         if has_definite_outcome(operation)
@@ -200,7 +198,7 @@ impl<'a> EventReorderer<'a> {
         access
     }
 
-    fn elements_read_and_written(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
+    fn set_op_values(&mut self, operation: &'a Operation) -> ValuesReadAndWritten {
         let key = operation.key.as_ref();
         let mut access = ValuesReadAndWritten::default();
         match model_call_unless_failed(&SetModel, operation).filter(|_| has_definite_outcome(operation)) {
@@ -225,7 +223,7 @@ impl<'a> EventReorderer<'a> {
     fn find_value_read_before_written(&self, op_index: u32) -> Option<u32> {
         let waits = |value: &&u32| {
             let known = &self.value_states[**value as usize];
-            !known.is_initial_or_write_invoked && known.writers.iter().any(|writer| *writer != op_index)
+            !known.is_available && known.writers.iter().any(|writer| *writer != op_index)
         };
         self.values_read_and_written[op_index as usize].read_value_ids.iter().find(waits).copied()
     }
@@ -239,13 +237,13 @@ impl<'a> EventReorderer<'a> {
                 self.values_read_and_written[op_index as usize];
             let Some(written_value_id) = written_value_id else { continue };
             if let Some(cas_expected_value_id) = cas_expected_value_id.filter(|cas_expected_value_id| {
-                !self.value_states[*cas_expected_value_id as usize].is_initial_or_write_invoked
+                !self.value_states[*cas_expected_value_id as usize].is_available
             }) {
                 self.value_states[cas_expected_value_id as usize].blocked_cas_operations.push(op_index);
                 continue;
             }
             let known = &mut self.value_states[written_value_id as usize];
-            if !std::mem::replace(&mut known.is_initial_or_write_invoked, true) {
+            if !std::mem::replace(&mut known.is_available, true) {
                 woken.append(&mut known.blocked_processes);
                 asked.append(&mut known.blocked_cas_operations);
             }

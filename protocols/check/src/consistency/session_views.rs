@@ -31,13 +31,13 @@ use crate::names::Guarantee;
 /// The writes that must precede one session's writes, beyond those implied by session order (for PRAM) or causal order (for
 /// causal memory).
 #[derive(Clone, Debug, Default)]
-struct SessionWritesWithExtraPredecessors {
+struct ExtraWritePredecessors {
     /// Pairs of a sequence number and a vector clock, sorted by sequence number. The clock holds the writes inferred to precede
     /// the write with that number or any earlier write of this session.
     predecessors_by_sequence_number: Vec<(u32, VectorClock)>,
 }
 
-impl SessionWritesWithExtraPredecessors {
+impl ExtraWritePredecessors {
     /// The writes that were inferred to precede any of this session's first `write_count` writes, or `None` if there are none.
     fn predecessors_up_to(&self, write_count: u32) -> Option<&VectorClock> {
         let within = self.predecessors_by_sequence_number.partition_point(|(index, _)| *index <= write_count);
@@ -63,7 +63,7 @@ impl SessionWritesWithExtraPredecessors {
 struct SessionOrderConstraints {
     /// The writes that precede the session's last operation.
     writes_before_last_operation: VectorClock,
-    extra_predecessors_by_session: BTreeMap<u32, SessionWritesWithExtraPredecessors>,
+    extra_predecessors_by_writer: BTreeMap<u32, ExtraWritePredecessors>,
     last_reads: LastReadByKey,
     /// The session's reads, in session order.
     reads: Vec<SessionRead>,
@@ -141,7 +141,7 @@ impl SessionViewChecker {
         } else {
             reads_from.join_write_into_clock(&mut predecessors, write);
         }
-        for (session, later) in &view.extra_predecessors_by_session {
+        for (session, later) in &view.extra_predecessors_by_writer {
             if let Some(more) =
                 later.predecessors_up_to(self.count_session_writes_up_to(reads_from, write, *session))
             {
@@ -165,7 +165,7 @@ impl SessionViewChecker {
         }
         self.count_session_writes_up_to(reads_from, other, session)
             >= reads_from.write_by_id(write).sequence_number
-            || view.extra_predecessors_by_session.iter().any(|(session, later)| {
+            || view.extra_predecessors_by_writer.iter().any(|(session, later)| {
                 let predecessors =
                     later.predecessors_up_to(self.count_session_writes_up_to(reads_from, other, *session));
                 predecessors.is_some_and(|predecessors| reads_from.clock_includes_write(predecessors, write))
@@ -219,7 +219,7 @@ impl SessionViewChecker {
         if step.own_write_id != NO_INDEX {
             let write = reads_from.write_by_id(step.own_write_id);
             if self.guarantee == Guarantee::Pram {
-                view.extra_predecessors_by_session
+                view.extra_predecessors_by_writer
                     .entry(session)
                     .or_default()
                     .add_predecessors(write.sequence_number, &view.writes_before_last_operation);
@@ -252,7 +252,7 @@ impl SessionViewChecker {
         }
         let mut before = VectorClock::default();
         let mut found = false;
-        for other in view.last_reads.writes_constraining_read(
+        for other in view.last_reads.writes_to_check_read_against(
             reads_from,
             step.key_id,
             &view.writes_before_last_operation,
@@ -275,7 +275,7 @@ impl SessionViewChecker {
                 return false;
             }
         }
-        view.last_reads.order_past_writes_before_observed(
+        view.last_reads.record_observed_write(
             reads_from,
             step.key_id,
             observed_write,
@@ -342,7 +342,7 @@ impl SessionViewChecker {
         was_in_view: bool,
     ) {
         let mut above: Vec<(u32, u32)> = Vec::new();
-        for (session, later) in view.extra_predecessors_by_session.iter().filter(|_| was_in_view) {
+        for (session, later) in view.extra_predecessors_by_writer.iter().filter(|_| was_in_view) {
             let own = &reads_from.session_by_process[*session as usize].writes_known_applied;
             let after = |(index, _): &&(u32, VectorClock)| {
                 self.write_precedes(reads_from, view, write, own[*index as usize - 1])
@@ -352,12 +352,12 @@ impl SessionViewChecker {
             );
         }
         let session = reads_from.write_by_id(write).session;
-        view.extra_predecessors_by_session
+        view.extra_predecessors_by_writer
             .entry(session)
             .or_default()
             .add_predecessors(reads_from.write_by_id(write).sequence_number, predecessors);
         for (session, index) in above {
-            if let Some(later) = view.extra_predecessors_by_session.get_mut(&session) {
+            if let Some(later) = view.extra_predecessors_by_writer.get_mut(&session) {
                 later.add_predecessors(index, predecessors);
             }
         }

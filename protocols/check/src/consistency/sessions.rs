@@ -34,7 +34,7 @@ use crate::names::Guarantee;
 #[derive(Clone, Copy, Debug)]
 struct WriteObservation {
     /// How many of the reading session's own writes were known to have taken effect before this read.
-    definite_write_count_of_observer: u32,
+    observer_write_count: u32,
     /// The observed write's sequence number within its session.
     write_sequence_number: u32,
     /// The history index of the operation that read the write.
@@ -57,8 +57,8 @@ impl ObservedWritesOfKey {
     /// with sequence number `before_own_write`. Pass `NO_INDEX` to consider all its reads so far.
     fn newest_seen_before_own_write(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
-        let within = observations
-            .partition_point(|observation| observation.definite_write_count_of_observer < before_own_write);
+        let within =
+            observations.partition_point(|observation| observation.observer_write_count < before_own_write);
         within.checked_sub(1).map(|last| observations[last])
     }
 }
@@ -128,9 +128,9 @@ impl SessionGuaranteeChecker {
     /// Records that the session of `read` has now observed the write with ID `write`.
     fn record_read(&mut self, read: &CompletedRead<'_>, write: u32) {
         let CompletedRead { reads_from, session, operation, .. } = *read;
-        let definite_write_count_of_observer =
-            reads_from.session_by_process[session as usize].writes_known_applied.len() as u32
-                - u32::from(operation.own_write_id != NO_INDEX);
+        let observer_write_count = reads_from.session_by_process[session as usize].writes_known_applied.len()
+            as u32
+            - u32::from(operation.own_write_id != NO_INDEX);
         let TrackedWrite { session: writer, sequence_number, key_id, .. } = *reads_from.write_by_id(write);
         let view = &mut self.observations_by_session[session as usize];
         let seen = view.observations_by_key.entry(key_id).or_default();
@@ -139,7 +139,7 @@ impl SessionGuaranteeChecker {
         let observations = seen.observations_by_writer.entry(writer).or_default();
         if observations.last().is_none_or(|last| last.write_sequence_number < sequence_number) {
             observations.push(WriteObservation {
-                definite_write_count_of_observer,
+                observer_write_count,
                 write_sequence_number: sequence_number,
                 observer_op_index: operation.op_index,
             });
@@ -297,7 +297,7 @@ impl SessionGuaranteeChecker {
             let swapped = swapped
                 .filter(|parent| parent.session == head && parent.key_id == operation.key_id)
                 .map(|parent| WriteObservation {
-                    definite_write_count_of_observer: 0,
+                    observer_write_count: 0,
                     write_sequence_number: parent.sequence_number,
                     observer_op_index: write.op_index,
                 });

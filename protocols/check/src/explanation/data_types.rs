@@ -75,7 +75,7 @@ impl ViolationExplainer<'_> {
     }
 
     /// An operation's outcome as a clause: "c1's dequeue returned b". `auxiliary` is "had " for the past perfect, or else empty.
-    pub(super) fn format_outcome_as_clause(&self, operation: &Operation, auxiliary: &str) -> String {
+    pub(super) fn outcome_clause(&self, operation: &Operation, auxiliary: &str) -> String {
         let request = self.request_phrase_with_client(operation);
         match (operation.outcome, result_text(operation)) {
             (_, Some(result)) => format!("{request} {auxiliary}returned {result}"),
@@ -128,7 +128,7 @@ impl ViolationExplainer<'_> {
         if let Some(told) = self.fencing_violation_headline(last) {
             return (told, self.constraint_sentences());
         }
-        let last_result = self.format_outcome_as_clause(last, "");
+        let last_result = self.outcome_clause(last, "");
         if self.necessary_operations.len() == 1 {
             let never =
                 self.proof.whys.iter().any(|why| why.because == OrderingConstraintReason::ValueNeverWritten);
@@ -154,7 +154,7 @@ impl ViolationExplainer<'_> {
             |operation: &Operation| operation.outcome == Outcome::Ok && operation.output.is_empty();
         let earlier_results = match before[..] {
             [] => return (format!("{last_result}. {NO_VALID_ORDER_SENTENCE}"), self.constraint_sentences()),
-            [only] => self.format_outcome_as_clause(only, "had "),
+            [only] => self.outcome_clause(only, "had "),
             [.., first, second] if just_succeeded(first) && just_succeeded(second) => {
                 format!(
                     "{} and {} had both succeeded",
@@ -163,11 +163,7 @@ impl ViolationExplainer<'_> {
                 )
             }
             [.., first, second] => {
-                format!(
-                    "{} and {}",
-                    self.format_outcome_as_clause(first, "had "),
-                    self.format_outcome_as_clause(second, "had ")
-                )
+                format!("{} and {}", self.outcome_clause(first, "had "), self.outcome_clause(second, "had "))
             }
         };
         let headline = format!(

@@ -12,7 +12,7 @@ pub(crate) use weak_consistency::{describe_staleness, format_duration};
 
 use serde::{Deserialize, Serialize};
 
-use crate::english::{capitalized, describe_part_of_total, format_key_value, value_or_nil_text};
+use crate::english::{capitalized, describe_part_of_total, format_key_value, format_value_or_nil};
 use crate::history::{Operation, Outcome};
 use crate::models::{RegisterCall, SingleValueModel, model_call_ignoring_outcome, model_call_unless_failed};
 use crate::names::{DataModelName, Guarantee};
@@ -261,8 +261,8 @@ impl ViolationExplainer<'_> {
                 format!(
                     "compare-and-set{} from {} to {}",
                     self.key_phrase_if_several_keys("of", operation),
-                    value_or_nil_text(&from),
-                    value_or_nil_text(&to)
+                    format_value_or_nil(&from),
+                    format_value_or_nil(&to)
                 )
             }
             Some(_) => format!("read{}", self.key_phrase_if_several_keys("of", operation)),

@@ -87,7 +87,7 @@ impl<'a> ViolationExplainer<'a> {
     fn observation_clause(&self, operation: &Operation) -> String {
         match self.describe_observed_value(operation) {
             Some(observed) => format!("{} {observed}", self.client_name(operation)),
-            None => self.format_outcome_as_clause(operation, ""),
+            None => self.outcome_clause(operation, ""),
         }
     }
 
@@ -243,17 +243,15 @@ impl<'a> ViolationExplainer<'a> {
             Guarantee::RegularRegister | Guarantee::BoundedStaleness => self.stale_read_headline(last, &read),
             Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => self.lost_write_headline(last, &read),
             Guarantee::Convergent => self.divergence_headline(),
-            Guarantee::CounterWithinBounds => {
-                match self.proof.expected_counter_or_bank_totals.counter_read_bounds {
-                    Some((least, most)) if least == most => {
-                        format!("{read}, but the additions sum to exactly {least}.")
-                    }
-                    Some((least, most)) => {
-                        format!("{read}, but the counter must have been between {least} and {most}.")
-                    }
-                    None => format!("{read}, which does not match the additions."),
+            Guarantee::CounterWithinBounds => match self.proof.expected_aggregates.counter_read_bounds {
+                Some((least, most)) if least == most => {
+                    format!("{read}, but the additions sum to exactly {least}.")
                 }
-            }
+                Some((least, most)) => {
+                    format!("{read}, but the counter must have been between {least} and {most}.")
+                }
+                None => format!("{read}, which does not match the additions."),
+            },
             Guarantee::BalanceConservation => self.balance_conservation_headline(last),
             _ => self.generic_violation_headline(&read),
         }
@@ -360,7 +358,7 @@ impl<'a> ViolationExplainer<'a> {
             }
             None => 0_i128,
         };
-        let total = self.proof.expected_counter_or_bank_totals.bank_total.unwrap_or_default();
+        let total = self.proof.expected_aggregates.bank_total.unwrap_or_default();
         match self.latest_matching_before(last, |one| one.function == "read") {
             Some(first) => format!(
                 "{} read a total balance of {}, but {} read a total of {}. Money was created or destroyed.",

@@ -26,7 +26,7 @@ use super::lattice::{Anomaly, CycleShape, ExtraOrderingEdges};
 use super::read_write_index::ReadWriteIndex;
 
 /// The anomalies whose search ran out of steps without a result.
-pub(crate) type AnomaliesWithUnfinishedSearch = Vec<Anomaly>;
+pub(crate) type InconclusiveAnomalies = Vec<Anomaly>;
 
 /// A resumable search for dependency cycles.
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ pub(crate) struct CycleSearch {
     subgraph_index_scratch: Vec<u32>,
     are_components_computed: bool,
     next_cycle_query_index: u32,
-    inconclusive_anomalies: AnomaliesWithUnfinishedSearch,
+    inconclusive_anomalies: InconclusiveAnomalies,
     /// The maximum number of steps to spend looking for one kind of cycle in one strongly connected component.
     step_limit_per_cycle_query: u64,
 }
@@ -64,7 +64,7 @@ impl CycleSearch {
     }
 
     /// The anomalies that could be neither found nor ruled out.
-    pub(crate) fn into_inconclusive_anomalies(self) -> AnomaliesWithUnfinishedSearch {
+    pub(crate) fn into_inconclusive_anomalies(self) -> InconclusiveAnomalies {
         self.inconclusive_anomalies
     }
 
@@ -193,18 +193,23 @@ impl SccSubgraph<'_> {
                     acknowledged.push(from, kind, to);
                 }
                 let acknowledged = Graph::new(self.graph.node_count(), acknowledged);
-                self.find_cycle_with_kind(&acknowledged, EdgeKind::WriteWrite, allowed_kinds, steps_left)
+                self.find_cycle_through_edge_kind(
+                    &acknowledged,
+                    EdgeKind::WriteWrite,
+                    allowed_kinds,
+                    steps_left,
+                )
             }
             CycleShape::G1c => {
                 // A cycle of only write-write edges is G0, unless one of its transactions is indeterminate.
-                let seen = self.find_cycle_with_kind(
+                let seen = self.find_cycle_through_edge_kind(
                     &self.graph,
                     EdgeKind::WriteRead,
                     edge_kinds_except_anti_dependencies(order),
                     steps_left,
                 );
                 let overwritten = |steps_left| {
-                    self.find_cycle_with_kind(
+                    self.find_cycle_through_edge_kind(
                         &self.graph,
                         EdgeKind::WriteWrite,
                         edge_kinds_except_anti_dependencies(order),
@@ -217,13 +222,13 @@ impl SccSubgraph<'_> {
             CycleShape::GNonadjacentItem => self.find_g_nonadjacent(order, steps_left),
             _ => {
                 let allowed_kinds = edge_kinds_except_anti_dependencies(order).with(EdgeKind::ReadWrite);
-                self.find_cycle_with_kind(&self.graph, EdgeKind::ReadWrite, allowed_kinds, steps_left)
+                self.find_cycle_through_edge_kind(&self.graph, EdgeKind::ReadWrite, allowed_kinds, steps_left)
             }
         }
     }
 
     /// Finds a short cycle of edges in `allowed_kinds` that includes an edge of `kind`.
-    fn find_cycle_with_kind(
+    fn find_cycle_through_edge_kind(
         &self,
         graph: &Graph,
         kind: EdgeKind,
@@ -303,7 +308,7 @@ impl SccSubgraph<'_> {
         }
         let double = Graph::new(2 * nodes, edges);
         let mut cycle =
-            self.find_cycle_with_kind(&double, EdgeKind::ReadWrite, EdgeKindSet::ALL, steps_left)?;
+            self.find_cycle_through_edge_kind(&double, EdgeKind::ReadWrite, EdgeKindSet::ALL, steps_left)?;
         for (_, node) in &mut cycle {
             *node %= nodes;
         }

@@ -23,7 +23,7 @@ use super::history::{KeyDataType, MicroOp, TransactionHistory};
 use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum DependencyGraphBuildStage {
+enum BuildStage {
     VersionOrderEdges,
     TransactionEdges,
     AntiDependencies,
@@ -34,8 +34,8 @@ enum DependencyGraphBuildStage {
 /// A resumable builder of the dependency graph.
 #[derive(Clone, Debug)]
 pub(crate) struct DependencyGraphBuilder {
-    stage: DependencyGraphBuildStage,
-    next_item_in_pass: u32,
+    stage: BuildStage,
+    next_item_in_stage: u32,
     edges: EdgeList,
     node_count: u32,
     /// For each key of a list history, the index at which its entries start in `next_writer_by_list_prefix`.
@@ -57,7 +57,7 @@ pub(crate) struct DependencyGraphBuilder {
     last_committed_by_process: Vec<u32>,
     /// Invocations (`true`) and completions (`false`), each with its position and transaction.
     begin_and_end_events: Vec<(u64, bool, u32)>,
-    first_real_time_helper_node: u32,
+    first_real_time_auxiliary_node: u32,
     /// Real-time order is encoded as a chain of auxiliary nodes, which stand for points in time and not for transactions. This is
     /// the newest of them, or `NO_INDEX` if there is none yet.
     real_time_chain_tail: u32,
@@ -70,12 +70,8 @@ impl DependencyGraphBuilder {
     pub(crate) fn new(history: &TransactionHistory) -> Self {
         let is_list = history.data_type() == KeyDataType::Lists;
         Self {
-            stage: if is_list {
-                DependencyGraphBuildStage::VersionOrderEdges
-            } else {
-                DependencyGraphBuildStage::TransactionEdges
-            },
-            next_item_in_pass: 0,
+            stage: if is_list { BuildStage::VersionOrderEdges } else { BuildStage::TransactionEdges },
+            next_item_in_stage: 0,
             edges: EdgeList::default(),
             node_count: history.len(),
             next_writer_offsets_by_key: Vec::new(),
@@ -85,7 +81,7 @@ impl DependencyGraphBuilder {
             pending_anti_dependency_targets: Vec::new(),
             last_committed_by_process: vec![NO_INDEX; history.process_count() as usize],
             begin_and_end_events: Vec::new(),
-            first_real_time_helper_node: history.len(),
+            first_real_time_auxiliary_node: history.len(),
             real_time_chain_tail: NO_INDEX,
             txns_awaiting_real_time_edge: Vec::new(),
         }
@@ -94,78 +90,70 @@ impl DependencyGraphBuilder {
     /// Returns the finished graph and the ID of the first auxiliary (non-transaction) node that encodes real-time order.
     /// Auxiliary nodes with smaller IDs encode anti-dependencies.
     pub(crate) fn into_graph_and_real_time_boundary(self) -> (Graph, u32) {
-        (Graph::new(self.node_count, self.edges), self.first_real_time_helper_node)
+        (Graph::new(self.node_count, self.edges), self.first_real_time_auxiliary_node)
     }
 
     /// Continues building the graph for about `steps_left` steps and subtracts the steps used. Returns true once the graph is
     /// complete.
-    pub(crate) fn advance_and_check_done(
+    pub(crate) fn advance_build(
         &mut self,
         history: &TransactionHistory,
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.stage != DependencyGraphBuildStage::Done {
+        while *steps_left > 0 && self.stage != BuildStage::Done {
             let end = match self.stage {
-                DependencyGraphBuildStage::VersionOrderEdges => history.key_count(),
-                DependencyGraphBuildStage::TransactionEdges => history.len(),
-                DependencyGraphBuildStage::AntiDependencies => 1,
-                DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
-                    self.begin_and_end_events.len() as u32
-                }
+                BuildStage::VersionOrderEdges => history.key_count(),
+                BuildStage::TransactionEdges => history.len(),
+                BuildStage::AntiDependencies => 1,
+                BuildStage::RealTimeEdges | BuildStage::Done => self.begin_and_end_events.len() as u32,
             };
-            if self.next_item_in_pass == end {
-                self.next_item_in_pass = 0;
+            if self.next_item_in_stage == end {
+                self.next_item_in_stage = 0;
                 self.stage = match self.stage {
-                    DependencyGraphBuildStage::VersionOrderEdges => {
-                        DependencyGraphBuildStage::TransactionEdges
-                    }
-                    DependencyGraphBuildStage::TransactionEdges => {
-                        DependencyGraphBuildStage::AntiDependencies
-                    }
-                    DependencyGraphBuildStage::AntiDependencies => {
-                        self.first_real_time_helper_node = self.node_count;
+                    BuildStage::VersionOrderEdges => BuildStage::TransactionEdges,
+                    BuildStage::TransactionEdges => BuildStage::AntiDependencies,
+                    BuildStage::AntiDependencies => {
+                        self.first_real_time_auxiliary_node = self.node_count;
                         // At equal positions an invocation sorts first, so that it counts as concurrent with the
                         // completion.
                         self.begin_and_end_events
                             .sort_unstable_by_key(|(at, begins, txn)| (*at, !begins, *txn));
-                        DependencyGraphBuildStage::RealTimeEdges
+                        BuildStage::RealTimeEdges
                     }
-                    DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
-                        DependencyGraphBuildStage::Done
-                    }
+                    BuildStage::RealTimeEdges | BuildStage::Done => BuildStage::Done,
                 };
                 continue;
             }
             let cost = match self.stage {
-                DependencyGraphBuildStage::VersionOrderEdges => {
+                BuildStage::VersionOrderEdges => {
                     self.add_version_order_edges(history, facts);
-                    facts.agreed_prefix_len(self.next_item_in_pass)
+                    facts.agreed_prefix_len(self.next_item_in_stage)
                 }
-                DependencyGraphBuildStage::TransactionEdges => {
+                BuildStage::TransactionEdges => {
                     match history.data_type() {
                         KeyDataType::Lists => self.add_list_edges(history, facts),
                         KeyDataType::Registers => self.add_register_edges(history, facts),
                     }
                     self.add_session_order_edge(history, facts);
-                    history.micro_op_range(self.next_item_in_pass).len() as u32
+                    history.micro_op_range(self.next_item_in_stage).len() as u32
                 }
-                DependencyGraphBuildStage::AntiDependencies => self.add_anti_dependencies(history, facts),
-                DependencyGraphBuildStage::RealTimeEdges | DependencyGraphBuildStage::Done => {
+                BuildStage::AntiDependencies => self.add_anti_dependencies(history, facts),
+                BuildStage::RealTimeEdges | BuildStage::Done => {
                     self.add_real_time_edges();
                     1
                 }
             };
             *steps_left = steps_left.saturating_sub(u64::from(cost) + 1);
-            self.next_item_in_pass += 1;
+            self.next_item_in_stage += 1;
         }
-        self.stage == DependencyGraphBuildStage::Done
+        self.stage == BuildStage::Done
     }
 
     /// Adds write-write edges between the successive appenders to the key being processed, as far as all reads agree on the order
     /// of its list.
     fn add_version_order_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
-        let key = self.next_item_in_pass;
+        let key = self.next_item_in_stage;
         let start = self.next_writer_by_list_prefix.len();
         self.next_writer_offsets_by_key.push(start as u32);
         let (mut previous, mut previous_ok) = (NO_INDEX, NO_INDEX);
@@ -211,7 +199,7 @@ impl DependencyGraphBuilder {
     }
 
     fn add_list_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
-        let txn = self.next_item_in_pass;
+        let txn = self.next_item_in_stage;
         if !facts.is_committed(txn) {
             return;
         }
@@ -243,13 +231,13 @@ impl DependencyGraphBuilder {
     }
 
     fn add_register_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
-        let txn = self.next_item_in_pass;
+        let txn = self.next_item_in_stage;
         for read in facts.external_reads(txn) {
             match facts.version_source(read.key_id, read.version_id) {
                 VersionSource::Ambiguous => continue,
                 VersionSource::WrittenBy(writer) => {
                     self.edges.push(writer, EdgeKind::WriteRead, txn);
-                    if facts.version_written_to(txn, read.key_id).is_some() {
+                    if facts.final_version_written(txn, read.key_id).is_some() {
                         self.pending_anti_dependency_targets.push((read.version_id, txn));
                     }
                 }
@@ -266,7 +254,7 @@ impl DependencyGraphBuilder {
     /// If the transaction being processed committed, adds a session-order edge to it from its process's last acknowledged
     /// transaction. Also records its invocation and completion for the real-time edges.
     fn add_session_order_edge(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
-        let txn = self.next_item_in_pass;
+        let txn = self.next_item_in_stage;
         if !facts.is_committed(txn) {
             return;
         }
@@ -305,15 +293,15 @@ impl DependencyGraphBuilder {
             }
             from += readers[from..].partition_point(|(other, _)| *other < of);
             let count = readers[from..].partition_point(|(other, _)| *other == of);
-            self.add_reader_writer_anti_dependencies(&readers[from..from + count], group);
+            self.connect_readers_to_writers(&readers[from..from + count], group);
         }
-        debug_assert!(facts.total_read_count() >= readers.len());
+        debug_assert!(facts.external_read_count() >= readers.len());
         (readers.len() + writers.len()) as u32
     }
 
     /// Adds an anti-dependency from every reader to every writer other than itself. Each entry is (key or version, transaction),
     /// and `writers` must be sorted by transaction.
-    fn add_reader_writer_anti_dependencies(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
+    fn connect_readers_to_writers(&mut self, readers: &[(u32, u32)], writers: &[(u32, u32)]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) + 8 {
             for (_, reader) in readers {
                 for (_, writer) in writers.iter().filter(|(_, writer)| writer != reader) {
@@ -352,7 +340,7 @@ impl DependencyGraphBuilder {
     }
 
     fn add_real_time_edges(&mut self) {
-        let (_, begins, txn) = self.begin_and_end_events[self.next_item_in_pass as usize];
+        let (_, begins, txn) = self.begin_and_end_events[self.next_item_in_stage as usize];
         if !begins {
             self.txns_awaiting_real_time_edge.push(txn);
             return;

@@ -55,7 +55,7 @@ impl EdgeExplainer<'_> {
     /// Nodes that are not transactions are skipped, and consecutive session or real-time edges are merged.
     pub(crate) fn explain_cycle_steps(&self, path: Vec<DependencyPathStep>) -> Vec<Dependency> {
         // Start after an edge that ends at a transaction, so that no link is split in two.
-        let Some(begin) = path.iter().position(|step| !self.is_non_transaction_node(step.target_node)) else {
+        let Some(begin) = path.iter().position(|step| !self.is_auxiliary_node(step.target_node)) else {
             return Vec::new();
         };
         let mut edges: Vec<(u32, DependencyPathStep)> = Vec::new();
@@ -65,7 +65,7 @@ impl EdgeExplainer<'_> {
             if step.kind != EdgeKind::ContinuesFromAuxiliaryNode {
                 (kind, reason) = (step.kind, step.reason.clone());
             }
-            if !self.is_non_transaction_node(step.target_node) {
+            if !self.is_auxiliary_node(step.target_node) {
                 edges.push((
                     from,
                     DependencyPathStep { kind, target_node: step.target_node, reason: reason.clone() },
@@ -98,7 +98,7 @@ impl EdgeExplainer<'_> {
             if *step != EdgeKind::ContinuesFromAuxiliaryNode {
                 kind = *step;
             }
-            if !self.is_non_transaction_node(*node) {
+            if !self.is_auxiliary_node(*node) {
                 links.push(self.explain_edge(from, kind, *node));
                 from = *node;
             }
@@ -106,7 +106,7 @@ impl EdgeExplainer<'_> {
         links
     }
 
-    fn is_non_transaction_node(&self, node: u32) -> bool {
+    fn is_auxiliary_node(&self, node: u32) -> bool {
         node >= self.history.len()
     }
 
@@ -139,9 +139,9 @@ impl EdgeExplainer<'_> {
         // Prefer the pair that is closest in the version order, if that is known.
         let mut best: Option<(u32, u32, u32)> = None;
         for (later, key) in self.versions_written(to) {
-            let late = self.read_write_index.list_index_within_agreed_prefix(self.history, key, later);
+            let late = self.read_write_index.clamped_list_index(self.history, key, later);
             for (earlier, _) in self.versions_written(from).filter(|(_, other)| *other == key) {
-                let early = self.read_write_index.list_index_within_agreed_prefix(self.history, key, earlier);
+                let early = self.read_write_index.clamped_list_index(self.history, key, earlier);
                 if early < late && best.is_none_or(|(distance, ..)| late - early < distance) {
                     best = Some((late - early, earlier, later));
                 }
@@ -165,8 +165,7 @@ impl EdgeExplainer<'_> {
                     }
                     continue;
                 }
-                let place =
-                    self.read_write_index.list_index_within_agreed_prefix(self.history, read.key_id, written);
+                let place = self.read_write_index.clamped_list_index(self.history, read.key_id, written);
                 if read.observed_list_len <= place
                     && best.is_none_or(|(distance, ..)| place - read.observed_list_len < distance)
                 {
@@ -183,7 +182,7 @@ impl EdgeExplainer<'_> {
 
     /// Whether `writer` definitely overwrote the register version `old_version` with `new_version`.
     fn definitely_overwrote(&self, writer: u32, key: u32, old_version: u32, new_version: u32) -> bool {
-        if self.read_write_index.version_written_to(writer, key) != Some(new_version) {
+        if self.read_write_index.final_version_written(writer, key) != Some(new_version) {
             return false;
         }
         let saw_it = || {
@@ -211,12 +210,7 @@ impl EdgeExplainer<'_> {
 impl ReadWriteIndex {
     /// The index of element `version` in the list under `key`. An element outside the prefix on which all reads agree gets that
     /// prefix's length, so that it sorts last. Always 0 for registers.
-    pub(crate) fn list_index_within_agreed_prefix(
-        &self,
-        history: &TransactionHistory,
-        key: u32,
-        version: u32,
-    ) -> u32 {
+    pub(crate) fn clamped_list_index(&self, history: &TransactionHistory, key: u32, version: u32) -> u32 {
         match history.data_type() {
             KeyDataType::Registers => 0,
             KeyDataType::Lists => {

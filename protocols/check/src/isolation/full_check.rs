@@ -1,7 +1,7 @@
 //! Checks a transaction history against one model or all of them, in bounded steps.
 //!
 //! The check first indexes reads and writes and finds the non-cycle anomalies, then builds the dependency graph and
-//! searches it for cycles. Each model that is still undecided then gets its own [`DedicatedModelCheck`]: [`super::weak`] for the
+//! searches it for cycles. Each model that is still undecided then gets its own [`ModelCheckTask`]: [`super::weak`] for the
 //! weak levels, and [`super::search`] for the strong ones. The strongest go first, because a model that holds decides
 //! all weaker ones. A task that uses up its share of the budget leaves its model undecided.
 
@@ -11,7 +11,7 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use super::cycles::{AnomaliesWithUnfinishedSearch, CycleSearch};
+use super::cycles::{CycleSearch, InconclusiveAnomalies};
 use super::dependency_graph::DependencyGraphBuilder;
 use super::evidence::{AnomalyFinding, AnomalyFindings, AnomalyProof};
 use super::explain::EdgeExplainer;
@@ -156,69 +156,63 @@ impl IsolationReport {
 /// A task that decides one model which the cycle search left undecided, by either the weak-level check or a search for a version
 /// order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum DedicatedModelCheck {
+enum ModelCheckTask {
     WeakLevelCheck(WeakIsolationLevel, ExtraOrderingEdges),
     VersionOrderSearch(TargetIsolationLevel, ExtraOrderingEdges),
 }
 
-impl DedicatedModelCheck {
+impl ModelCheckTask {
     /// Every per-model check, strongest model first.
-    const ALL: [DedicatedModelCheck; 16] = [
-        DedicatedModelCheck::VersionOrderSearch(
-            TargetIsolationLevel::Serializable,
-            ExtraOrderingEdges::RealTime,
-        ),
-        DedicatedModelCheck::VersionOrderSearch(
+    const ALL: [ModelCheckTask; 16] = [
+        ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, ExtraOrderingEdges::RealTime),
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::SessionOrder,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::Serializable,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::RealTime,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::SnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::SessionOrder,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::ParallelSnapshotIsolation,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::SessionOrder,
         ),
-        DedicatedModelCheck::VersionOrderSearch(
+        ModelCheckTask::VersionOrderSearch(
             TargetIsolationLevel::PrefixConsistency,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
-        DedicatedModelCheck::WeakLevelCheck(
-            WeakIsolationLevel::Causal,
-            ExtraOrderingEdges::DataDependenciesOnly,
-        ),
-        DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
-        DedicatedModelCheck::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::SessionOrder),
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, ExtraOrderingEdges::DataDependenciesOnly),
+        ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, ExtraOrderingEdges::SessionOrder),
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::ReadAtomic,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
-        DedicatedModelCheck::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::SessionOrder,
         ),
-        DedicatedModelCheck::WeakLevelCheck(
+        ModelCheckTask::WeakLevelCheck(
             WeakIsolationLevel::MonotonicAtomicView,
             ExtraOrderingEdges::DataDependenciesOnly,
         ),
@@ -226,15 +220,14 @@ impl DedicatedModelCheck {
 
     fn checked_model(self) -> Model {
         match self {
-            DedicatedModelCheck::WeakLevelCheck(level, order) => level.to_lattice_model(order),
-            DedicatedModelCheck::VersionOrderSearch(target, order) => target.to_lattice_model(order),
+            ModelCheckTask::WeakLevelCheck(level, order) => level.to_lattice_model(order),
+            ModelCheckTask::VersionOrderSearch(target, order) => target.to_lattice_model(order),
         }
     }
 
     fn additional_order_edges(self) -> ExtraOrderingEdges {
         match self {
-            DedicatedModelCheck::WeakLevelCheck(_, order)
-            | DedicatedModelCheck::VersionOrderSearch(_, order) => order,
+            ModelCheckTask::WeakLevelCheck(_, order) | ModelCheckTask::VersionOrderSearch(_, order) => order,
         }
     }
 
@@ -244,22 +237,22 @@ impl DedicatedModelCheck {
     fn extra_models_proved_by_success(self) -> &'static [Model] {
         use Model::*;
         match self {
-            DedicatedModelCheck::VersionOrderSearch(
+            ModelCheckTask::VersionOrderSearch(
                 TargetIsolationLevel::Serializable,
                 ExtraOrderingEdges::DataDependenciesOnly,
             ) => &[OneCopySerializable, RepeatableRead, UpdateSerializable],
-            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::Serializable, _) => {
                 &[SessionSerializable, RepeatableRead, UpdateSerializable]
             }
-            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::SnapshotIsolation, _) => {
                 &[ForwardConsistentView, MonotonicSnapshotRead]
             }
             // Adya's PL-2+ only forbids cycles with at most one anti-dependency.
-            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::ParallelSnapshotIsolation, _) => {
                 &[ConsistentView]
             }
-            DedicatedModelCheck::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
-            | DedicatedModelCheck::WeakLevelCheck(..) => &[],
+            ModelCheckTask::VersionOrderSearch(TargetIsolationLevel::PrefixConsistency, _)
+            | ModelCheckTask::WeakLevelCheck(..) => &[],
         }
     }
 
@@ -277,8 +270,8 @@ enum IsolationCheckStage {
     BuildingGraph(Box<DependencyGraphBuilder>),
     SearchingCycles(Box<CycleSearch>),
     ChoosingNextTask,
-    CheckingWeakLevel(Box<WeakIsolationCheck>, DedicatedModelCheck),
-    SearchingVersionOrder(Box<VersionOrderSearch>, DedicatedModelCheck),
+    CheckingWeakLevel(Box<WeakIsolationCheck>, ModelCheckTask),
+    SearchingVersionOrder(Box<VersionOrderSearch>, ModelCheckTask),
     Done,
 }
 
@@ -300,8 +293,8 @@ pub struct IsolationCheck {
     graph: Graph,
     first_real_time_helper_node: u32,
     findings: AnomalyFindings,
-    inconclusive_anomalies: AnomaliesWithUnfinishedSearch,
-    pending_tasks: std::collections::VecDeque<DedicatedModelCheck>,
+    inconclusive_anomalies: InconclusiveAnomalies,
+    pending_tasks: std::collections::VecDeque<ModelCheckTask>,
     satisfied_models: Vec<Model>,
     undecided_reasons: LiteMap<Model, UndecidedReason>,
     witnesses: LiteMap<Model, WitnessOrder>,
@@ -325,7 +318,7 @@ impl IsolationCheck {
             graph: Graph::default(),
             first_real_time_helper_node: 0,
             findings: AnomalyFindings::default(),
-            inconclusive_anomalies: AnomaliesWithUnfinishedSearch::new(),
+            inconclusive_anomalies: InconclusiveAnomalies::new(),
             pending_tasks: Default::default(),
             satisfied_models: Vec::new(),
             undecided_reasons: LiteMap::default(),
@@ -411,7 +404,7 @@ impl IsolationCheck {
         let history = Arc::clone(&self.history);
         match &mut self.stage {
             IsolationCheckStage::IndexingHistory(gather) => {
-                if gather.advance_and_check_complete(&history, &mut self.findings, steps_left)
+                if gather.advance_indexing(&history, &mut self.findings, steps_left)
                     && let IsolationCheckStage::IndexingHistory(gather) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
@@ -422,7 +415,7 @@ impl IsolationCheck {
             }
             IsolationCheckStage::BuildingGraph(depend) => {
                 let Some(read_write_index) = &self.read_write_index else { return };
-                if depend.advance_and_check_done(&history, read_write_index, steps_left)
+                if depend.advance_build(&history, read_write_index, steps_left)
                     && let IsolationCheckStage::BuildingGraph(depend) =
                         std::mem::replace(&mut self.stage, IsolationCheckStage::Done)
                 {
@@ -482,7 +475,7 @@ impl IsolationCheck {
                         let events =
                             found.iter().copied().filter(|place| read_write_index.is_committed(*place));
                         let witness = match task {
-                            DedicatedModelCheck::VersionOrderSearch(
+                            ModelCheckTask::VersionOrderSearch(
                                 TargetIsolationLevel::SnapshotIsolation
                                 | TargetIsolationLevel::PrefixConsistency,
                                 _,
@@ -516,8 +509,7 @@ impl IsolationCheck {
     fn decide_read_uncommitted_and_committed(&mut self) {
         let Some(facts) = &self.read_write_index else { return };
         let is_list = self.history.data_type() == KeyDataType::Lists;
-        let ambiguous =
-            facts.read_version_with_multiple_writers.map(|version| UndecidedReason::Unclear { version });
+        let ambiguous = facts.ambiguous_read_version.map(|version| UndecidedReason::Unclear { version });
         for order in ExtraOrderingEdges::ALL {
             let timeless = (order == ExtraOrderingEdges::RealTime && !self.history.has_real_time())
                 .then_some(UndecidedReason::NoTimingInformation);
@@ -546,13 +538,13 @@ impl IsolationCheck {
     fn plan_tasks(&mut self) {
         let model = match self.models_to_decide {
             ModelsToDecide::All => {
-                self.pending_tasks = DedicatedModelCheck::ALL.into();
+                self.pending_tasks = ModelCheckTask::ALL.into();
                 return;
             }
             ModelsToDecide::One(model) => model,
         };
-        let mut tasks: Vec<DedicatedModelCheck> =
-            DedicatedModelCheck::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
+        let mut tasks: Vec<ModelCheckTask> =
+            ModelCheckTask::ALL.into_iter().filter(|task| task.can_prove_model_holds(model)).collect();
         tasks.sort_by_key(|task| task.checked_model().all_implied_models().count());
         self.pending_tasks = tasks.into();
     }
@@ -576,7 +568,7 @@ impl IsolationCheck {
             let model = task.checked_model();
             let is_open = |model: &Model| statuses.get(*model) == ModelStatus::Undecided;
             let is_settled = !is_open(&model) && !task.extra_models_proved_by_success().iter().any(is_open);
-            if is_settled || self.known_anomaly_refutes_task(task) {
+            if is_settled || self.is_task_already_refuted(task) {
                 continue;
             }
             if task.additional_order_edges() == ExtraOrderingEdges::RealTime && !self.history.has_real_time()
@@ -592,14 +584,14 @@ impl IsolationCheck {
                 continue;
             }
             // If a list element has several possible writers, its anti-dependencies are unknown.
-            if let (DedicatedModelCheck::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
-                (task, self.history.data_type(), read_write_index.read_version_with_multiple_writers)
+            if let (ModelCheckTask::VersionOrderSearch(..), KeyDataType::Lists, Some(version)) =
+                (task, self.history.data_type(), read_write_index.ambiguous_read_version)
             {
                 self.undecided_reasons.insert(model, UndecidedReason::Unclear { version });
                 continue;
             }
             match task {
-                DedicatedModelCheck::WeakLevelCheck(level, order) => {
+                ModelCheckTask::WeakLevelCheck(level, order) => {
                     let weak = WeakIsolationCheck::new(
                         &self.history,
                         read_write_index,
@@ -615,7 +607,7 @@ impl IsolationCheck {
                     self.steps_left_in_current_task = self.total_steps_left;
                     return IsolationCheckStage::CheckingWeakLevel(Box::new(weak), task);
                 }
-                DedicatedModelCheck::VersionOrderSearch(target, order) => {
+                ModelCheckTask::VersionOrderSearch(target, order) => {
                     match VersionOrderSearch::new(
                         &self.history,
                         read_write_index,
@@ -639,20 +631,20 @@ impl IsolationCheck {
     }
 
     /// Whether an anomaly that was already found shows that the per-model check `task` would fail, so that it need not run.
-    fn known_anomaly_refutes_task(&self, task: DedicatedModelCheck) -> bool {
+    fn is_task_already_refuted(&self, task: ModelCheckTask) -> bool {
         let order = task.additional_order_edges();
         let shows = |shape| self.findings.implies_anomaly(Anomaly::Graph(shape, order));
         let level = match task {
-            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::MonotonicAtomicView, _) => {
                 return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Vanished(order));
             }
-            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::ReadAtomic, _) => {
                 return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::Fractured(order));
             }
-            DedicatedModelCheck::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
+            ModelCheckTask::WeakLevelCheck(WeakIsolationLevel::Causal, _) => {
                 return shows(CycleShape::G1) || self.findings.implies_anomaly(Anomaly::NotCausal(order));
             }
-            DedicatedModelCheck::VersionOrderSearch(target, _) => target,
+            ModelCheckTask::VersionOrderSearch(target, _) => target,
         };
         let forbidden = match level {
             TargetIsolationLevel::Serializable => CycleShape::G2,
@@ -667,10 +659,9 @@ impl IsolationCheck {
             || self.findings.implies_anomaly(Anomaly::NoOrder(task.checked_model()))
     }
 
-    fn record_task_success(&mut self, task: DedicatedModelCheck, witness: WitnessOrder) {
+    fn record_task_success(&mut self, task: ModelCheckTask, witness: WitnessOrder) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
-        let ambiguous =
-            self.read_write_index.as_ref().and_then(|facts| facts.read_version_with_multiple_writers);
+        let ambiguous = self.read_write_index.as_ref().and_then(|facts| facts.ambiguous_read_version);
         if let Some(version) = ambiguous {
             self.undecided_reasons.insert(task.checked_model(), UndecidedReason::Unclear { version });
             return;
@@ -681,12 +672,12 @@ impl IsolationCheck {
         }
     }
 
-    fn record_no_valid_version_order(&mut self, task: DedicatedModelCheck, proof: AnomalyProof) {
+    fn record_no_valid_version_order(&mut self, task: ModelCheckTask, proof: AnomalyProof) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
         self.findings.record(Anomaly::NoOrder(task.checked_model()), || proof);
     }
 
-    fn record_budget_exhausted(&mut self, task: DedicatedModelCheck) {
+    fn record_budget_exhausted(&mut self, task: ModelCheckTask) {
         self.stage = IsolationCheckStage::ChoosingNextTask;
         self.undecided_reasons.insert(task.checked_model(), UndecidedReason::BudgetExhausted);
     }
@@ -698,7 +689,7 @@ impl IsolationCheck {
             for model in [uncommitted, committed] {
                 let has_witness = self.witnesses.keys().any(|shown| shown.is_at_least_as_strong_as(model));
                 if statuses.get(model) == ModelStatus::Holds && !has_witness {
-                    let order = self.read_committed_or_uncommitted_witness(model == committed, order);
+                    let order = self.topological_witness(model == committed, order);
                     self.witnesses.insert(model, WitnessOrder::Order(order));
                 }
             }
@@ -716,7 +707,7 @@ impl IsolationCheck {
             default_undecided_reason: match self
                 .read_write_index
                 .as_ref()
-                .and_then(|facts| facts.read_version_with_multiple_writers)
+                .and_then(|facts| facts.ambiguous_read_version)
             {
                 Some(version) => UndecidedReason::Unclear { version },
                 None => UndecidedReason::NotDecidableFromReadsAndWrites,
@@ -727,11 +718,7 @@ impl IsolationCheck {
     /// Returns a topological order of transactions that proves read committed if `for_read_committed` is true, or else read
     /// uncommitted. The former covers all transactions known to have committed; the latter only those whose commit was
     /// acknowledged.
-    fn read_committed_or_uncommitted_witness(
-        &self,
-        for_read_committed: bool,
-        order: ExtraOrderingEdges,
-    ) -> Vec<u32> {
+    fn topological_witness(&self, for_read_committed: bool, order: ExtraOrderingEdges) -> Vec<u32> {
         let Some(facts) = &self.read_write_index else { return Vec::new() };
         let counts = |node: u32| {
             node >= self.history.len()

@@ -263,7 +263,7 @@ pub(crate) struct StronglyConnectedComponents {
     low_link: Vec<u32>,
     stack: Vec<u32>,
     /// The depth-first path: each node and how many of its edges have been followed.
-    dfs_nodes_and_edge_cursors: Vec<(u32, u32)>,
+    dfs_path: Vec<(u32, u32)>,
     next_dfs_root: u32,
     visited_count: u32,
     /// The components with more than one node.
@@ -285,7 +285,7 @@ impl StronglyConnectedComponents {
             component_count: 0,
             low_link: vec![0; node_count],
             stack: Vec::new(),
-            dfs_nodes_and_edge_cursors: Vec::new(),
+            dfs_path: Vec::new(),
             next_dfs_root: 0,
             visited_count: 0,
             multi_node_components: Vec::new(),
@@ -303,7 +303,7 @@ impl StronglyConnectedComponents {
     pub(crate) fn advance(&mut self, graph: &Graph, steps_left: &mut u64) -> bool {
         while *steps_left > 0 {
             *steps_left -= 1;
-            let Some((node, followed)) = self.dfs_nodes_and_edge_cursors.last_mut() else {
+            let Some((node, followed)) = self.dfs_path.last_mut() else {
                 if !self.visit_next_root() {
                     self.low_link = Vec::new();
                     return true;
@@ -312,7 +312,7 @@ impl StronglyConnectedComponents {
             };
             let Some(packed_edge) = graph.packed_adjacency.row(*node).get(*followed as usize) else {
                 let node = *node;
-                self.dfs_nodes_and_edge_cursors.pop();
+                self.dfs_path.pop();
                 self.finish_node(node);
                 continue;
             };
@@ -330,7 +330,7 @@ impl StronglyConnectedComponents {
                 *low = (*low).min(seen & !ON_STACK_BIT);
             }
         }
-        self.dfs_nodes_and_edge_cursors.is_empty()
+        self.dfs_path.is_empty()
             && self.next_dfs_root as usize >= self.component_by_node.len()
             && self.low_link.is_empty()
     }
@@ -351,12 +351,12 @@ impl StronglyConnectedComponents {
         self.low_link[node as usize] = self.visited_count;
         self.visited_count += 1;
         self.stack.push(node);
-        self.dfs_nodes_and_edge_cursors.push((node, 0));
+        self.dfs_path.push((node, 0));
     }
 
     fn finish_node(&mut self, node: u32) {
         let low = self.low_link[node as usize];
-        if let Some((above, _)) = self.dfs_nodes_and_edge_cursors.last() {
+        if let Some((above, _)) = self.dfs_path.last() {
             let above = &mut self.low_link[*above as usize];
             *above = (*above).min(low);
         }
@@ -404,7 +404,7 @@ pub(crate) struct PathFinder {
     /// For each node, the number of the last search that reached it.
     search_generation_by_node: Vec<u32>,
     /// For each node, its predecessor on the shortest path and the kind of the edge between them.
-    predecessor_and_edge_by_node: Vec<(u32, EdgeKind)>,
+    incoming_edge_by_node: Vec<(u32, EdgeKind)>,
     distance_by_node: Vec<u32>,
     search_generation: u32,
     queue: std::collections::VecDeque<u32>,
@@ -415,7 +415,7 @@ impl PathFinder {
         let node_count = graph.node_count() as usize;
         Self {
             search_generation_by_node: vec![0; node_count],
-            predecessor_and_edge_by_node: vec![(0, EdgeKind::ContinuesFromAuxiliaryNode); node_count],
+            incoming_edge_by_node: vec![(0, EdgeKind::ContinuesFromAuxiliaryNode); node_count],
             distance_by_node: vec![0; node_count],
             search_generation: 0,
             queue: std::collections::VecDeque::new(),
@@ -455,7 +455,7 @@ impl PathFinder {
                 }
                 self.search_generation_by_node[to as usize] = self.search_generation;
                 self.distance_by_node[to as usize] = distance;
-                self.predecessor_and_edge_by_node[to as usize] = (node, kind);
+                self.incoming_edge_by_node[to as usize] = (node, kind);
                 if kind == EdgeKind::ContinuesFromAuxiliaryNode {
                     self.queue.push_front(to);
                 } else {
@@ -501,7 +501,7 @@ impl PathFinder {
         let mut found_path = Vec::new();
         let mut node = goal;
         while node != start {
-            let (before, kind) = self.predecessor_and_edge_by_node[node as usize];
+            let (before, kind) = self.incoming_edge_by_node[node as usize];
             found_path.push((kind, node));
             node = before;
         }

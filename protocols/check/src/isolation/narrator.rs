@@ -7,7 +7,7 @@ use super::evidence::{
 };
 use super::history::{KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::english::{
-    capitalized, describe_part_of_total, format_key_value, join_with_and, value_or_nil_text,
+    capitalized, describe_part_of_total, format_key_value, format_value_or_nil, join_with_and,
 };
 use crate::explanation::{ProofOperation, ViolationExplanation};
 use crate::history::Outcome;
@@ -82,7 +82,7 @@ impl AnomalyNarrator<'_> {
         if self.is_list_history() {
             format!("{value} in key {key}")
         } else {
-            format_key_value(key, value_or_nil_text(value))
+            format_key_value(key, format_value_or_nil(value))
         }
     }
 

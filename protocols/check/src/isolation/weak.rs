@@ -12,7 +12,7 @@
 //!
 //! Each level is therefore decided by adding the edges that its axiom requires and looking for a cycle. Causal
 //! consistency uses vector clocks, because only each session's last visible writer of x matters. Clocks are computed
-//! for one block of sessions at a time, so they never take more than [`MAX_TOTAL_VECTOR_CLOCK_WORDS`] entries.
+//! for one block of sessions at a time, so they never take more than [`MAX_VECTOR_CLOCK_ENTRIES`] entries.
 //!
 //! If the version order is known (for lists), the commit order must extend it too.
 
@@ -26,7 +26,7 @@ use super::lattice::{Anomaly, ExtraOrderingEdges, Model};
 use super::read_write_index::{NO_INDEX, ReadWriteIndex, VersionSource};
 
 /// The maximum number of 32-bit entries in all vector clocks together (256 MiB).
-const MAX_TOTAL_VECTOR_CLOCK_WORDS: usize = 1 << 26;
+const MAX_VECTOR_CLOCK_ENTRIES: usize = 1 << 26;
 
 /// An isolation level that can be checked in polynomial time, by inferring commit order edges and looking for a cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ struct SessionChains {
     /// The chain that each transaction belongs to.
     chain_by_txn: Vec<u32>,
     /// Each transaction's index within its chain.
-    chain_index_by_txn: Vec<u32>,
+    index_in_chain_by_txn: Vec<u32>,
     chain_count: u32,
     /// For each key, the transactions that write it, sorted by chain and then by index within the chain.
     writers_by_key: JaggedArray,
@@ -78,7 +78,7 @@ impl SessionChains {
     fn new(history: &TransactionHistory, facts: &ReadWriteIndex, order: ExtraOrderingEdges) -> Self {
         let mut chains = Self {
             chain_by_txn: vec![NO_INDEX; history.len() as usize],
-            chain_index_by_txn: vec![0; history.len() as usize],
+            index_in_chain_by_txn: vec![0; history.len() as usize],
             chain_count: 0,
             writers_by_key: facts.writers_by_key(history),
         };
@@ -102,11 +102,11 @@ impl SessionChains {
                 chains.chain_count += 1;
                 continue;
             }
-            (chains.chain_by_txn[transaction as usize], chains.chain_index_by_txn[transaction as usize]) =
+            (chains.chain_by_txn[transaction as usize], chains.index_in_chain_by_txn[transaction as usize]) =
                 current[process];
             current[process].1 += 1;
         }
-        let Self { chain_by_txn, chain_index_by_txn: index, writers_by_key, .. } = &mut chains;
+        let Self { chain_by_txn, index_in_chain_by_txn: index, writers_by_key, .. } = &mut chains;
         for key in 0..history.key_count() {
             let row = writers_by_key.row_mut(key);
             row.sort_unstable_by_key(|writer| (chain_by_txn[*writer as usize], index[*writer as usize]));
@@ -115,12 +115,12 @@ impl SessionChains {
     }
 
     fn chain_position(&self, transaction: u32) -> (u32, u32) {
-        (self.chain_by_txn[transaction as usize], self.chain_index_by_txn[transaction as usize])
+        (self.chain_by_txn[transaction as usize], self.index_in_chain_by_txn[transaction as usize])
     }
 
     /// Returns the last transaction among `writers` that is in `chain` at an index below `index`. `writers` must be sorted by
     /// chain and index.
-    fn last_chain_writer_before_index(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
+    fn last_writer_before(&self, writers: &[u32], chain: u32, index: u32) -> Option<u32> {
         let count = writers.partition_point(|writer| self.chain_position(*writer) < (chain, index));
         let last = *writers[..count].last()?;
         (self.chain_by_txn[last as usize] == chain).then_some(last)
@@ -147,7 +147,7 @@ pub(crate) struct WeakIsolationCheck {
     inferred_edges: EdgeList,
     /// A violation, if one was found: a transaction read a key's initial version although another's write of that key was visible
     /// to it. Holds (reader, key, writer).
-    initial_read_despite_visible_write: Option<(u32, u32, u32)>,
+    stale_initial_read: Option<(u32, u32, u32)>,
     pass: WeakIsolationCheckPass,
     next_txn_index: u32,
     // The following fields are only for causal consistency.
@@ -187,20 +187,20 @@ impl WeakIsolationCheck {
         );
         let known_commit_order_edges =
             graph.filtered_subgraph(history.len(), causes.with(EdgeKind::WriteWrite));
-        let (txns_in_causal_order, causal_predecessors, chains_per_clock_block) =
-            if level == WeakIsolationLevel::Causal {
-                let causes = graph.filtered_subgraph(history.len(), causes);
-                let words =
-                    (max_bytes / size_of::<u32>() as u64).min(MAX_TOTAL_VECTOR_CLOCK_WORDS as u64) as usize;
-                let chains_per_clock_block = (words / history.len().max(1) as usize).max(1) as u32;
-                (
-                    causes.topological_order().unwrap_or_default(),
-                    causes.reversed(),
-                    chains_per_clock_block.min(chains.chain_count.max(1)),
-                )
-            } else {
-                ((0..history.len()).collect(), Graph::default(), 1)
-            };
+        let (txns_in_causal_order, causal_predecessors, chains_per_clock_block) = if level
+            == WeakIsolationLevel::Causal
+        {
+            let causes = graph.filtered_subgraph(history.len(), causes);
+            let words = (max_bytes / size_of::<u32>() as u64).min(MAX_VECTOR_CLOCK_ENTRIES as u64) as usize;
+            let chains_per_clock_block = (words / history.len().max(1) as usize).max(1) as u32;
+            (
+                causes.topological_order().unwrap_or_default(),
+                causes.reversed(),
+                chains_per_clock_block.min(chains.chain_count.max(1)),
+            )
+        } else {
+            ((0..history.len()).collect(), Graph::default(), 1)
+        };
         let clocks = if level == WeakIsolationLevel::Causal {
             chains_per_clock_block as usize * history.len() as usize
         } else {
@@ -212,7 +212,7 @@ impl WeakIsolationCheck {
             chains,
             known_commit_order_edges,
             inferred_edges: EdgeList::default(),
-            initial_read_despite_visible_write: None,
+            stale_initial_read: None,
             pass: WeakIsolationCheckPass::InferEdges,
             next_txn_index: 0,
             txns_in_causal_order,
@@ -234,7 +234,7 @@ impl WeakIsolationCheck {
 
     /// Estimates the number of steps that [`Self::advance`] needs for the whole check.
     pub(crate) fn estimated_steps(&self, facts: &ReadWriteIndex) -> u64 {
-        let size = self.txns_in_causal_order.len() as u64 + facts.total_read_count() as u64;
+        let size = self.txns_in_causal_order.len() as u64 + facts.external_read_count() as u64;
         match self.level {
             WeakIsolationLevel::Causal => size * u64::from(self.chains.chain_count).max(1),
             WeakIsolationLevel::MonotonicAtomicView | WeakIsolationLevel::ReadAtomic => size,
@@ -244,7 +244,7 @@ impl WeakIsolationCheck {
     /// Continues the check until it is decided or `steps_left`, which it decrements, runs out. Returns true once it is decided.
     pub(crate) fn advance(&mut self, facts: &ReadWriteIndex, steps_left: &mut u64) -> bool {
         while *steps_left > 0 && self.pass == WeakIsolationCheckPass::InferEdges {
-            if self.initial_read_despite_visible_write.is_some() {
+            if self.stale_initial_read.is_some() {
                 self.pass = WeakIsolationCheckPass::Done;
                 break;
             }
@@ -301,9 +301,7 @@ impl WeakIsolationCheck {
             VersionSource::WrittenBy(writer) if writer != visible_writer => {
                 self.inferred_edges.push(visible_writer, EdgeKind::InferredCommitOrder, writer)
             }
-            VersionSource::Initial => {
-                self.initial_read_despite_visible_write = Some((reader, key, visible_writer))
-            }
+            VersionSource::Initial => self.stale_initial_read = Some((reader, key, visible_writer)),
             VersionSource::WrittenBy(_) | VersionSource::Ambiguous => {}
         }
     }
@@ -344,7 +342,7 @@ impl WeakIsolationCheck {
             } else {
                 cost += rest.len() as u64;
                 for later in
-                    rest.iter().filter(|later| facts.version_written_to(seen, later.key_id).is_some())
+                    rest.iter().filter(|later| facts.final_version_written(seen, later.key_id).is_some())
                 {
                     self.apply_commit_order_axiom(facts, reader, later.key_id, later.version_id, seen);
                 }
@@ -366,7 +364,7 @@ impl WeakIsolationCheck {
                 sources.push(seen);
             }
             let writers = self.chains.writers_by_key.row(read.key_id);
-            if let Some(last) = self.chains.last_chain_writer_before_index(writers, chain, index) {
+            if let Some(last) = self.chains.last_writer_before(writers, chain, index) {
                 self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, last);
             }
         }
@@ -383,7 +381,8 @@ impl WeakIsolationCheck {
                     }
                 }
             } else {
-                for read in reads.iter().filter(|read| facts.version_written_to(seen, read.key_id).is_some())
+                for read in
+                    reads.iter().filter(|read| facts.final_version_written(seen, read.key_id).is_some())
                 {
                     self.apply_commit_order_axiom(facts, reader, read.key_id, read.version_id, seen);
                 }
@@ -429,7 +428,7 @@ impl WeakIsolationCheck {
                 let column = (chain - block.start) as usize;
                 let rest = &writers[from..];
                 let seen = self.vector_clocks_by_txn[row + column];
-                if let Some(last) = self.chains.last_chain_writer_before_index(rest, chain, seen) {
+                if let Some(last) = self.chains.last_writer_before(rest, chain, seen) {
                     // No edge is needed if it already precedes the writer.
                     let known = matches!(source, VersionSource::WrittenBy(writer)
                         if self.vector_clocks_by_txn[writer as usize * width + column] > self.chains.chain_position(last).1);
@@ -457,10 +456,10 @@ impl WeakIsolationCheck {
         &self,
         explainer: EdgeExplainer<'_>,
     ) -> Result<Vec<u32>, Vec<Dependency>> {
-        if let Some((reader, key, other)) = self.initial_read_despite_visible_write {
+        if let Some((reader, key, other)) = self.stale_initial_read {
             let facts = explainer.read_write_index;
             let seen = facts.initial_version(explainer.history, key);
-            let written = facts.version_written_to(other, key).unwrap_or(NO_INDEX);
+            let written = facts.final_version_written(other, key).unwrap_or(NO_INDEX);
             let missed =
                 Dependency { from: reader, to: other, because: DependencyReason::Missed { seen, written } };
             let mut links = vec![missed];
@@ -516,7 +515,7 @@ impl WeakIsolationCheck {
                 if facts.version_source(read.key_id, read.version_id) != VersionSource::WrittenBy(to) {
                     continue;
                 }
-                let Some(other) = facts.version_written_to(from, read.key_id) else { continue };
+                let Some(other) = facts.final_version_written(from, read.key_id) else { continue };
                 if self.is_writer_visible_to_read(explainer, from, reader, at) {
                     found = Some((reader, read.version_id, other));
                     break 'search;

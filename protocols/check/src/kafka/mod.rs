@@ -81,7 +81,7 @@ pub(crate) struct KafkaReport {
     /// Whether any poll returned a message.
     pub has_polled_message: bool,
     /// Whether the history gives the offset of at least one message.
-    pub history_records_any_offset: bool,
+    pub has_any_offset: bool,
     /// How many acknowledged messages no poll returned, because nobody polled their log afterwards.
     pub unpolled_message_count: u64,
 }
@@ -296,7 +296,7 @@ impl KafkaChecker<'_> {
         }
         self.known_offsets_by_log =
             self.messages_by_log_and_offset.iter().map(|log| log.keys().copied().collect()).collect();
-        self.report.history_records_any_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
+        self.report.has_any_offset = self.known_offsets_by_log.iter().any(|log| !log.is_empty());
     }
 
     fn report_anomaly(&mut self, violated: G, op_indexes: &[u32], description: impl FnOnce(&Self) -> String) {
@@ -336,7 +336,7 @@ impl KafkaChecker<'_> {
 
     /// Returns the signed distance from `from` to `to` in their log, counting only offsets that are known to hold a message: 1 if
     /// `to` is the next message. Returns `None` if either offset is unknown.
-    fn count_known_offsets_between(&self, from: ReportedLogMessage, to: ReportedLogMessage) -> Option<i64> {
+    fn known_offset_distance(&self, from: ReportedLogMessage, to: ReportedLogMessage) -> Option<i64> {
         let order = &self.known_offsets_by_log[self.messages[from.message_index].log_index];
         let rank = |occurrence: ReportedLogMessage| {
             self.known_offset(occurrence).map(|offset| order.partition_point(|other| *other < offset) as i64)

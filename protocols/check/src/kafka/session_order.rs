@@ -52,7 +52,7 @@ impl KafkaChecker<'_> {
         (earlier, from): (u32, ReportedLogMessage),
         (later, to): (u32, ReportedLogMessage),
     ) {
-        let Some(distance) = self.count_known_offsets_between(from, to) else { return };
+        let Some(distance) = self.known_offset_distance(from, to) else { return };
         let sent_or_polled =
             if matches!(monotonic_guarantee, G::NoNonmonotonicSend | G::NoInternalNonmonotonicSend) {
                 "sent"
@@ -153,8 +153,7 @@ impl KafkaChecker<'_> {
         expected: ReportedLogMessage,
         first: ReportedLogMessage,
     ) {
-        let Some(distance) =
-            self.count_known_offsets_between(expected, first).filter(|distance| *distance != 0)
+        let Some(distance) = self.known_offset_distance(expected, first).filter(|distance| *distance != 0)
         else {
             return;
         };

@@ -86,7 +86,7 @@ struct CasChainZone {
     cluster_ids_in_chain_order: SmallVec<[u32; 1]>,
     /// The clusters whose earliest completion precedes that of every later cluster in the chain (the suffix minima), in chain
     /// order. The first entry after a given cluster therefore has the earliest completion in the rest of the chain.
-    clusters_with_earliest_remaining_completion: SmallVec<[u32; 1]>,
+    suffix_minimum_clusters: SmallVec<[u32; 1]>,
 }
 
 /// An incremental linearizability checker for one register in which each value is written at most once. It uses the zone
@@ -221,7 +221,7 @@ impl RegisterZoneChecker {
                 shown.filter(|op| op.completed_at == NEVER_COMPLETED && op.written_value_cluster != NO_INDEX);
             let proofs: SmallVec<[u32; 4]> =
                 shown.map(|op| self.op_proving_value_written(op.written_value_cluster)).collect();
-            let mut all = sorted_present_op_numbers([op_number]);
+            let mut all = sorted_suspects([op_number]);
             all.extend(found.into_iter().chain(proofs).filter(|op_number| *op_number != NO_INDEX));
             all.sort_unstable();
             all.dedup();
@@ -297,10 +297,7 @@ impl RegisterZoneChecker {
         op_number: u32,
     ) -> Result<(), SmallVec<[u32; 4]>> {
         if self.clusters_by_value[written_cluster as usize].cas_chain_zone_index != NO_INDEX {
-            return Err(sorted_present_op_numbers([
-                op_number,
-                self.op_proving_value_written(written_cluster),
-            ]));
+            return Err(sorted_suspects([op_number, self.op_proving_value_written(written_cluster)]));
         }
         let cluster = &mut self.clusters_by_value[written_cluster as usize];
         cluster.writer_op = NO_INDEX;
@@ -322,7 +319,7 @@ impl RegisterZoneChecker {
     /// lists the operations involved.
     fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
         let Some(cluster) = self.find_cluster(value) else {
-            return Err(sorted_present_op_numbers([op_number, NO_INDEX]));
+            return Err(sorted_suspects([op_number, NO_INDEX]));
         };
         self.ops[op_number as usize].cluster_of_value_read = cluster;
         self.add_to_cluster(cluster, op_number, now)
@@ -331,7 +328,7 @@ impl RegisterZoneChecker {
     /// Adds the operation `op_number`, which completed at time `now`, to the operations on one value. If that violates
     /// linearizability, the error lists the operations involved.
     fn add_to_cluster(&mut self, cluster: u32, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
-        let mut grown = self.mark_value_and_sources_written(cluster, op_number)?;
+        let mut grown = self.confirm_value_written(cluster, op_number)?;
         let invoked = self.ops[op_number as usize].invoked_at;
         let SameValueOpCluster {
             cas_chain_zone_index,
@@ -352,8 +349,7 @@ impl RegisterZoneChecker {
             at.earliest_completed_op = op_number;
             // This is the latest completion so far, so it is a suffix minimum only if no later cluster has a
             // completion.
-            let minima = &mut self.cas_chain_zones[cas_chain_zone_index as usize]
-                .clusters_with_earliest_remaining_completion;
+            let minima = &mut self.cas_chain_zones[cas_chain_zone_index as usize].suffix_minimum_clusters;
             if minima.last().is_none_or(|latest_invocation| {
                 self.clusters_by_value[*latest_invocation as usize].index_in_cas_chain < index_in_cas_chain
             }) {
@@ -370,11 +366,7 @@ impl RegisterZoneChecker {
 
     /// Records that the write of `cluster`'s value took effect, as did the chain of writes and compare-and-sets that led to it.
     /// Returns true if the zone's `latest_invocation` grew. If that chain is impossible, the error lists the operations involved.
-    fn mark_value_and_sources_written(
-        &mut self,
-        cluster: u32,
-        op_number: u32,
-    ) -> Result<bool, SmallVec<[u32; 4]>> {
+    fn confirm_value_written(&mut self, cluster: u32, op_number: u32) -> Result<bool, SmallVec<[u32; 4]>> {
         if self.clusters_by_value[cluster as usize].cas_chain_zone_index != NO_INDEX {
             return Ok(false);
         }
@@ -384,7 +376,7 @@ impl RegisterZoneChecker {
             let at = &self.clusters_by_value[above as usize];
             // No write of the value remains, or the chain of compare-and-sets is cyclic.
             if at.writer_op == NO_INDEX || chain.len() > self.clusters_by_value.len() {
-                return Err(sorted_present_op_numbers([op_number, NO_INDEX]));
+                return Err(sorted_suspects([op_number, NO_INDEX]));
             }
             chain.push(above);
             match &at.cas_expected_value {
@@ -392,7 +384,7 @@ impl RegisterZoneChecker {
                 Some(cas_expected_value) => {
                     above = self
                         .find_cluster(cas_expected_value)
-                        .ok_or_else(|| sorted_present_op_numbers([op_number, NO_INDEX]))?
+                        .ok_or_else(|| sorted_suspects([op_number, NO_INDEX]))?
                 }
             }
         }
@@ -424,7 +416,7 @@ impl RegisterZoneChecker {
             latest_invoked_op: writer,
             rank_by_earliest_completion: NO_INDEX,
             cluster_ids_in_chain_order: SmallVec::from_elem(cluster, 1),
-            clusters_with_earliest_remaining_completion: SmallVec::new(),
+            suffix_minimum_clusters: SmallVec::new(),
         });
     }
 
@@ -440,10 +432,7 @@ impl RegisterZoneChecker {
         let SameValueOpCluster { cas_successor_cluster, cas_chain_zone_index, index_in_cas_chain, .. } =
             self.clusters_by_value[from as usize];
         if cas_successor_cluster != NO_INDEX {
-            return Err(sorted_present_op_numbers([
-                self.op_proving_value_written(cas_successor_cluster),
-                op_number,
-            ]));
+            return Err(sorted_suspects([self.op_proving_value_written(cas_successor_cluster), op_number]));
         }
         self.clusters_by_value[from as usize].cas_successor_cluster = cluster;
         let writer = self.clusters_by_value[cluster as usize].writer_op;
@@ -514,15 +503,12 @@ impl RegisterZoneChecker {
             latest_invoked_op,
             ..
         } = self.clusters_by_value[cluster as usize];
-        let CasChainZone {
-            ref cluster_ids_in_chain_order,
-            ref clusters_with_earliest_remaining_completion,
-            ..
-        } = self.cas_chain_zones[cas_chain_zone_index as usize];
-        let beyond = clusters_with_earliest_remaining_completion.partition_point(|later| {
+        let CasChainZone { ref cluster_ids_in_chain_order, ref suffix_minimum_clusters, .. } =
+            self.cas_chain_zones[cas_chain_zone_index as usize];
+        let beyond = suffix_minimum_clusters.partition_point(|later| {
             self.clusters_by_value[*later as usize].index_in_cas_chain <= index_in_cas_chain
         });
-        let smallest = clusters_with_earliest_remaining_completion
+        let smallest = suffix_minimum_clusters
             .get(beyond)
             .map(|later| self.clusters_by_value[*later as usize].earliest_completion);
         if smallest.is_none_or(|smallest| smallest > latest_invocation) {
@@ -532,7 +518,7 @@ impl RegisterZoneChecker {
             .iter()
             .map(|later| &self.clusters_by_value[*later as usize]);
         let nearest = later.into_iter().find(|later| later.earliest_completion < latest_invocation);
-        Err(sorted_present_op_numbers([
+        Err(sorted_suspects([
             nearest.map_or(NO_INDEX, |nearest| nearest.earliest_completed_op),
             latest_invoked_op,
         ]))
@@ -573,11 +559,11 @@ impl RegisterZoneChecker {
             &[writer_near(latest), writer_near(old.earliest_completed_op), old.earliest_completed_op],
             bound,
         );
-        sorted_present_op_numbers([origin, replaced, replacing, latest])
+        sorted_suspects([origin, replaced, replacing, latest])
     }
 }
 
-fn sorted_present_op_numbers<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
+fn sorted_suspects<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
     let mut found: SmallVec<[u32; 4]> =
         op_numbers.into_iter().filter(|op_number| *op_number != NO_INDEX).collect();
     found.sort_unstable();

@@ -20,7 +20,7 @@ const MAX_EVENTS_FOR_EAGER_RECHECKING: usize = 100;
 const ISOLATION_STEP_BUDGET: u64 = 200_000_000;
 
 /// An unfinished check of one guarantee on a prefix of the history, together with a copy of that prefix.
-enum HistoryPrefixCheckInProgress {
+enum RunningPrefixCheck {
     /// Checks sequential consistency.
     Sequential(Box<consistency::ConsistencyCheck>, History),
     Isolation(Box<isolation::IsolationCheck>, Level, History),
@@ -42,10 +42,10 @@ pub(super) struct DeferredGuaranteeCheck {
     longest_satisfying_prefix_len: usize,
     /// The number of events in the shortest prefix of the history known to violate the guarantee, and the explanation of that
     /// violation, if there is one.
-    violating_prefix_len_and_explanation: Option<(usize, Option<ViolationExplanation>)>,
+    shortest_violating_prefix: Option<(usize, Option<ViolationExplanation>)>,
     /// The number of events in the last prefix of the history whose check was inconclusive, and the reason.
-    undecided_prefix_len_and_reason: Option<(usize, String)>,
-    running_prefix_check: Option<(usize, HistoryPrefixCheckInProgress)>,
+    undecided_prefix: Option<(usize, String)>,
+    running_prefix_check: Option<(usize, RunningPrefixCheck)>,
 }
 
 impl DeferredGuaranteeCheck {
@@ -64,16 +64,16 @@ impl DeferredGuaranteeCheck {
         };
         let (
             longest_satisfying_prefix_len,
-            violating_prefix_len_and_explanation,
-            undecided_prefix_len_and_reason,
+            shortest_violating_prefix,
+            undecided_prefix,
             running_prefix_check,
         ) = (0, None, None, None);
         is_known.then_some(Self {
             guarantee,
             model,
             longest_satisfying_prefix_len,
-            violating_prefix_len_and_explanation,
-            undecided_prefix_len_and_reason,
+            shortest_violating_prefix,
+            undecided_prefix,
             running_prefix_check,
         })
     }
@@ -91,12 +91,12 @@ impl DeferredGuaranteeCheck {
         while left > 0 {
             let Some((events, mut running)) = self.running_prefix_check.take() else {
                 let tried = self
-                    .undecided_prefix_len_and_reason
+                    .undecided_prefix
                     .as_ref()
                     .map_or(self.longest_satisfying_prefix_len, |(events, _)| {
                         self.longest_satisfying_prefix_len.max(*events)
                     });
-                let next = match &self.violating_prefix_len_and_explanation {
+                let next = match &self.shortest_violating_prefix {
                     Some((broken, _))
                         if broken - self.longest_satisfying_prefix_len <= 1
                             || tried > self.longest_satisfying_prefix_len =>
@@ -117,7 +117,7 @@ impl DeferredGuaranteeCheck {
                 };
                 match self.start_prefix_check(history, event_positions[next - 1]) {
                     Ok(running) => self.running_prefix_check = Some((next, running)),
-                    Err(why) => self.undecided_prefix_len_and_reason = Some((next, why)),
+                    Err(why) => self.undecided_prefix = Some((next, why)),
                 }
                 left -= 1;
                 continue;
@@ -129,22 +129,16 @@ impl DeferredGuaranteeCheck {
                 }
                 Some(PrefixCheckResult::Holds) => self.longest_satisfying_prefix_len = events,
                 Some(PrefixCheckResult::Violated(story)) => {
-                    self.violating_prefix_len_and_explanation = Some((events, story))
+                    self.shortest_violating_prefix = Some((events, story))
                 }
-                Some(PrefixCheckResult::Undecided(why)) => {
-                    self.undecided_prefix_len_and_reason = Some((events, why))
-                }
+                Some(PrefixCheckResult::Undecided(why)) => self.undecided_prefix = Some((events, why)),
             }
             left -= 1;
         }
         0
     }
 
-    fn start_prefix_check(
-        &self,
-        history: &History,
-        position: u64,
-    ) -> Result<HistoryPrefixCheckInProgress, String> {
+    fn start_prefix_check(&self, history: &History, position: u64) -> Result<RunningPrefixCheck, String> {
         let mut then = history.as_of_position(position).with_rejected_txns_as_reads();
         if !self.guarantee.depends_on_session_order() {
             // If session order is irrelevant, give each operation its own process.
@@ -159,19 +153,19 @@ impl DeferredGuaranteeCheck {
             let transactions =
                 Arc::new(txn::to_transaction_history(&then, self.model).map_err(|wrong| wrong.to_string())?);
             let examination = isolation::IsolationCheck::new(transactions, goal, ISOLATION_STEP_BUDGET);
-            return Ok(HistoryPrefixCheckInProgress::Isolation(Box::new(examination), level, then));
+            return Ok(RunningPrefixCheck::Isolation(Box::new(examination), level, then));
         }
         let asked = [Guarantee::Sequential];
         let examination =
             consistency::ConsistencyCheck::new(&then, self.model, &asked, &ConsistencyOptions::default());
-        Ok(HistoryPrefixCheckInProgress::Sequential(Box::new(examination), then))
+        Ok(RunningPrefixCheck::Sequential(Box::new(examination), then))
     }
 
     /// Returns the verdict on the history up to and including the event at `position`. `event_positions` lists the positions of
     /// all events, in order.
     pub(super) fn verdict_at(&self, event_positions: &[u64], position: u64) -> LinearizabilityVerdict {
         let events = event_positions.partition_point(|other| *other <= position);
-        match &self.violating_prefix_len_and_explanation {
+        match &self.shortest_violating_prefix {
             Some((broken, _)) if broken - self.longest_satisfying_prefix_len <= 1 && events >= *broken => {
                 LinearizabilityVerdict::Broken { at: event_positions[broken - 1], key: None }
             }
@@ -182,7 +176,7 @@ impl DeferredGuaranteeCheck {
 
     /// Why the guarantee is undecided, if a check gave up on a prefix of the history that is not yet known to satisfy it.
     pub(super) fn undecided_reason(&self) -> Option<&str> {
-        self.undecided_prefix_len_and_reason
+        self.undecided_prefix
             .as_ref()
             .filter(|(events, _)| *events > self.longest_satisfying_prefix_len)
             .map(|(_, why)| &**why)
@@ -190,15 +184,15 @@ impl DeferredGuaranteeCheck {
 
     /// The explanation of the violation, if one was found.
     pub(super) fn violation_explanation(&self) -> Option<&ViolationExplanation> {
-        self.violating_prefix_len_and_explanation.as_ref()?.1.as_ref()
+        self.shortest_violating_prefix.as_ref()?.1.as_ref()
     }
 }
 
-impl HistoryPrefixCheckInProgress {
+impl RunningPrefixCheck {
     /// Runs for about `steps` steps, and returns the result once there is one.
     fn advance(&mut self, steps: u64) -> Option<PrefixCheckResult> {
         match self {
-            HistoryPrefixCheckInProgress::Sequential(examination, history) => {
+            RunningPrefixCheck::Sequential(examination, history) => {
                 let done = examination.advance(history, steps);
                 done.then(|| match examination.result_for(Guarantee::Sequential) {
                     ConsistencyResult::Holds(_) => PrefixCheckResult::Holds,
@@ -208,7 +202,7 @@ impl HistoryPrefixCheckInProgress {
                     ConsistencyResult::Undecided(why) => PrefixCheckResult::Undecided(why),
                 })
             }
-            HistoryPrefixCheckInProgress::Isolation(examination, level, history) => {
+            RunningPrefixCheck::Isolation(examination, level, history) => {
                 examination.advance(steps);
                 Some(match examination.report()?.verdict_for(*level) {
                     ModelVerdict::Holds(_) => PrefixCheckResult::Holds,

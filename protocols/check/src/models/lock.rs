@@ -31,7 +31,7 @@ pub enum LockCall {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LockState {
     /// The process that holds the lock, with its fencing token if known. `None` if the lock is free.
-    holder_and_token: Option<(u64, Option<i64>)>,
+    current_holder: Option<(u64, Option<i64>)>,
     largest_fencing_token: Option<i64>,
 }
 
@@ -68,7 +68,7 @@ impl Model for LockModel {
     }
 
     fn step(&self, state: &LockState, call: &LockCall) -> Option<LockState> {
-        match (*call, state.holder_and_token) {
+        match (*call, state.current_holder) {
             (LockCall::Acquire { process, token }, None) => {
                 if let (Some(token), Some(last)) = (token, state.largest_fencing_token)
                     && token <= last
@@ -76,14 +76,14 @@ impl Model for LockModel {
                     return None;
                 }
                 Some(LockState {
-                    holder_and_token: Some((process, token)),
+                    current_holder: Some((process, token)),
                     largest_fencing_token: token.or(state.largest_fencing_token),
                 })
             }
             (LockCall::Release { process, token }, Some((holder, held))) if process == holder => {
                 let same = token.is_none() || held.is_none() || token == held;
                 same.then_some(LockState {
-                    holder_and_token: None,
+                    current_holder: None,
                     largest_fencing_token: state.largest_fencing_token,
                 })
             }

@@ -18,7 +18,7 @@ pub struct LogModel;
 
 /// The maximum number of entries in a read's result that [`Model::feeds`] scans for an appended value. A longer result is assumed
 /// to contain the value, because that method is called very often and may return false positives.
-const MAX_ENTRIES_SCANNED_FOR_HINT: usize = 256;
+const MAX_READ_LEN_TO_SCAN: usize = 256;
 
 /// A call on a [`LogModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -53,7 +53,7 @@ struct EmptyRead {
 impl LogState {
     /// Returns the half-open range `(start, end)` of the indexes of entries whose offset is unknown but could be `offset`. The
     /// range lies between the nearest entries with known offsets.
-    fn possible_index_range_at_offset(&self, offset: i64) -> (usize, usize) {
+    fn candidate_index_range(&self, offset: i64) -> (usize, usize) {
         let known = |(at, _): &(Option<i64>, Value), beyond: bool| {
             at.is_some_and(|at| if beyond { at > offset } else { at <= offset })
         };
@@ -112,7 +112,7 @@ impl LogState {
         if let Some(value) = self.value_at_offset(offset) {
             return if value == observed { vec![self.clone()] } else { Vec::new() };
         }
-        let (start, end) = self.possible_index_range_at_offset(offset);
+        let (start, end) = self.candidate_index_range(offset);
         let mut found = Vec::new();
         if *observed == Value::Nil {
             let mut after = self.clone();
@@ -237,7 +237,7 @@ impl Model for LogModel {
                 observed == value && offset.is_none_or(|offset| offset == *at)
             }
             LogCall::ReadAll(Some(observed)) => {
-                observed.len() > MAX_ENTRIES_SCANNED_FOR_HINT || observed.contains(value)
+                observed.len() > MAX_READ_LEN_TO_SCAN || observed.contains(value)
             }
             _ => false,
         }

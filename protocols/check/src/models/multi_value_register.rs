@@ -46,7 +46,7 @@ impl WriteCausalContext {
     }
 
     /// Whether this context lists a value that is not in the sorted `read_values`, so that the write could remove that value.
-    fn replaces_unread_value(&self, read_values: &[Value]) -> bool {
+    fn replaces_value_not_in(&self, read_values: &[Value]) -> bool {
         self.read.iter().chain(&*self.written).any(|value| read_values.binary_search(value).is_err())
     }
 
@@ -172,7 +172,7 @@ impl Model for MultiValueRegisterModel {
             return false;
         };
         value.as_ref().is_some_and(|value| seen.binary_search(value).is_ok())
-            || known.as_ref().is_none_or(|known| known.replaces_unread_value(seen))
+            || known.as_ref().is_none_or(|known| known.replaces_value_not_in(seen))
     }
 
     fn only_adds(&self, call: &MultiValueCall) -> bool {

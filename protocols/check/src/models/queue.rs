@@ -43,21 +43,21 @@ pub struct QueueState {
     pub values: PersistentSeq,
     /// The number of dequeues whose result is unknown. That many elements of `values` are already gone, but it is not known
     /// which. Used only for unordered queues.
-    unknown_element_dequeue_count: u32,
+    unknown_dequeue_count: u32,
     /// A `(drain ID, number of values removed so far)` pair for each `drain` operation in progress, sorted by ID.
-    removed_counts_by_open_drain: Arc<[(i64, i64)]>,
+    drain_progress: Arc<[(i64, i64)]>,
 }
 
 impl QueueModel {
     fn state_after_dequeue(self, state: &QueueState, returned_value: Option<&Value>) -> Option<QueueState> {
-        let QueueState { values, unknown_element_dequeue_count, .. } = state;
-        if values.len() == *unknown_element_dequeue_count as usize {
+        let QueueState { values, unknown_dequeue_count, .. } = state;
+        if values.len() == *unknown_dequeue_count as usize {
             return returned_value.is_none().then(|| state.clone());
         }
         let at = match returned_value {
             None if self.unordered => {
                 return Some(QueueState {
-                    unknown_element_dequeue_count: unknown_element_dequeue_count + 1,
+                    unknown_dequeue_count: unknown_dequeue_count + 1,
                     ..state.clone()
                 });
             }
@@ -69,9 +69,9 @@ impl QueueModel {
     }
 
     fn state_after_empty_dequeue(state: &QueueState) -> Option<QueueState> {
-        let is_empty = state.values.len() == state.unknown_element_dequeue_count as usize;
+        let is_empty = state.values.len() == state.unknown_dequeue_count as usize;
         is_empty.then(|| QueueState {
-            removed_counts_by_open_drain: Arc::clone(&state.removed_counts_by_open_drain),
+            drain_progress: Arc::clone(&state.drain_progress),
             ..QueueState::default()
         })
     }
@@ -123,21 +123,20 @@ impl Model for QueueModel {
             QueueCall::Dequeue(seen) => self.state_after_dequeue(state, seen.as_ref()),
             QueueCall::DequeueEmpty => Self::state_after_empty_dequeue(state),
             QueueCall::Drain { drain, taken, seen } => {
-                let at = state.removed_counts_by_open_drain.binary_search_by_key(drain, |(drain, _)| *drain);
-                if at.map_or(0, |at| state.removed_counts_by_open_drain[at].1) != *taken {
+                let at = state.drain_progress.binary_search_by_key(drain, |(drain, _)| *drain);
+                if at.map_or(0, |at| state.drain_progress[at].1) != *taken {
                     return None;
                 }
                 let mut after = match seen {
                     Some(Value::Nil) => Self::state_after_empty_dequeue(state)?,
                     seen => self.state_after_dequeue(state, seen.as_ref())?,
                 };
-                let others =
-                    after.removed_counts_by_open_drain.iter().copied().filter(|(other, _)| other != drain);
+                let others = after.drain_progress.iter().copied().filter(|(other, _)| other != drain);
                 let mut drains: Vec<(i64, i64)> = others.collect();
                 if *seen != Some(Value::Nil) {
                     drains.insert(at.unwrap_or_else(|at| at), (*drain, taken + 1));
                 }
-                after.removed_counts_by_open_drain = drains.into();
+                after.drain_progress = drains.into();
                 Some(after)
             }
         }
@@ -160,7 +159,7 @@ impl Model for QueueModel {
     }
 
     fn size(&self, state: &QueueState) -> u64 {
-        state.values.bytes_per_additional_version() + size_of_val(&*state.removed_counts_by_open_drain) as u64
+        state.values.bytes_per_additional_version() + size_of_val(&*state.drain_progress) as u64
     }
 
     fn takes(&self, call: &QueueCall) -> WhatCallEnables {

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::{
-    CounterBoundsAndBankTotal, Explains, OrderingConstraintReason, ProofCandidateOperations,
+    ExpectedAggregates, Explains, OrderingConstraintReason, ProofCandidateOperations,
     ProofOrderingConstraint, ProofShrinker, ViolationProof,
 };
 use crate::history::{Operation, Outcome, ordered_invocations_and_completions};
@@ -20,7 +20,7 @@ use crate::models::{Model, WhatCallEnables};
 use crate::names::Guarantee;
 
 /// A counterexample with at most this many operations is accepted without retrying on a longer suffix of the history.
-const PROOF_SHRINK_TARGET_OPS: usize = 3;
+const MAX_OPS_IN_SIMPLE_PROOF: usize = 3;
 
 /// A history with at most this many operations is shrunk directly. For a longer one, the search may first look for the shortest
 /// suffix that is not linearizable.
@@ -48,15 +48,15 @@ pub(crate) struct LinearizabilityProofSearch<M: Model> {
     /// The state of the search for the shortest non-linearizable suffix, or `None` if that search is not running. It holds the
     /// start index of a suffix known to violate linearizability, the start index of one not found to, and the most by which the
     /// next trial starts before the latter.
-    violating_start_passing_start_stride: Option<(usize, usize, usize)>,
-    running_shrink_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
+    suffix_search_state: Option<(usize, usize, usize)>,
+    running_trial: Option<(Box<LinearizabilitySearch<M>>, u64)>,
     /// The number of search steps that remain of [`SHRINK_STEP_BUDGET`].
     steps_left: u64,
     /// The memory limit, in bytes, of each linearizability check that is run while shrinking the counterexample.
     max_trial_memory_bytes: u64,
     /// The first counterexample found, kept in case the retry with a longer suffix of the history does not find a smaller one.
     fallback_proof: Option<ViolationProof>,
-    has_retried_longer_history_suffix: bool,
+    has_tried_longer_suffix: bool,
     final_proof: Option<ViolationProof>,
 }
 
@@ -69,8 +69,8 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
         let mut left = steps;
         while self.final_proof.is_none() && left > 0 {
             left -= 1;
-            let Some((mut search, spent)) = self.running_shrink_trial.take() else {
-                if let Some(since) = self.violating_start_passing_start_stride {
+            let Some((mut search, spent)) = self.running_trial.take() else {
+                if let Some(since) = self.suffix_search_state {
                     self.start_suffix_trial(since);
                     continue;
                 }
@@ -78,7 +78,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                     None => self.finish_shrinking(),
                     Some(keep) => {
                         left = left.saturating_sub(self.candidate_operations.operations.len() as u64);
-                        self.running_shrink_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
+                        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
                     }
                 }
                 continue;
@@ -94,7 +94,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                 LinearizabilitySearchStatus::NotDecided
                     if spent < self.steps_left / 8 && !search.is_over_memory_limit() =>
                 {
-                    self.running_shrink_trial = Some((search, spent));
+                    self.running_trial = Some((search, spent));
                     continue;
                 }
                 LinearizabilitySearchStatus::NotDecided => None,
@@ -102,7 +102,7 @@ impl<M: Model> Explains for LinearizabilityProofSearch<M> {
                 LinearizabilitySearchStatus::Broken { .. } => Some(true),
             };
             self.steps_left = self.steps_left.saturating_sub(spent);
-            match self.violating_start_passing_start_stride {
+            match self.suffix_search_state {
                 Some(since) => self.record_suffix_trial_result(since, broken == Some(true)),
                 None => self.shrinker.record_removal_trial_result(broken),
             }
@@ -127,7 +127,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         // Also keep the possible writers of the values that the suspects observed. A failed write of such a value
         // becomes a suspect too, because it could take effect if it were forgotten.
         let helps = loop {
-            let helps = candidate_operations.mark_ops_enabling_kept_ops(&keep, true);
+            let helps = candidate_operations.find_enabling_ops(&keep, true);
             let failed = |position: &usize| {
                 helps[*position] && candidate_operations.operations[*position].outcome == Outcome::Failed
             };
@@ -149,19 +149,19 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             total_operation_count,
             candidate_operations,
             shrinker,
-            violating_start_passing_start_stride: None,
-            running_shrink_trial: None,
+            suffix_search_state: None,
+            running_trial: None,
             steps_left: SHRINK_STEP_BUDGET,
             max_trial_memory_bytes: MAX_SHRINK_TRIAL_BYTES,
             fallback_proof: None,
-            has_retried_longer_history_suffix: false,
+            has_tried_longer_suffix: false,
             final_proof: None,
         };
         if length > MAX_OPS_WITHOUT_SUFFIX_SEARCH
             && explain.shrinker.is_operation_kept.iter().all(|keep| *keep)
             && explain.possible_states_before(length).is_some()
         {
-            explain.violating_start_passing_start_stride = Some((0, length, 1));
+            explain.suffix_search_state = Some((0, length, 1));
         }
         explain
     }
@@ -201,7 +201,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     fn restrict_to_suffix(&mut self, start_index: usize) {
         let begun =
             self.candidate_operations.operations.get(start_index).map_or(u64::MAX, |first| first.invoked);
-        self.candidate_operations.start_proof_at_position(begun);
+        self.candidate_operations.start_suffix_at(begun);
         let keep = (0..self.candidate_operations.operations.len()).map(|at| at >= start_index).collect();
         self.shrinker = ProofShrinker::new(keep, |at| self.candidate_operations.is_read_only(at));
     }
@@ -211,14 +211,14 @@ impl<M: Model> LinearizabilityProofSearch<M> {
     /// latter. Once the two are adjacent, it moves on to shrinking instead.
     fn start_suffix_trial(&mut self, (violating_start, linearizable_start, step): (usize, usize, usize)) {
         if linearizable_start - violating_start <= 1 {
-            self.violating_start_passing_start_stride = None;
+            self.suffix_search_state = None;
             self.restrict_to_suffix(violating_start);
             return;
         }
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
         self.restrict_to_suffix(since);
         let keep = self.shrinker.is_operation_kept.clone();
-        self.running_shrink_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
+        self.running_trial = Some((Box::new(self.build_trial_search(&keep)), 0));
     }
 
     /// Narrows the search for the shortest non-linearizable suffix after one suffix has been checked. If `is_violated`, that
@@ -230,7 +230,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         is_violated: bool,
     ) {
         let since = linearizable_start.saturating_sub(step).max((violating_start + linearizable_start) / 2);
-        self.violating_start_passing_start_stride = Some(if is_violated {
+        self.suffix_search_state = Some(if is_violated {
             (since, linearizable_start, step)
         } else {
             (violating_start, since, step * 2)
@@ -244,10 +244,10 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             &self.candidate_operations;
         let mut search = LinearizabilitySearch::new_offline(self.candidate_operations.model.clone())
             .with_memory_limit(self.max_trial_memory_bytes);
-        if let Some(since) = self.candidate_operations.invocation_count_before_proof() {
+        if let Some(since) = self.candidate_operations.suffix_start_index() {
             search = search.with_initial_states(self.possible_states_before(since).unwrap_or_default());
         }
-        let helps = self.candidate_operations.mark_ops_enabling_kept_ops(is_kept, false);
+        let helps = self.candidate_operations.find_enabling_ops(is_kept, false);
         for at in (0..is_kept.len()).filter(|at| helps[*at]) {
             let forgotten = search.record_invocation(calls_as_invoked[at].clone());
             search.record_completion(forgotten, 0, Outcome::Unknown, None);
@@ -279,13 +279,13 @@ impl<M: Model> LinearizabilityProofSearch<M> {
         let proof = self.proof_from_kept_operations();
         let shorter =
             self.fallback_proof.take().filter(|first| first.operations.len() <= proof.operations.len());
-        match self.candidate_operations.invocation_count_before_proof() {
+        match self.candidate_operations.suffix_start_index() {
             Some(begun)
                 if shorter.is_none()
-                    && proof.operations.len() > PROOF_SHRINK_TARGET_OPS
-                    && !self.has_retried_longer_history_suffix =>
+                    && proof.operations.len() > MAX_OPS_IN_SIMPLE_PROOF
+                    && !self.has_tried_longer_suffix =>
             {
-                self.has_retried_longer_history_suffix = true;
+                self.has_tried_longer_suffix = true;
                 self.fallback_proof = Some(proof);
                 self.restrict_to_suffix(begun.saturating_sub(MAX_OPS_WITHOUT_SUFFIX_SEARCH / 2));
             }
@@ -310,7 +310,7 @@ impl<M: Model> LinearizabilityProofSearch<M> {
             of: self.total_operation_count,
             minimal: shrinker.is_minimal,
             whys: self.ordering_constraints(&op_indexes),
-            expected_counter_or_bank_totals: CounterBoundsAndBankTotal::default(),
+            expected_aggregates: ExpectedAggregates::default(),
             model: candidate_operations.model.known_as(),
         }
     }

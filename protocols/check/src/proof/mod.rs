@@ -89,7 +89,7 @@ pub struct ViolationProof {
     pub whys: Vec<ProofOrderingConstraint>,
     /// For a counter or bank violation, the allowed range of the read or the expected total balance, which the explanation
     /// quotes.
-    pub(crate) expected_counter_or_bank_totals: CounterBoundsAndBankTotal,
+    pub(crate) expected_aggregates: ExpectedAggregates,
     /// The data model that the history was checked against, or `None` if it is not a built-in one.
     pub model: Option<DataModelName>,
 }
@@ -97,7 +97,7 @@ pub struct ViolationProof {
 /// The expected figures quoted when a violation is explained: the lowest and highest values that a counter read was allowed to
 /// return, or the total that a bank's balances must add up to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct CounterBoundsAndBankTotal {
+pub(crate) struct ExpectedAggregates {
     pub counter_read_bounds: Option<(i128, i128)>,
     pub bank_total: Option<i128>,
 }
@@ -119,7 +119,7 @@ pub trait Explains: Send {
     fn evidence(&self) -> Option<&ViolationProof>;
 }
 
-/// The maximum number of operation pairs that [`ProofCandidateOperations::mark_ops_enabling_kept_ops`] compares, so that it stays
+/// The maximum number of operation pairs that [`ProofCandidateOperations::find_enabling_ops`] compares, so that it stays
 /// fast on a long history. Past this limit, it assumes that an operation is enabling unless the model rules that out for every
 /// call.
 const MAX_OPERATION_PAIRS_COMPARED: usize = 10_000_000;
@@ -143,10 +143,10 @@ pub(crate) struct ProofShrinker {
     pub(crate) is_minimal: bool,
     /// A mask of the operations that shrinking started with, saved so that a second pass can start over. `None` if no second pass
     /// is planned or it has already begun.
-    suspect_mask_for_second_pass: Option<Vec<bool>>,
+    second_pass_suspects: Option<Vec<bool>>,
     /// The result of the first shrinking pass, saved while the second runs: for each operation whether it was kept, and whether
     /// the kept set is known to be minimal.
-    first_pass_mask_and_minimality: Option<(Vec<bool>, bool)>,
+    first_pass_result: Option<(Vec<bool>, bool)>,
 }
 
 impl ProofShrinker {
@@ -156,7 +156,7 @@ impl ProofShrinker {
         let mut removal_order: Vec<u32> =
             (0..is_kept.len() as u32).filter(|op_index| is_kept[*op_index as usize]).collect();
         removal_order.sort_by_cached_key(|op_index| (!is_read_only(*op_index as usize), *op_index));
-        let suspect_mask_for_second_pass =
+        let second_pass_suspects =
             (3..=MAX_SUSPECTS_FOR_SECOND_PASS).contains(&removal_order.len()).then(|| is_kept.clone());
         let ops_removed_per_trial = removal_order.len().div_ceil(2);
         Self {
@@ -165,8 +165,8 @@ impl ProofShrinker {
             chunk_start: 0,
             ops_removed_per_trial,
             is_minimal: true,
-            suspect_mask_for_second_pass,
-            first_pass_mask_and_minimality: None,
+            second_pass_suspects,
+            first_pass_result: None,
         }
     }
 
@@ -179,11 +179,11 @@ impl ProofShrinker {
     pub(crate) fn next_subset_to_try(&mut self, proof_size: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
         if self.chunk_start >= self.removal_order.len() {
             let again = self
-                .suspect_mask_for_second_pass
+                .second_pass_suspects
                 .take()
                 .filter(|_| self.is_minimal && proof_size(&self.is_operation_kept) > 2);
             let Some(all) = again else {
-                let first = self.first_pass_mask_and_minimality.take();
+                let first = self.first_pass_result.take();
                 let better = first.filter(|(is_kept, _)| {
                     !(self.is_minimal && proof_size(&self.is_operation_kept) < proof_size(is_kept))
                 });
@@ -195,7 +195,7 @@ impl ProofShrinker {
             // The second pass goes newest first, regardless of kind.
             self.removal_order =
                 (0..all.len() as u32).rev().filter(|op_index| all[*op_index as usize]).collect();
-            self.first_pass_mask_and_minimality =
+            self.first_pass_result =
                 Some((std::mem::replace(&mut self.is_operation_kept, all), self.is_minimal));
             (self.chunk_start, self.ops_removed_per_trial) = (0, self.removal_order.len().div_ceil(2));
         }
@@ -234,13 +234,13 @@ pub(crate) struct ProofCandidateOperations<M: Model> {
     pub(crate) calls_as_invoked: Vec<Option<M::Call>>,
     /// For each operation, whether it is a failed write of a value that another, non-failed operation also writes to the same
     /// key. Such a write is never assumed to have taken effect.
-    is_definitely_failed: Vec<bool>,
+    is_ignored_failed_write: Vec<bool>,
     /// The number of operations invoked before the suffix of the history that the counterexample is restricted to. Zero if it is
     /// not restricted.
-    operations_invoked_before_proof: usize,
+    op_count_before_suffix: usize,
     /// For each operation, whether it had succeeded or failed before the start of the suffix that the counterexample is
     /// restricted to.
-    completed_before_proof_start: Vec<bool>,
+    completed_before_suffix: Vec<bool>,
 }
 
 impl<M: Model> ProofCandidateOperations<M> {
@@ -258,35 +258,35 @@ impl<M: Model> ProofCandidateOperations<M> {
             (0..operations.len()).filter(|op_index| !failed(op_index)).filter_map(leaves).collect();
         let is_undone =
             |op_index: usize| failed(&op_index) && leaves(op_index).is_some_and(|by| left.contains(&by));
-        let is_definitely_failed = (0..operations.len()).map(is_undone).collect();
-        let completed_before_proof_start = vec![false; operations.len()];
+        let is_ignored_failed_write = (0..operations.len()).map(is_undone).collect();
+        let completed_before_suffix = vec![false; operations.len()];
         Self {
             model,
             operations,
             calls_as_completed,
             calls_as_invoked,
-            is_definitely_failed,
-            operations_invoked_before_proof: 0,
-            completed_before_proof_start,
+            is_ignored_failed_write,
+            op_count_before_suffix: 0,
+            completed_before_suffix,
         }
     }
 
     /// Restricts the counterexample to the suffix of the history that begins at event position `start_position`. Operations that
     /// had succeeded or failed before then are marked, so that they are left out of later checks.
-    fn start_proof_at_position(&mut self, start_position: u64) {
-        self.operations_invoked_before_proof =
+    fn start_suffix_at(&mut self, start_position: u64) {
+        self.op_count_before_suffix =
             self.operations.partition_point(|operation| operation.invoked < start_position);
         let answered = |one: &Operation| matches!(one.outcome, Outcome::Ok | Outcome::Failed);
         let over = |one: &Operation| {
             answered(one) && one.completed.is_some_and(|completed| completed < start_position)
         };
-        self.completed_before_proof_start = self.operations.iter().map(over).collect();
+        self.completed_before_suffix = self.operations.iter().map(over).collect();
     }
 
     /// The index of the first operation in the suffix of the history that the counterexample is restricted to, or `None` if the
     /// suffix is the whole history.
-    fn invocation_count_before_proof(&self) -> Option<usize> {
-        (self.operations_invoked_before_proof > 0).then_some(self.operations_invoked_before_proof)
+    fn suffix_start_index(&self) -> Option<usize> {
+        (self.op_count_before_suffix > 0).then_some(self.op_count_before_suffix)
     }
 
     /// Keeps only the operations marked in `is_retained`.
@@ -298,8 +298,8 @@ impl<M: Model> ProofCandidateOperations<M> {
         retain_by_mask(&mut self.operations, is_retained);
         retain_by_mask(&mut self.calls_as_completed, is_retained);
         retain_by_mask(&mut self.calls_as_invoked, is_retained);
-        retain_by_mask(&mut self.is_definitely_failed, is_retained);
-        retain_by_mask(&mut self.completed_before_proof_start, is_retained);
+        retain_by_mask(&mut self.is_ignored_failed_write, is_retained);
+        retain_by_mask(&mut self.completed_before_suffix, is_retained);
     }
 
     /// Whether the operation at index `op_index` is read-only.
@@ -310,11 +310,7 @@ impl<M: Model> ProofCandidateOperations<M> {
     /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively,
     /// such as the writes of a value that a kept read returned. With `include_after_forgetting`, it also covers those that could
     /// help if a kept operation's result were ignored.
-    pub(crate) fn mark_ops_enabling_kept_ops(
-        &self,
-        is_kept: &[bool],
-        include_after_forgetting: bool,
-    ) -> Vec<bool> {
+    pub(crate) fn find_enabling_ops(&self, is_kept: &[bool], include_after_forgetting: bool) -> Vec<bool> {
         let mut helps = vec![false; self.operations.len()];
         // One representative is enough for calls that need the same token.
         let mut seen = BTreeSet::new();
@@ -337,8 +333,8 @@ impl<M: Model> ProofCandidateOperations<M> {
         }
         let asked = |op_index: &usize| {
             !is_kept[*op_index]
-                && !self.is_definitely_failed[*op_index]
-                && !self.completed_before_proof_start[*op_index]
+                && !self.is_ignored_failed_write[*op_index]
+                && !self.completed_before_suffix[*op_index]
         };
         // Only operations on the same key can help each other.
         let mut rest: BTreeMap<Option<&Arc<str>>, Vec<usize>> = BTreeMap::new();

@@ -15,7 +15,7 @@ use super::format::Format;
 use super::imported::ImportedHistory;
 use super::origin::OperationSourceInfo;
 use super::source::ByteSource;
-use super::transaction_text::{build_dbcop_history, build_history_without_timestamps};
+use super::transaction_text::{build_history_without_timestamps, collect_dbcop_transactions};
 use super::{HistoryReadOptions, MAX_OPERATIONS};
 
 /// The maximum length of a header string, in bytes.
@@ -148,7 +148,7 @@ pub(super) fn read_bincode_history(
     build_history_without_timestamps(
         Format::DbcopBincode,
         options,
-        build_dbcop_history(drafts, options)?,
+        collect_dbcop_transactions(drafts, options)?,
         sessions.min(reader.byte_offset),
     )
 }

@@ -14,7 +14,7 @@ use super::imported::ImportedHistory;
 use super::origin::OperationSourceInfo;
 use super::source::{ByteSource, LineColumn};
 use super::syntax::{InputSyntax, StreamingParser};
-use super::transaction_text::{build_dbcop_history, build_history_without_timestamps};
+use super::transaction_text::{build_history_without_timestamps, collect_dbcop_transactions};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
@@ -47,7 +47,7 @@ pub(super) fn read_dbcop_json(
     build_history_without_timestamps(
         Format::Dbcop,
         options,
-        build_dbcop_history(document.transaction_drafts, options)?,
+        collect_dbcop_transactions(document.transaction_drafts, options)?,
         document.session_count,
     )
 }

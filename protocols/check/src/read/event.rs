@@ -80,7 +80,7 @@ pub(crate) struct RawEvent<'t> {
 }
 
 /// The event fields for which a duplicate is reported as an error.
-const AT_MOST_ONCE_EVENT_FIELDS: [&str; 10] =
+const NON_REPEATABLE_FIELDS: [&str; 10] =
     ["type", "process", "f", "client", "key", "value", "input", "output", "index", "time"];
 
 impl<'t> RawEvent<'t> {
@@ -94,12 +94,11 @@ impl<'t> RawEvent<'t> {
         let mut event = RawEvent { line: location.line, ..RawEvent::default() };
         let mut seen_fields = 0_u32;
         for (name, item) in map.map_entries() {
-            if let Some(which) = name
-                .as_name()
-                .and_then(|name| AT_MOST_ONCE_EVENT_FIELDS.iter().position(|known| *known == name))
+            if let Some(which) =
+                name.as_name().and_then(|name| NON_REPEATABLE_FIELDS.iter().position(|known| *known == name))
             {
                 if seen_fields & (1 << which) != 0 {
-                    return wrong(ReadErrorCause::SaidTwice(AT_MOST_ONCE_EVENT_FIELDS[which].to_owned()));
+                    return wrong(ReadErrorCause::SaidTwice(NON_REPEATABLE_FIELDS[which].to_owned()));
                 }
                 seen_fields |= 1 << which;
             }

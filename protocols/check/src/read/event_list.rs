@@ -26,7 +26,7 @@ use super::{HistoryReadOptions, IndependentKeysMode, NilReadMeaning};
 
 /// Accumulates the operations read so far, either as transactions or as single-object operations. The kind is chosen when the
 /// first client event is read.
-enum CollectorByHistoryKind {
+enum HistoryCollector {
     KindNotYetKnown,
     SingleObjectOps(OperationCollector),
     Transactions(Box<TransactionCollector>),
@@ -45,7 +45,7 @@ pub(super) struct EventListReader<'o> {
     transaction_conventions: HistoryFormatAssumptions,
     interner: ValueInterner,
     event_matcher: InvocationMatcher,
-    collected_operations: CollectorByHistoryKind,
+    collected_operations: HistoryCollector,
     nemesis_events: Vec<NemesisEvent>,
     network_messages: Vec<NetworkMessage>,
     /// The most recent event timestamp read so far, in nanoseconds.
@@ -93,7 +93,7 @@ impl<'o> EventListReader<'o> {
             transaction_conventions: override_initial_value(HistoryFormatAssumptions::jepsen(), options),
             interner: ValueInterner::default(),
             event_matcher: InvocationMatcher::default(),
-            collected_operations: CollectorByHistoryKind::KindNotYetKnown,
+            collected_operations: HistoryCollector::KindNotYetKnown,
             nemesis_events: Vec::new(),
             network_messages: Vec::new(),
             last_timestamp: None,
@@ -157,11 +157,11 @@ impl<'o> EventListReader<'o> {
         };
         let position = self.next_event_position;
         self.next_event_position += 1;
-        if matches!(self.collected_operations, CollectorByHistoryKind::KindNotYetKnown) {
-            self.collected_operations = self.choose_transaction_or_operation_collector(&event);
+        if matches!(self.collected_operations, HistoryCollector::KindNotYetKnown) {
+            self.collected_operations = self.choose_collector(&event);
         }
         match &mut self.collected_operations {
-            CollectorByHistoryKind::Transactions(transactions) => {
+            HistoryCollector::Transactions(transactions) => {
                 if event.value.is_some_and(|value| {
                     event.kind == EventType::Invoke
                         && !value.is_nil()
@@ -181,7 +181,7 @@ impl<'o> EventListReader<'o> {
             }
             _ => {
                 let entry = self.intern_event(&event, actor, position);
-                let CollectorByHistoryKind::SingleObjectOps(objects) = &mut self.collected_operations else {
+                let HistoryCollector::SingleObjectOps(objects) = &mut self.collected_operations else {
                     return Ok(());
                 };
                 objects.add_event(&mut self.event_matcher, entry)
@@ -271,7 +271,7 @@ impl<'o> EventListReader<'o> {
 
     /// Creates the collector for the history's operations: one for transactions or one for single-object operations. The model
     /// decides if the options or the header name one. Otherwise `event`, the first client event, does.
-    fn choose_transaction_or_operation_collector(&self, event: &RawEvent<'_>) -> CollectorByHistoryKind {
+    fn choose_collector(&self, event: &RawEvent<'_>) -> HistoryCollector {
         let named = self.options.model.or(self.header_model);
         let transactional = match named {
             Some(model) => model.is_transactional(),
@@ -290,14 +290,14 @@ impl<'o> EventListReader<'o> {
             }
         };
         if !transactional {
-            return CollectorByHistoryKind::SingleObjectOps(OperationCollector::default());
+            return HistoryCollector::SingleObjectOps(OperationCollector::default());
         }
         let held = match named {
             Some(DataModelName::ListAppend) => Some(Held::Lists),
             Some(DataModelName::RwRegister) => Some(Held::Registers),
             _ => None,
         };
-        CollectorByHistoryKind::Transactions(Box::new(TransactionCollector::new(
+        HistoryCollector::Transactions(Box::new(TransactionCollector::new(
             held,
             self.transaction_conventions.clone(),
         )))
@@ -315,7 +315,7 @@ impl<'o> EventListReader<'o> {
         let interner = &mut self.interner;
         let key = event.key.filter(|key| !key.is_nil()).map(|key| {
             let value = interner.intern_value(key);
-            interner.intern_key_name(&value)
+            interner.key_to_string(&value)
         });
         let client = event.client.and_then(ParsedValueRef::as_name).map(|name| interner.intern_text(name));
         let exact =
@@ -339,11 +339,9 @@ impl<'o> EventListReader<'o> {
     /// Finishes reading and returns the history.
     pub(super) fn finish(self) -> Result<ImportedHistory, ReadError> {
         match self.collected_operations {
-            CollectorByHistoryKind::KindNotYetKnown => {
-                Err(ReadError::for_whole_file(ReadErrorCause::NoOperations))
-            }
-            CollectorByHistoryKind::SingleObjectOps(_) => self.finish_single_object_history(),
-            CollectorByHistoryKind::Transactions(transactions) => {
+            HistoryCollector::KindNotYetKnown => Err(ReadError::for_whole_file(ReadErrorCause::NoOperations)),
+            HistoryCollector::SingleObjectOps(_) => self.finish_single_object_history(),
+            HistoryCollector::Transactions(transactions) => {
                 let (history, origins) = transactions.into_history_and_sources()?;
                 let initial = self.options.initial.as_ref().filter(|value| **value != Value::Nil);
                 if let Some(value) = initial.filter(|_| history.data_type() == Held::Lists) {
@@ -359,10 +357,7 @@ impl<'o> EventListReader<'o> {
                     ImportedHistory::from_transactions(self.format, named, history, origins, lanes)?;
                 imported.notes.splice(
                     0..0,
-                    import_warning_notes(
-                        self.first_decreasing_timestamp_line,
-                        self.has_events_without_process,
-                    ),
+                    import_warnings(self.first_decreasing_timestamp_line, self.has_events_without_process),
                 );
                 let (marks, messages, nameless, asked) = (
                     self.nemesis_events,
@@ -377,14 +372,14 @@ impl<'o> EventListReader<'o> {
 
     fn finish_single_object_history(mut self) -> Result<ImportedHistory, ReadError> {
         let meaning = self.value_encoding_conventions();
-        let CollectorByHistoryKind::SingleObjectOps(mut objects) = self.collected_operations else {
+        let HistoryCollector::SingleObjectOps(mut objects) = self.collected_operations else {
             return Err(ReadError::for_whole_file(ReadErrorCause::NoOperations));
         };
         objects.check_functions_present()?;
         objects.insert_missing_invocations(&mut self.nemesis_events);
         let OperationCollector { mut operations, source_locations, .. } = objects;
         let nameless = self.has_events_without_process;
-        let mut notes = import_warning_notes(self.first_decreasing_timestamp_line, nameless);
+        let mut notes = import_warnings(self.first_decreasing_timestamp_line, nameless);
         let independent = match self.options.independent {
             IndependentKeysMode::AlwaysSplitKeys => true,
             IndependentKeysMode::NeverSplitKeys => false,
@@ -461,7 +456,7 @@ impl<'o> EventListReader<'o> {
 
 /// Returns the warnings to show the user after reading a file: one if timestamps first go backwards at line
 /// `backwards_time_line`, and one if some events name no process.
-fn import_warning_notes(backwards_time_line: Option<u64>, has_anonymous_events: bool) -> Vec<String> {
+fn import_warnings(backwards_time_line: Option<u64>, has_anonymous_events: bool) -> Vec<String> {
     let backwards_time_line = backwards_time_line.map(|line| {
         format!(
             "timestamps go backwards at line {line}, so events are ordered by line rather than by timestamp"

@@ -39,7 +39,7 @@ pub(super) fn apply_initial_value(
 }
 
 /// One read or update of a single key by an operation. A compare-and-set is both.
-struct KeyReadOrWrite {
+struct KeyAccess {
     key: Option<Arc<str>>,
     /// The value that the access found in the key, if it read one and the result is known.
     observed_value: Option<Value>,
@@ -52,9 +52,9 @@ struct KeyReadOrWrite {
 
 /// Returns the reads and writes of individual keys that `operation` performs, in order. The list is empty for models that do not
 /// support an initial value.
-fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWrite> {
+fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyAccess> {
     let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
-    let of_cell = |key: Option<Arc<str>>, call: &RegisterCall| KeyReadOrWrite {
+    let of_cell = |key: Option<Arc<str>>, call: &RegisterCall| KeyAccess {
         key,
         observed_value: call.observed_value().filter(|_| answered).cloned(),
         may_modify: call.written_value().is_some() || matches!(call, RegisterCall::Append(_)),
@@ -69,11 +69,11 @@ fn key_accesses(model: DataModelName, operation: &Operation) -> Vec<KeyReadOrWri
         }
         DataModelName::Counter => match model_call_unless_failed(&CounterModel, operation) {
             Some(CounterCall::Add(_)) => {
-                vec![KeyReadOrWrite { key, observed_value: None, may_modify: true, stored_value: None }]
+                vec![KeyAccess { key, observed_value: None, may_modify: true, stored_value: None }]
             }
             Some(CounterCall::Read(seen)) => {
                 let observed_value = seen.map(|seen| if seen == 0 { Value::Nil } else { Value::Int(seen) });
-                vec![KeyReadOrWrite { key, observed_value, may_modify: false, stored_value: None }]
+                vec![KeyAccess { key, observed_value, may_modify: false, stored_value: None }]
             }
             None => Vec::new(),
         },
@@ -163,7 +163,7 @@ fn format_as_cli_argument(value: &Value) -> Option<String> {
 /// they all returned the same one.
 fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
     let reads = match &imported.subject {
-        HistoryContents::Objects(history) => reads_proving_initial_value(imported.model, history),
+        HistoryContents::Objects(history) => reads_of_initial_value(imported.model, history),
         HistoryContents::Transactions(history) => reads_without_writer(history),
     };
     let (value, op_index) = reads.first()?;
@@ -184,7 +184,7 @@ fn initial_value_option_hint(imported: &ImportedHistory) -> Option<String> {
 
 /// Finds the reads that can only have returned a non-nil initial value, as `(value, operation index)` pairs. A read qualifies if
 /// no write to its key had been acknowledged when it began, and no write invoked before it ended could have produced its value.
-fn reads_proving_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
+fn reads_of_initial_value(model: DataModelName, history: &History) -> Vec<(Value, u32)> {
     // For each object, the first acknowledgement of a write.
     let mut overwritten: BTreeMap<Option<Arc<str>>, u64> = BTreeMap::new();
     let (mut reads, mut last_end) = (Vec::new(), 0);

@@ -26,7 +26,7 @@ use super::syntax::{InputSyntax, StreamingParser};
 use super::transaction_text::bad_line_error;
 use super::value_arena::ParsedValueArena;
 
-const EXPECTED_LINE_SHAPE: &str =
+const EXPECTED_LINE_FORMAT: &str =
     "a process, an event type (:invoke, :ok, :fail or :info), a function and a value";
 
 /// The text that identifies a line of Jepsen's 2014 etcd logs, in which nil reads and failed compare-and-sets have a different
@@ -72,7 +72,7 @@ struct LogLine<'t> {
 
 impl<'t> LogLine<'t> {
     fn parse(text: &'t str, line: u64) -> Result<Option<Self>, ReadError> {
-        let wrong = |found: &str| Err(bad_line_error(line, EXPECTED_LINE_SHAPE, found));
+        let wrong = |found: &str| Err(bad_line_error(line, EXPECTED_LINE_FORMAT, found));
         let mut rest = text;
         let mut process = None;
         let kind = loop {

@@ -48,7 +48,7 @@ pub(crate) struct ValueEncodingConventions {
 /// The statistics about one function, such as `read`, that are used to infer the model: how many of its successful operations
 /// returned each type of value, and how many of its operations had a key.
 #[derive(Clone, Debug, Default)]
-struct FunctionResultTypeCounts {
+struct FunctionStats {
     number_result_count: u64,
     list_result_count: u64,
     map_result_count: u64,
@@ -57,8 +57,8 @@ struct FunctionResultTypeCounts {
 }
 
 /// Groups `operations` by function name, and counts the result types and keyed operations in each group.
-fn result_type_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionResultTypeCounts> {
-    let mut functions: BTreeMap<&str, FunctionResultTypeCounts> = BTreeMap::new();
+fn stats_by_function(operations: &[Operation]) -> BTreeMap<&str, FunctionStats> {
+    let mut functions: BTreeMap<&str, FunctionStats> = BTreeMap::new();
     for operation in operations {
         let seen = functions.entry(&operation.function).or_default();
         seen.keyed_operation_count += u64::from(operation.key.is_some());
@@ -81,7 +81,7 @@ fn result_type_counts_by_function(operations: &[Operation]) -> BTreeMap<&str, Fu
 /// # Errors
 /// If no model fits, or the choice is ambiguous.
 pub(crate) fn infer_model(operations: &[Operation]) -> Result<DataModelName, ReadError> {
-    let seen = result_type_counts_by_function(operations);
+    let seen = stats_by_function(operations);
     let has = |name: &str| seen.contains_key(name);
     let only = |names: &[&str]| seen.keys().all(|name| names.contains(name));
     let read = seen.get("read").or_else(|| seen.get("get")).cloned().unwrap_or_default();
@@ -254,14 +254,14 @@ pub(crate) fn split_independent_keys(
         };
         if let Some(value) = operation.input.first() {
             let Some((key, value)) = as_pair(value) else { return wrong(origin.invocation_line(), value) };
-            operation.key = Some(interner.intern_key_name(key));
+            operation.key = Some(interner.key_to_string(key));
             operation.input = smallvec![value.clone()];
         }
         let Some(value) = operation.output.first() else { continue };
         let line = origin.completion_line().unwrap_or(origin.invocation_line());
         match (as_pair(value), operation.outcome == Outcome::Ok) {
             (Some((key, value)), ok) => {
-                let told = interner.intern_key_name(key);
+                let told = interner.key_to_string(key);
                 let value = value.clone();
                 match &operation.key {
                     Some(asked) if *asked != told && ok => {
@@ -338,7 +338,7 @@ pub(crate) fn normalize_inputs_and_outputs(
 
 /// Whether any successful register read has an unknown result.
 pub(crate) fn has_reads_with_unknown_result(operations: &[Operation], model: DataModelName) -> bool {
-    if model == DataModelName::MultiRegister && operations.iter().any(results::has_read_without_result) {
+    if model == DataModelName::MultiRegister && operations.iter().any(results::has_unknown_read_result) {
         return true;
     }
     (model.is_register_like() || model == DataModelName::MultiRegister)

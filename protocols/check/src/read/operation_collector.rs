@@ -16,7 +16,7 @@ use super::event::{EventType, RawEvent};
 use super::imported::NemesisEvent;
 use super::origin::OperationSourceInfo;
 use super::pairing::{
-    FunctionAndValueKey, InvocationMatcher, ProcessAndLane, ProcessIdInFile, function_mismatch_error,
+    AnonymousMatchKey, InvocationMatcher, ProcessAndLane, ProcessIdInFile, function_mismatch_error,
 };
 
 /// The arguments or results in one event.
@@ -53,7 +53,7 @@ pub(crate) struct InternedEvent<'t> {
 }
 
 impl InternedEvent<'_> {
-    fn anonymous_op_key(&self) -> FunctionAndValueKey {
+    fn pairing_key(&self) -> AnonymousMatchKey {
         let value = match &self.payload {
             EventPayload::JepsenValue(value) => value.clone(),
             _ => Value::Nil,
@@ -90,7 +90,7 @@ impl OperationCollector {
         if entry.event.kind == EventType::Invoke {
             let op_index = self.operations.len() as u32;
             matcher.record_invocation(&entry.process_id, slot, entry.event.line, op_index, || {
-                entry.anonymous_op_key()
+                entry.pairing_key()
             })?;
             self.push_pending_operation(slot, &entry);
             (
@@ -102,7 +102,7 @@ impl OperationCollector {
         let before = matcher.last_completion_position(slot);
         let open =
             matcher.match_completion(&entry.process_id, slot, entry.event.line, entry.position, || {
-                entry.anonymous_op_key()
+                entry.pairing_key()
             })?;
         let op_index = open.unwrap_or_else(|| {
             let op_index = self.push_pending_operation(slot, &entry);

@@ -37,9 +37,9 @@ impl ProcessIdInFile {
 #[derive(Clone, Debug)]
 struct ProcessInvocationState {
     /// The index of this process's pending operation, and the line on which it was invoked.
-    pending_op_and_line: Option<(u32, u64)>,
+    pending_operation: Option<(u32, u64)>,
     /// The line in the file, and the position in the history's event order, of this process's last completion.
-    last_completion_line_and_position: Option<(u64, u64)>,
+    last_completion: Option<(u64, u64)>,
     /// Whether the file has no invocation for this process's last completion.
     last_completion_lacked_invocation: bool,
     lane: u32,
@@ -53,7 +53,7 @@ pub(crate) struct ProcessAndLane {
 }
 
 /// A function name and a value, used to pair a completion with its invocation when the events name no process.
-pub(crate) type FunctionAndValueKey = (Arc<str>, Value);
+pub(crate) type AnonymousMatchKey = (Arc<str>, Value);
 
 /// Tracks the processes of a file and their pending operations.
 #[derive(Debug, Default)]
@@ -63,7 +63,7 @@ pub(crate) struct InvocationMatcher {
     process_by_name: BTreeMap<Arc<str>, u32>,
     lane_names: Vec<Arc<str>>,
     lane_by_name: BTreeMap<Arc<str>, u32>,
-    pending_anonymous_operations: BTreeMap<FunctionAndValueKey, VecDeque<u32>>,
+    pending_anonymous_operations: BTreeMap<AnonymousMatchKey, VecDeque<u32>>,
 }
 
 impl InvocationMatcher {
@@ -103,8 +103,8 @@ impl InvocationMatcher {
             lane_names.len() as u32 - 1
         });
         self.processes.push(ProcessInvocationState {
-            pending_op_and_line: None,
-            last_completion_line_and_position: None,
+            pending_operation: None,
+            last_completion: None,
             last_completion_lacked_invocation: false,
             lane,
         });
@@ -122,28 +122,28 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         op_index: u32,
-        match_key: impl FnOnce() -> FunctionAndValueKey,
+        match_key: impl FnOnce() -> AnonymousMatchKey,
     ) -> Result<(), ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             self.pending_anonymous_operations.entry(match_key()).or_default().push_back(op_index);
             return Ok(());
         }
         let process = &mut self.processes[slot.process as usize];
-        if let Some((_, since)) = process.pending_op_and_line {
+        if let Some((_, since)) = process.pending_operation {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::Busy { process: actor.display_name(), since },
             ));
         }
         if let Some((since, _)) =
-            process.last_completion_line_and_position.filter(|_| process.last_completion_lacked_invocation)
+            process.last_completion.filter(|_| process.last_completion_lacked_invocation)
         {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::CompletedBefore { process: actor.display_name(), since },
             ));
         }
-        process.pending_op_and_line = Some((op_index, line));
+        process.pending_operation = Some((op_index, line));
         Ok(())
     }
 
@@ -158,33 +158,32 @@ impl InvocationMatcher {
         slot: ProcessAndLane,
         line: u64,
         position: u64,
-        match_key: impl FnOnce() -> FunctionAndValueKey,
+        match_key: impl FnOnce() -> AnonymousMatchKey,
     ) -> Result<Option<u32>, ReadError> {
         if *actor == ProcessIdInFile::Anonymous {
             return Ok(self.take_anonymous_invocation(match_key()));
         }
         let process = &mut self.processes[slot.process as usize];
-        let open = process.pending_op_and_line.take();
-        if let (None, Some((since, _))) = (
-            open,
-            process.last_completion_line_and_position.filter(|_| !process.last_completion_lacked_invocation),
-        ) {
+        let open = process.pending_operation.take();
+        if let (None, Some((since, _))) =
+            (open, process.last_completion.filter(|_| !process.last_completion_lacked_invocation))
+        {
             return Err(ReadError::on_line(
                 line,
                 ReadErrorCause::CompletedTwice { process: actor.display_name(), since },
             ));
         }
         process.last_completion_lacked_invocation = open.is_none();
-        process.last_completion_line_and_position = Some((line, position));
+        process.last_completion = Some((line, position));
         Ok(open.map(|(number, _)| number))
     }
 
     /// The position, in the history's event order, of the last completion by the process in `slot`, if there was one.
     pub(crate) fn last_completion_position(&self, slot: ProcessAndLane) -> Option<u64> {
-        self.processes[slot.process as usize].last_completion_line_and_position.map(|(_, position)| position)
+        self.processes[slot.process as usize].last_completion.map(|(_, position)| position)
     }
 
-    fn take_anonymous_invocation(&mut self, match_key: FunctionAndValueKey) -> Option<u32> {
+    fn take_anonymous_invocation(&mut self, match_key: AnonymousMatchKey) -> Option<u32> {
         let key = if self.pending_anonymous_operations.contains_key(&match_key) {
             match_key
         } else {
@@ -227,7 +226,7 @@ pub(crate) fn function_mismatch_error(
 mod tests {
     use super::*;
 
-    fn none() -> FunctionAndValueKey {
+    fn none() -> AnonymousMatchKey {
         (Arc::from(""), Value::Nil)
     }
 
@@ -260,7 +259,7 @@ mod tests {
     #[test]
     fn anonymous_events_are_matched_by_function_and_value() {
         let mut pairing = InvocationMatcher::default();
-        fn match_key(name: &str, value: Value) -> impl FnOnce() -> FunctionAndValueKey {
+        fn match_key(name: &str, value: Value) -> impl FnOnce() -> AnonymousMatchKey {
             let match_key = (Arc::from(name), value);
             move || match_key
         }

@@ -142,7 +142,7 @@ fn parse_operation(
     };
     let key = find_field(input, &["key"]).filter(|key| !key.is_nil()).map(|key| {
         let value = interner.intern_value(key);
-        interner.intern_key_name(&value)
+        interner.key_to_string(&value)
     });
     let value = find_field(input, &["value", "val", "arg"]).map(|value| parse_stored_value(interner, value));
     let (function, input): (&'static str, Values) =

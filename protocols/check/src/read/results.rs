@@ -153,7 +153,7 @@ fn normalize_micro_ops(steps: &Value, object: Option<&str>, nil_is_absent: bool)
 }
 
 /// Whether a transaction's output includes a read whose value was not recorded, such as `[:read :x]`.
-pub(super) fn has_read_without_result(operation: &Operation) -> bool {
+pub(super) fn has_unknown_read_result(operation: &Operation) -> bool {
     operation
         .output
         .iter()

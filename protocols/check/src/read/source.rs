@@ -94,7 +94,7 @@ impl<'a> ByteSource<'a> {
     /// Returns the next byte without consuming it.
     #[inline]
     pub(crate) fn peek(&mut self) -> Option<u8> {
-        if self.cursor == self.filled_len && !self.refill_buffer() {
+        if self.cursor == self.filled_len && !self.read_next_block() {
             return None;
         }
         Some(self.buffer[self.cursor])
@@ -264,7 +264,7 @@ impl<'a> ByteSource<'a> {
         }
     }
 
-    fn refill_buffer(&mut self) -> bool {
+    fn read_next_block(&mut self) -> bool {
         if self.is_at_eof {
             return false;
         }

@@ -208,7 +208,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                     None => Err(self.error_here(ReadErrorCause::ClosesNothing(byte as char))),
                 };
             }
-            b'#' if self.dialect == InputSyntax::Edn => return self.parse_hash_dispatch(enclosing, depth),
+            b'#' if self.dialect == InputSyntax::Edn => return self.parse_hash_form(enclosing, depth),
             b'^' if self.dialect == InputSyntax::Edn => {
                 // Metadata precedes the value that it annotates.
                 self.source.next_byte();
@@ -277,7 +277,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
 
     /// Parses EDN syntax that starts with `#`: a set, a `#_` discard, a regular expression, a symbolic value such as `##Inf`, a
     /// `#!` comment or a tagged value.
-    fn parse_hash_dispatch(
+    fn parse_hash_form(
         &mut self,
         enclosing: Option<OpenDelimiter>,
         depth: u32,
@@ -344,7 +344,10 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
             self.token_buffer.extend(self.source.next_byte());
         }
         if self.token_buffer.len() > MAX_TOKEN_BYTES {
-            return Err(ReadError::at_location(location, ReadErrorCause::TokenTooLong(MAX_TOKEN_BYTES as u64)));
+            return Err(ReadError::at_location(
+                location,
+                ReadErrorCause::TokenTooLong(MAX_TOKEN_BYTES as u64),
+            ));
         }
         Ok(())
     }

@@ -253,7 +253,7 @@ pub(super) fn read_dbcop_text(
         }
         Ok(())
     })?;
-    let transactions = build_dbcop_history(drafts, options)?;
+    let transactions = collect_dbcop_transactions(drafts, options)?;
     build_history_without_timestamps(Format::DbcopText, options, transactions, session + 1)
 }
 
@@ -272,7 +272,7 @@ fn parse_dbcop_micro_op(interner: &mut ValueInterner, step: &str) -> Option<Tran
 
 /// Collects the transactions of a dbcop history. In dbcop, a key's initial version is 0, so a read of 0 becomes a read of nil
 /// unless some transaction writes 0 to that key.
-pub(super) fn build_dbcop_history(
+pub(super) fn collect_dbcop_transactions(
     mut drafts: Vec<(TransactionDraft, OperationSourceInfo)>,
     options: &HistoryReadOptions,
 ) -> Result<TransactionCollector, ReadError> {

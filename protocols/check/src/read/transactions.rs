@@ -19,7 +19,7 @@ use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};
 use super::event::{EventType, RawEvent};
 use super::origin::OperationSourceInfo;
-use super::pairing::{FunctionAndValueKey, InvocationMatcher, ProcessIdInFile};
+use super::pairing::{AnonymousMatchKey, InvocationMatcher, ProcessIdInFile};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};
 use super::values::ValueInterner;
 
@@ -29,7 +29,7 @@ pub(crate) struct TransactionCollector {
     conventions: HistoryFormatAssumptions,
     builder: Option<TransactionHistoryBuilder>,
     /// Transactions that are held back until it is known whether keys hold lists or registers.
-    transactions_awaiting_data_type: Vec<(TransactionDraft, OperationSourceInfo)>,
+    deferred_transactions: Vec<(TransactionDraft, OperationSourceInfo)>,
     pending_transaction_slots: Vec<(TransactionDraft, OperationSourceInfo)>,
     /// The unused slots of `pending_transaction_slots`.
     free_slots: Vec<u32>,
@@ -51,7 +51,7 @@ impl TransactionCollector {
         Self {
             conventions,
             builder,
-            transactions_awaiting_data_type: Vec::new(),
+            deferred_transactions: Vec::new(),
             pending_transaction_slots: Vec::new(),
             free_slots: Vec::new(),
             source_locations: Vec::new(),
@@ -154,23 +154,23 @@ impl TransactionCollector {
         if self.builder.is_none() {
             let held = draft.steps.iter().find_map(implied_data_type);
             let Some(data_type) = held.filter(|_| !self.uses_knossos_micro_op_names) else {
-                self.transactions_awaiting_data_type.push((draft, origin));
+                self.deferred_transactions.push((draft, origin));
                 return Ok(());
             };
-            self.start_builder_with_type(data_type)?;
+            self.start_builder(data_type)?;
         }
         self.add_to_builder(&draft, origin)
     }
 
-    fn start_builder_with_type(&mut self, data_type: KeyDataType) -> Result<(), ReadError> {
+    fn start_builder(&mut self, data_type: KeyDataType) -> Result<(), ReadError> {
         if self.uses_knossos_micro_op_names
             && data_type == KeyDataType::Registers
             && self.conventions.initial == InitialValue::Empty
         {
-            self.conventions.initial = infer_initial_value(&self.transactions_awaiting_data_type);
+            self.conventions.initial = infer_initial_value(&self.deferred_transactions);
         }
         self.builder = Some(TransactionHistoryBuilder::new(data_type, self.conventions.clone()));
-        for (draft, origin) in std::mem::take(&mut self.transactions_awaiting_data_type) {
+        for (draft, origin) in std::mem::take(&mut self.deferred_transactions) {
             self.add_to_builder(&draft, origin)?;
         }
         Ok(())
@@ -203,11 +203,9 @@ impl TransactionCollector {
             }
         }
         if self.builder.is_none() {
-            let mut steps = self.transactions_awaiting_data_type.iter().flat_map(|(draft, _)| &draft.steps);
+            let mut steps = self.deferred_transactions.iter().flat_map(|(draft, _)| &draft.steps);
             // If nothing was ever read or written, either kind of object will do.
-            self.start_builder_with_type(
-                steps.find_map(implied_data_type).unwrap_or(KeyDataType::Registers),
-            )?;
+            self.start_builder(steps.find_map(implied_data_type).unwrap_or(KeyDataType::Registers))?;
         }
         let builder = self
             .builder
@@ -327,7 +325,7 @@ fn describe_micro_op(step: &TransactionStepInput) -> String {
 
 /// Returns the key that pairs a transaction's invocation with its completion when the events name no process. It consists of the
 /// transaction's appends and writes.
-fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> FunctionAndValueKey {
+fn match_key_for_anonymous_txn(draft: &TransactionDraft) -> AnonymousMatchKey {
     let written = draft.steps.iter().filter_map(|step| match step {
         TransactionStepInput::Append { key, value } | TransactionStepInput::Write { key, value } => {
             Some(Value::from(vec![key.clone(), value.clone()]))
@@ -404,7 +402,7 @@ fn parse_micro_ops(
             }
             // Only a successful completion has read results.
             ("r" | "read", Some(value)) if event.kind == EventType::Ok => {
-                TransactionStepInput::Read { key, seen: Some(interner.convert_without_interning(value)) }
+                TransactionStepInput::Read { key, seen: Some(interner.convert_transient_value(value)) }
             }
             ("r" | "read", _) => TransactionStepInput::Read { key, seen: None },
             _ => return bad_step(part),

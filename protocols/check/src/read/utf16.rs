@@ -30,7 +30,7 @@ pub(crate) fn transcode_to_utf8(input: &mut dyn Read) -> Box<dyn Read + '_> {
             is_big_endian,
             undecoded_bytes: Vec::new(),
             decoded_text: String::new(),
-            decoded_bytes_already_returned: 0,
+            decoded_offset: 0,
         }),
         None => Box::new(rest),
     }
@@ -52,14 +52,14 @@ struct Utf16Decoder<'a> {
     undecoded_bytes: Vec<u8>,
     decoded_text: String,
     /// How many bytes of `decoded_text` have been returned.
-    decoded_bytes_already_returned: usize,
+    decoded_offset: usize,
 }
 
 impl Utf16Decoder<'_> {
     /// Decodes input until there is some text or the file ends.
     fn decode_next_chunk(&mut self) -> io::Result<()> {
         self.decoded_text.clear();
-        self.decoded_bytes_already_returned = 0;
+        self.decoded_offset = 0;
         while self.decoded_text.is_empty() {
             let mut chunk = [0; DECODE_CHUNK_BYTES];
             let read = self.input.read(&mut chunk)?;
@@ -88,13 +88,13 @@ impl Utf16Decoder<'_> {
 
 impl Read for Utf16Decoder<'_> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        if self.decoded_bytes_already_returned == self.decoded_text.len() {
+        if self.decoded_offset == self.decoded_text.len() {
             self.decode_next_chunk()?;
         }
-        let rest = &self.decoded_text.as_bytes()[self.decoded_bytes_already_returned..];
+        let rest = &self.decoded_text.as_bytes()[self.decoded_offset..];
         let count = rest.len().min(into.len());
         into[..count].copy_from_slice(&rest[..count]);
-        self.decoded_bytes_already_returned += count;
+        self.decoded_offset += count;
         Ok(count)
     }
 }

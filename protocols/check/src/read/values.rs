@@ -79,7 +79,7 @@ impl ValueInterner {
     }
 
     /// Like [`Self::intern_value`], but does not intern the outermost list. Use it for values that will not be retained.
-    pub(crate) fn convert_without_interning(&mut self, item: ParsedValueRef<'_>) -> Value {
+    pub(crate) fn convert_transient_value(&mut self, item: ParsedValueRef<'_>) -> Value {
         match item.kind() {
             ParsedValueKind::List => {
                 let start = self.list_scratch.len();
@@ -107,7 +107,7 @@ impl ValueInterner {
     }
 
     /// Returns a key as a shared string: its own text if it has one, and otherwise its display form, so that `7` gives `"7"`.
-    pub(crate) fn intern_key_name(&mut self, value: &Value) -> Arc<str> {
+    pub(crate) fn key_to_string(&mut self, value: &Value) -> Arc<str> {
         match value {
             Value::Text(text) | Value::Word(text) => Arc::clone(text),
             other => self.intern_text(&other.to_string()),

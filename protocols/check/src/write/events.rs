@@ -42,7 +42,7 @@ pub(super) struct OutputEvent<'a> {
     /// Whether JSON should have a `key` field even if it is null.
     pub emits_key_even_if_null: bool,
     pub value: Option<Value>,
-    pub verbatim_input_values: Option<Values>,
+    pub explicit_arguments: Option<Values>,
     pub explicit_results: Option<Values>,
     pub ran_after_faults_healed: bool,
     /// The guarantees that were expected to hold; only the first event lists them.
@@ -190,7 +190,7 @@ fn operation_event<'a>(
         key: operation.key.as_deref(),
         emits_key_even_if_null: true,
         value,
-        verbatim_input_values: exact_input,
+        explicit_arguments: exact_input,
         explicit_results: exact_output,
         ran_after_faults_healed: origin.is_some_and(OperationSourceInfo::ran_after_faults_healed),
         ..OutputEvent::default()
@@ -205,7 +205,7 @@ enum JepsenValueLayout {
     /// The event's `:value` is the function's only argument, as for `write`.
     SingleArgument,
     /// The event's `:value` is a list of the two arguments, such as `[old new]` for `cas`.
-    ValueIsArgumentPair,
+    ArgumentPair,
     /// The event's `:value` is a bank transfer: a map with the keys `from`, `to` and `amount`.
     TransferMap,
     /// The function has no arguments and no result, as for `release`.
@@ -220,7 +220,7 @@ impl JepsenValueLayout {
         match function {
             "read" | "get" | "dequeue" | "drain" | "generate" => JepsenValueLayout::ValueIsResult,
             "write" | "put" | "append" | "add" | "remove" | "enqueue" => JepsenValueLayout::SingleArgument,
-            "cas" | "compare-and-set" => JepsenValueLayout::ValueIsArgumentPair,
+            "cas" | "compare-and-set" => JepsenValueLayout::ArgumentPair,
             "transfer" => JepsenValueLayout::TransferMap,
             "acquire" | "release" | "delete" => JepsenValueLayout::NoValue,
             _ => JepsenValueLayout::ExplicitArgumentsAndResult,
@@ -234,7 +234,7 @@ impl JepsenValueLayout {
             JepsenValueLayout::ValueIsResult | JepsenValueLayout::NoValue => input.is_empty(),
             JepsenValueLayout::SingleArgument => input.len() == 1,
             // `[5 [1 2]]` could also be read as a compare-and-set from 1 to 2 on key 5.
-            JepsenValueLayout::ValueIsArgumentPair => matches!(input, [_, to] if as_pair(to).is_none()),
+            JepsenValueLayout::ArgumentPair => matches!(input, [_, to] if as_pair(to).is_none()),
             JepsenValueLayout::TransferMap => input.len() == 3,
             JepsenValueLayout::ExplicitArgumentsAndResult => false,
         }

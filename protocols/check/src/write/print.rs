@@ -166,7 +166,7 @@ impl EventPrinter<'_> {
     }
 
     fn write_input_and_output_fields(&mut self, event: &OutputEvent<'_>) {
-        for (name, values) in [("input", &event.verbatim_input_values), ("output", &event.explicit_results)] {
+        for (name, values) in [("input", &event.explicit_arguments), ("output", &event.explicit_results)] {
             if let Some(values) = values {
                 self.begin_map_field(name);
                 self.write_list(values, Self::write_value);

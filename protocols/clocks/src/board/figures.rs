@@ -10,7 +10,7 @@ use sim::kit::Experiment;
 use sim::random::{KeyedRng, RandomPurpose};
 use sim::{Span, Time, bars};
 
-const UNCERTAINTY_SAWTOOTH_POINTS: &[(f64, f64)] =
+const PUBLISHED_SAWTOOTH_POINTS: &[(f64, f64)] =
     &[(0.0, 1.0), (30.0, 7.0), (30.0, 1.0), (60.0, 7.0), (60.0, 1.0), (90.0, 7.0), (90.0, 1.0)];
 const UNCERTAINTY_CURVE_NAME: &str = "doubt";
 const COMMIT_WAIT_CURVE_NAME: &str = "commit wait";
@@ -34,7 +34,7 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("time", "s"),
         y: Axis::linear("ε", "ms"),
-        published: &[ReferenceCurve { name: UNCERTAINTY_CURVE_NAME, points: UNCERTAINTY_SAWTOOTH_POINTS }],
+        published: &[ReferenceCurve { name: UNCERTAINTY_CURVE_NAME, points: PUBLISHED_SAWTOOTH_POINTS }],
         ours: FigureMethod::Computed { names: &[UNCERTAINTY_CURVE_NAME], parts: 1, part: uncertainty_sawtooth_points },
         tolerance: "within 0.1 ms at each corner, and each corner within 0.2 s",
     }
@@ -126,21 +126,21 @@ fn marzullo_points(row: u32) -> Vec<CurvePoint> {
 /// The largest difference between two nodes' wall clocks, in ticks, in the figure of how far a hybrid clock runs ahead.
 const MAX_CLOCK_SKEW_TICKS: u64 = 10;
 /// The number of nodes simulated for the figure of how far a hybrid clock runs ahead.
-const NODE_COUNT: usize = 4;
+const LEAD_FIGURE_NODES: usize = 4;
 
 /// Simulates a small cluster and returns, every 250 ticks, the furthest that any node's logical clock has been ahead of its wall
 /// clock. `algorithm_index` is 0 for the hybrid logical clock and 1 for the naive algorithm of Kulkarni et al.
 fn logical_clock_lead_points(algorithm_index: u32) -> Vec<CurvePoint> {
     let mut draw = KeyedRng::new(1, RandomPurpose::Workload, 0, 0, 0);
-    let mut clocks = [HybridClock::default(); NODE_COUNT];
+    let mut clocks = [HybridClock::default(); LEAD_FIGURE_NODES];
     let (mut points, mut max_lead) = (Vec::new(), 0u64);
     for tick in 1..=4_000u64 {
         // In each tick, every node timestamps an event and receives two timestamps from random nodes.
-        for step in 0..NODE_COUNT * 3 {
-            let node = step % NODE_COUNT;
-            let wall = Time(tick + MAX_CLOCK_SKEW_TICKS * node as u64 / (NODE_COUNT as u64 - 1));
-            let received =
-                (step >= NODE_COUNT).then(|| clocks[draw.random_below(NODE_COUNT as u64) as usize]);
+        for step in 0..LEAD_FIGURE_NODES * 3 {
+            let node = step % LEAD_FIGURE_NODES;
+            let wall = Time(tick + MAX_CLOCK_SKEW_TICKS * node as u64 / (LEAD_FIGURE_NODES as u64 - 1));
+            let received = (step >= LEAD_FIGURE_NODES)
+                .then(|| clocks[draw.random_below(LEAD_FIGURE_NODES as u64) as usize]);
             let clock = &mut clocks[node];
             match (algorithm_index, received) {
                 (0, None) => _ = clock.tick(wall),
@@ -164,8 +164,8 @@ mod tests {
     #[test]
     fn uncertainty_matches_the_papers_sawtooth() {
         let ours = uncertainty_sawtooth_points(0);
-        assert_eq!(ours.len(), UNCERTAINTY_SAWTOOTH_POINTS.len(), "{ours:?}");
-        for ((_, at, doubt), (published_at, published)) in ours.iter().zip(UNCERTAINTY_SAWTOOTH_POINTS) {
+        assert_eq!(ours.len(), PUBLISHED_SAWTOOTH_POINTS.len(), "{ours:?}");
+        for ((_, at, doubt), (published_at, published)) in ours.iter().zip(PUBLISHED_SAWTOOTH_POINTS) {
             assert!((at - published_at).abs() < 0.2 && (doubt - published).abs() < 0.1, "{ours:?}");
         }
     }

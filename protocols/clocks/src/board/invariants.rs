@@ -38,61 +38,61 @@ pub enum Invariant {
     AtMostOneLeaseholder,
     /// A post gets an earlier wall-clock timestamp than a post that happened before it.
     #[sometimes("wall clocks invert cause and effect")]
-    WallClockInversionObserved,
+    SometimesWallClockInversion,
     /// Two concurrent posts get different Lamport timestamps, so a smaller timestamp does not imply happens-before.
     #[sometimes("Lamport orders what neither knew of")]
-    ArbitraryLamportOrderObserved,
+    SometimesLamportOrdersConcurrentPosts,
     /// Vector clocks show that two posts are concurrent.
     #[sometimes("neither was before the other")]
-    ConcurrentPostsObserved,
+    SometimesConcurrentPosts,
     /// A hybrid clock increments its logical counter because the wall clock has not passed the latest timestamp seen.
     #[sometimes("a hybrid clock counts")]
-    HybridCounterTickObserved,
+    SometimesHybridCounterIncrements,
     /// A post is published before another is timestamped, yet has the larger hybrid timestamp.
     #[sometimes("a hybrid clock misses what nobody told it")]
-    HybridRealTimeInversionObserved,
+    SometimesHybridRealTimeInversion,
     /// Two concurrent posts have disjoint TrueTime intervals, which show which post came first.
     #[sometimes("intervals order what no message did")]
-    DisjointTrueTimesObserved,
+    SometimesDisjointTrueTimeIntervals,
     /// The TrueTime intervals of two concurrent posts overlap, so their order is unknown.
     #[sometimes("two intervals overlap")]
-    TrueTimeOverlapObserved,
+    SometimesTrueTimeOverlap,
     /// A server rejects another server's post because its timestamp is too far ahead of the local clock.
     #[sometimes("a stamp is not followed", when = Fact::Refused { .. })]
-    FutureTimestampObserved,
+    SometimesFutureTimestampRejected,
     /// A server rejects a client's post because the client has seen a timestamp too far ahead of the server's clock.
     #[sometimes("a client's post is not taken", when = Fact::Declined { .. })]
-    ClientPostRejectionObserved,
+    SometimesClientPostRejected,
     /// A client's request carries the timestamps of a post that the server has not yet received.
     #[sometimes("a client tells a node what it did not know of")]
-    RelayedTimestampObserved,
+    SometimesRelayedTimestamp,
     /// A server corrects a small clock error gradually.
     #[sometimes("a clock is slewed", when = Fact::Adjusted { how: ClockCorrection::Slewed, .. })]
-    ClockSlewObserved,
+    SometimesClockSlew,
     /// A server corrects a large clock error by jumping its clock forward.
     #[sometimes("a clock is stepped", when = Fact::Adjusted { how: ClockCorrection::Stepped, .. })]
-    ClockStepObserved,
+    SometimesClockStep,
     /// A server holds a clock that is far ahead until real time catches up.
     #[sometimes("a clock stands still", when = Fact::Adjusted { how: ClockCorrection::FrozenUntilCaughtUp, .. })]
-    FrozenClockObserved,
+    SometimesFrozenClock,
     /// The lease is granted to a different server.
     #[sometimes("the lease changes hands")]
-    LeaseholderChangeObserved,
+    SometimesLeaseholderChange,
     /// A lease expires because its holder could not renew it in time.
     #[sometimes("a lease runs out", when = Fact::Lapsed { .. })]
-    LeaseExpiryObserved,
+    SometimesLeaseExpiry,
     /// A server restarts with a post that is durable but not yet published.
     #[sometimes("a post survives a crash before it is told")]
-    PostRecoveryObserved,
+    SometimesPostRecovery,
     /// A crash loses a post that was not yet durable or published.
     #[sometimes("a post is lost before it is durable")]
-    UnsyncedPostLossObserved,
+    SometimesUnsyncedPostLoss,
     /// A server recognises a retried request as a duplicate.
     #[sometimes("a request is known by its number", when = Fact::Recognised { .. })]
-    DuplicateRequestObserved,
+    SometimesDuplicateRequest,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(board::invariants);

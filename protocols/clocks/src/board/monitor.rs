@@ -119,7 +119,7 @@ pub struct Monitor {
     clients: SortedMap<ActorId, TrackedClient>,
     recent_posts: VecDeque<Arc<Post>>,
     /// The highest commit timestamp of any published post, and a description of that post for violation messages.
-    newest_published: Option<(Time, String)>,
+    max_published_commit: Option<(Time, String)>,
     /// The highest hybrid timestamp of any published post.
     max_published_hybrid: Option<HybridClock>,
     /// The epoch and holder of the last lease granted.
@@ -144,14 +144,14 @@ impl sim::Monitor<MessageBoard> for Monitor {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
                 node.past.merge(past.as_deref());
-                self.check_lead(me, *hybrid, *wall, report);
+                self.check_hybrid_lead(me, *hybrid, *wall, report);
             }
             Fact::Asked { number, .. } => self.on_request(me, *number),
             Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
 
             Fact::Granted { epoch, holder } => {
                 let has_changed = self.latest_lease.is_some_and(|(_, before)| before != *holder);
-                report.goal_reached_if(has_changed, LeaseholderChangeObserved);
+                report.goal_reached_if(has_changed, SometimesLeaseholderChange);
                 self.latest_lease = Some((*epoch, *holder));
             }
             Fact::Pinned { epoch, text } => self.check_leaseholder(me, *epoch, text, report),
@@ -163,10 +163,10 @@ impl sim::Monitor<MessageBoard> for Monitor {
     fn on_start(&mut self, _: Time, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(Actor::Server(server)) = state else { return };
         let Some(node) = self.servers.get_mut(&who) else { return };
-        report.goal_reached_if(server.unpublished_posts().next().is_some(), PostRecoveryObserved);
+        report.goal_reached_if(server.unpublished_posts().next().is_some(), SometimesPostRecovery);
         let (found, seen) = (server.timestamped_post_count(), node.recent_posts.len());
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
-        report.goal_reached_if(node.recent_posts.len() < seen, UnsyncedPostLossObserved);
+        report.goal_reached_if(node.recent_posts.len() < seen, SometimesUnsyncedPostLoss);
         let empty = || CausalPast::new(self.server_count);
         node.past = node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.past));
     }
@@ -207,13 +207,13 @@ impl Monitor {
         let key = Settings::sort_key_for_order(order, post);
         Self::check_truetime_interval(at, post, report);
         self.check_external_consistency(post, report);
-        self.check_against_recent_posts(post, report);
+        self.report_concurrency_goals(post, report);
         let mut requests = self.clients.get(&post.client).into_iter().flat_map(|it| &it.past_by_request);
         let asked = requests.find(|(number, _)| *number == post.request).map(|(_, past)| &**past);
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
         let known = &node.past.post_counts;
         let has_news = |told: &CausalPast| told.post_counts.partial_cmp(known).is_none_or(Ordering::is_gt);
-        report.goal_reached_if(asked.is_some_and(has_news), RelayedTimestampObserved);
+        report.goal_reached_if(asked.is_some_and(has_news), SometimesRelayedTimestamp);
         node.past.merge(asked);
         node.past.post_counts.tick(Settings::server_index(post.id.origin));
         let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.past);
@@ -240,7 +240,7 @@ impl Monitor {
         report.violation_if(is_wrong, VectorMatchesCausalPast, || {
             format!("post {id} has vector timestamp [{vector}], but its causal history is [{history}]")
         });
-        report.goal_reached_if(past.max_wall_time > Some(stamps.wall), WallClockInversionObserved);
+        report.goal_reached_if(past.max_wall_time > Some(stamps.wall), SometimesWallClockInversion);
         let last = node.recent_posts.back().map(|seen| &seen.post);
         if let Some(last) = last.filter(|last| last.stamps.wall > stamps.wall) {
             let sentence = format!(
@@ -252,15 +252,21 @@ impl Monitor {
         node.past.include_timestamps(post);
         let tracked = TrackedPost { post: Arc::clone(post), past: Arc::new(node.past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
-        self.check_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
+        self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
     /// Checks that server `id`'s hybrid clock is at most `max_hybrid_lead` ahead of the highest reading of its wall clock so far,
     /// including `wall`.
-    fn check_lead(&mut self, id: ActorId, hybrid: HybridClock, wall: Time, report: &mut MonitorReport) {
+    fn check_hybrid_lead(
+        &mut self,
+        id: ActorId,
+        hybrid: HybridClock,
+        wall: Time,
+        report: &mut MonitorReport,
+    ) {
         let Some(node) = self.servers.get_mut(&id) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
-        report.goal_reached_if(hybrid.count > 0, HybridCounterTickObserved);
+        report.goal_reached_if(hybrid.count > 0, SometimesHybridCounterIncrements);
         if hybrid.latest > node.max_wall_reading + self.max_hybrid_lead {
             let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
             let sentence =
@@ -285,7 +291,8 @@ impl Monitor {
     /// Checks external consistency: every post already published must have a smaller commit timestamp.
     fn check_external_consistency(&self, post: &Post, report: &mut MonitorReport) {
         let Post { id, text, stamps, .. } = post;
-        if let Some((commit, earlier)) = self.newest_published.as_ref().filter(|it| it.0 >= stamps.commit) {
+        if let Some((commit, earlier)) = self.max_published_commit.as_ref().filter(|it| it.0 >= stamps.commit)
+        {
             let by = commit.since(stamps.commit);
             let sentence = format!(
                 "{earlier} was published before post {id} “{text}” was timestamped, but the earlier post's \
@@ -294,27 +301,29 @@ impl Monitor {
             report.violation(ExternalConsistency, sentence);
         }
         let is_inverted = self.max_published_hybrid > Some(stamps.hybrid);
-        report.goal_reached_if(is_inverted, HybridRealTimeInversionObserved);
+        report.goal_reached_if(is_inverted, SometimesHybridRealTimeInversion);
     }
 
     /// Compares a new post with the recent posts that are concurrent with it, and reports coverage goals for how the clocks order
     /// them. Then adds it to the recent posts.
-    fn check_against_recent_posts(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
+    fn report_concurrency_goals(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
         let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
         for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {
-            report.goal_reached(ConcurrentPostsObserved);
-            report.goal_reached_if(a.lamport != b.lamport, ArbitraryLamportOrderObserved);
+            report.goal_reached(SometimesConcurrentPosts);
+            report.goal_reached_if(a.lamport != b.lamport, SometimesLamportOrdersConcurrentPosts);
             let is_before = a.interval.ends_before(&b.interval);
-            report.goal_reached_if(is_before, DisjointTrueTimesObserved);
-            report
-                .goal_reached_if(!is_before && !b.interval.ends_before(&a.interval), TrueTimeOverlapObserved);
+            report.goal_reached_if(is_before, SometimesDisjointTrueTimeIntervals);
+            report.goal_reached_if(
+                !is_before && !b.interval.ends_before(&a.interval),
+                SometimesTrueTimeOverlap,
+            );
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
     }
 
     fn on_publish(&mut self, server: ActorId, commit: Time, name: String) {
-        if self.newest_published.as_ref().is_none_or(|(latest, _)| *latest < commit) {
-            self.newest_published = Some((commit, name));
+        if self.max_published_commit.as_ref().is_none_or(|(latest, _)| *latest < commit) {
+            self.max_published_commit = Some((commit, name));
         }
         let Some(node) = self.servers.get(&server) else { return };
         let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit);

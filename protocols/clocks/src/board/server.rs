@@ -27,7 +27,7 @@ use std::sync::Arc;
 
 /// The maximum number of unpublished posts, which are waiting for a disk sync or in commit wait. At this limit, a server ignores
 /// new posts.
-const MAX_PENDING_POSTS: usize = 24;
+const MAX_UNPUBLISHED_POSTS: usize = 24;
 /// The maximum number of posts in one message.
 const MAX_POSTS_PER_MESSAGE: usize = 16;
 /// The smallest clock correction that is reported, in nanoseconds.
@@ -127,12 +127,12 @@ impl Server {
 
     /// The number of posts that this server has timestamped.
     pub fn timestamped_post_count(&self) -> u32 {
-        let published = self.last_post_from(self.server_index).unwrap_or(0);
+        let published = self.last_post_number_from(self.server_index).unwrap_or(0);
         self.unpublished_posts.back().map_or(published, |pending| pending.post.id.number)
     }
 
     /// The number of the last published post from the server with this index, if that server exists.
-    fn last_post_from(&self, server_index: u16) -> Option<u32> {
+    fn last_post_number_from(&self, server_index: u16) -> Option<u32> {
         self.posts_by_origin.get(usize::from(server_index)).map(PostBuffer::last_post_number)
     }
 
@@ -235,7 +235,7 @@ impl Server {
 
     /// How far the hybrid timestamp `stamp` is ahead of the wall-clock reading `wall`, if that exceeds the allowed offset (the
     /// `ahead` setting). Returns `None` if the timestamp is acceptable, as it always is with the `follow_any_clock` bug.
-    fn clock_lead_if_excessive(&self, stamp: HybridClock, wall: Time, context: &Context<'_>) -> Option<Span> {
+    fn excessive_clock_lead(&self, stamp: HybridClock, wall: Time, context: &Context<'_>) -> Option<Span> {
         let ahead = stamp.latest.since(wall);
         (ahead > context.settings().ahead && !context.settings().potholes.follow_any_clock).then_some(ahead)
     }
@@ -264,16 +264,16 @@ impl Server {
             return context
                 .rule("stamp", || "ignores the post because its clock is not synchronised yet".to_owned());
         };
-        if self.unpublished_posts.len() >= MAX_PENDING_POSTS {
+        if self.unpublished_posts.len() >= MAX_UNPUBLISHED_POSTS {
             return context.rule("stamp", || {
                 format!(
-                    "ignores the post because {MAX_PENDING_POSTS} posts are already waiting to be published"
+                    "ignores the post because {MAX_UNPUBLISHED_POSTS} posts are already waiting to be published"
                 )
             });
         }
         let wall = self.read_wall_clock(context);
         if let Some(seen) = seen {
-            if let Some(ahead) = self.clock_lead_if_excessive(seen.hybrid, wall, context) {
+            if let Some(ahead) = self.excessive_clock_lead(seen.hybrid, wall, context) {
                 context.rule("stamp", || {
                     let ahead = ahead.rounded();
                     format!("rejects the post, whose client has seen a timestamp {ahead} in the future")
@@ -368,7 +368,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     fn on_replicated_posts(&mut self, posts: &[Arc<Post>], may_skip_gap: bool, context: &mut Context<'_>) {
         for (index, post) in posts.iter().enumerate() {
             let server_index = Settings::server_index(post.id.origin);
-            let Some(last) = self.last_post_from(server_index) else { return };
+            let Some(last) = self.last_post_number_from(server_index) else { return };
             if server_index == self.server_index || post.id.number <= last {
                 continue;
             }
@@ -387,7 +387,7 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     /// ahead.
     fn try_add_remote_post(&mut self, post: &Arc<Post>, context: &mut Context<'_>) -> bool {
         let wall = self.read_wall_clock(context);
-        if let Some(ahead) = self.clock_lead_if_excessive(post.stamps.hybrid, wall, context) {
+        if let Some(ahead) = self.excessive_clock_lead(post.stamps.hybrid, wall, context) {
             context.rule("merge", || {
                 format!("rejects “{}”, whose timestamp is {} in the future", post.text, ahead.rounded())
             });

@@ -90,7 +90,7 @@ pub struct LockClient {
     pub lease: Option<Lease>,
     /// The request time, and thus the ID, of a lease that the client leaves to expire instead of releasing it, because a write
     /// under that lease may still be in flight.
-    abandoned_lease_start: Option<Time>,
+    abandoned_lease_requested_at: Option<Time>,
     /// The list as last read from the store.
     pub list: ShoppingList,
 }
@@ -254,7 +254,7 @@ impl Requests for LockClient {
 
     fn gave_up(&mut self, open: &OpenOperation, context: &mut Context<'_>) {
         if self.step == WritingList {
-            self.abandoned_lease_start = self.lease.take().map(|lease| lease.requested_at);
+            self.abandoned_lease_requested_at = self.lease.take().map(|lease| lease.requested_at);
             self.reset_to_idle(context);
         } else {
             self.release_lock(context);
@@ -293,7 +293,7 @@ fn on_grant(
     let memory = &mut client.memory;
     if memory.step != AcquiringLock || asked < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
-        if ![known, memory.abandoned_lease_start].contains(&Some(asked)) {
+        if ![known, memory.abandoned_lease_requested_at].contains(&Some(asked)) {
             context.send(from, Message::Done { asked });
         }
         return;

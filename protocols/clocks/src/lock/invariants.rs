@@ -21,25 +21,25 @@ pub enum Invariant {
     TokenPermissionsEnforced,
     /// A client acquires the lock before the previous holder has noticed that its own lease has expired.
     #[sometimes("two believe that they have it")]
-    OverlappingHoldersObserved,
+    SometimesOverlappingHolders,
     /// The store rejects a request from a former lock holder because its fencing token is stale.
     #[sometimes("an old holder is turned away", when = Fact::Refused { why: RejectionReason::Newer(_), .. })]
-    StaleTokenRejectionObserved,
+    SometimesStaleTokenRejection,
     /// A lease expires before its holder releases the lock.
     #[sometimes("the lock runs out", when = Fact::Expired { .. })]
-    LeaseExpiryObserved,
+    SometimesLeaseExpiry,
     /// A client is queued because another client holds the lock.
     #[sometimes("a client waits for its turn", when = Fact::Waits { .. })]
-    LockQueueingObserved,
+    SometimesClientQueuesForLock,
     /// The lock service drops a queued client that it has not heard from for a whole lease duration.
     #[sometimes("who waited is forgotten", when = Fact::Forgot { .. })]
-    QueuedClientDropObserved,
+    SometimesQueuedClientDropped,
     /// The store recognises a retried write as a duplicate.
     #[sometimes("a write is known by its number", when = Fact::Known { .. })]
-    DuplicateWriteDetected,
+    SometimesDuplicateWriteDetected,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(lock::invariants);

@@ -99,7 +99,7 @@ format!(
                 let sentence = format!("{id} acquired the lock while {other}'s lease still had {left} left");
                 report.violation(MutualExclusion, sentence);
             } else {
-                report.goal_reached(OverlappingHoldersObserved);
+                report.goal_reached(SometimesOverlappingHolders);
             }
         }
         self.leases.insert(id, (at, left));

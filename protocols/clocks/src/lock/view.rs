@@ -91,7 +91,7 @@ fn phase_label(step: ClientPhase) -> &'static str {
 // --- strips ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, DistributedLock>) -> Vec<StatePanel> {
-    vec![lock_holders_panel(cluster), list_copies_panel(cluster)]
+    vec![lock_holders_panel(cluster), shopping_lists_panel(cluster)]
 }
 
 /// Formats the time remaining until `until`, or returns `None` if it has passed.
@@ -151,7 +151,7 @@ fn lock_holders_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
 }
 
 /// Builds a table that compares the store's shopping list with the edited copies that clients are about to write.
-fn list_copies_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
+fn shopping_lists_panel(cluster: &Cluster<'_, DistributedLock>) -> StatePanel {
     let stored = cluster.running(Actor::store).next().map(|(_, store)| &store.state().list);
     let cell = |list: &ShoppingList, day| {
         let line = list.get(day);

@@ -193,13 +193,13 @@ impl BankBranch {
             Money { coins } => self.on_money_received(from, coins, context),
             Marker(snapshot) => self.on_marker(from, snapshot, context),
             Look(snapshot) => {
-                self.report_balance(snapshot, context);
+                self.report_balance_recorded(snapshot, context);
                 let part = Part { snapshot, account: self.account, channels: [].into() };
                 self.send_on_channel(from, part, context);
             }
             Part { snapshot, account, channels } => {
                 let in_flight = channels.iter().map(|(_, coins)| *coins).sum();
-                self.on_part(from, snapshot, (account, in_flight), context);
+                self.on_node_report(from, snapshot, (account, in_flight), context);
             }
         }
     }
@@ -230,7 +230,7 @@ impl BankBranch {
     // --- snapshots ---
 
     /// Reports the fact that this branch has recorded its balance.
-    fn report_balance(&self, snapshot: SnapshotId, context: &mut Context<'_>) {
+    fn report_balance_recorded(&self, snapshot: SnapshotId, context: &mut Context<'_>) {
         let waits = self.is_awaiting_markers();
         context.report_fact(Fact::Records { snapshot, coins: self.account, waits });
     }
@@ -258,8 +258,8 @@ impl BankBranch {
         });
         if just_asks {
             self.send_on_all_channels(&Look(snapshot), context);
-            self.report_balance(snapshot, context);
-            return self.on_part(context.me(), snapshot, (self.account, 0), context);
+            self.report_balance_recorded(snapshot, context);
+            return self.on_node_report(context.me(), snapshot, (self.account, 0), context);
         }
         self.record_state(snapshot, None, context);
     }
@@ -270,7 +270,7 @@ impl BankBranch {
         let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != sender).collect();
         let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };
         self.recordings.insert(snapshot, recording);
-        self.report_balance(snapshot, context);
+        self.report_balance_recorded(snapshot, context);
         if let Some(from) = sender {
             context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits: self.is_awaiting_markers() });
         }
@@ -286,7 +286,7 @@ impl BankBranch {
         } else {
             self.send_on_all_channels(&Marker(snapshot), context);
         }
-        self.report_if_recorded(snapshot, context);
+        self.finish_recording_if_complete(snapshot, context);
     }
 
     /// Whether any recording is still waiting for a marker.
@@ -313,24 +313,30 @@ impl BankBranch {
             });
             context.report_fact(Fact::Closes { snapshot, from, coins, waits: self.is_awaiting_markers() });
         }
-        self.report_if_recorded(snapshot, context);
+        self.finish_recording_if_complete(snapshot, context);
     }
 
     /// Sends the local recording to the initiator, if markers have arrived on all channels.
-    fn report_if_recorded(&mut self, snapshot: SnapshotId, context: &mut Context<'_>) {
+    fn finish_recording_if_complete(&mut self, snapshot: SnapshotId, context: &mut Context<'_>) {
         if self.recordings.get(&snapshot).is_none_or(|recording| !recording.open.is_empty()) {
             return;
         }
         let Some(recording) = self.recordings.remove(&snapshot) else { return };
         if snapshot.by == context.me() {
             let in_flight = recording.channels.values().sum();
-            return self.on_part(snapshot.by, snapshot, (recording.account, in_flight), context);
+            return self.on_node_report(snapshot.by, snapshot, (recording.account, in_flight), context);
         }
         let (account, channels) = (recording.account, recording.channels.into_iter().collect());
         self.send_on_channel(snapshot.by, Part { snapshot, account, channels }, context);
     }
 
-    fn on_part(&mut self, from: ActorId, snapshot: SnapshotId, part: (u64, u64), context: &mut Context<'_>) {
+    fn on_node_report(
+        &mut self,
+        from: ActorId,
+        snapshot: SnapshotId,
+        part: (u64, u64),
+        context: &mut Context<'_>,
+    ) {
         let Some(running) = self.running.as_mut().filter(|running| running.id == snapshot) else { return };
         running.parts.insert(from, part);
         if running.parts.len() <= self.outgoing_channels.len() {

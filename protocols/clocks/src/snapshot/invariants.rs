@@ -13,29 +13,29 @@ pub enum Invariant {
     MoneyConserved,
     /// A snapshot records the state of every node and every channel.
     #[sometimes("a snapshot is taken")]
-    SnapshotCompletionObserved,
+    SometimesSnapshotCompletion,
     /// A snapshot records money in flight on a channel.
     #[sometimes("money is on its way")]
-    InFlightMoneyObserved,
+    SometimesInFlightMoney,
     /// A snapshot starts while another snapshot is still in progress.
     #[sometimes("two snapshots at once")]
-    ConcurrentSnapshotsObserved,
+    SometimesConcurrentSnapshots,
     /// A snapshot records a combination of balances that could have occurred, but never existed at any one instant
     /// (Chandy and Lamport 1985, section 4).
     #[sometimes("the recorded state never was")]
-    HypotheticalStateObserved,
+    SometimesSnapshotOfUnvisitedState,
     /// A message arrives ahead of an earlier message that was lost or delayed.
     #[sometimes("a message is taken late", when = Fact::Waited { .. })]
-    OutOfOrderArrivalObserved,
+    SometimesOutOfOrderArrival,
     /// A node declines a transfer because its balance is too low.
     #[sometimes("there is too little to send", when = Fact::Short { .. })]
-    InsufficientBalanceObserved,
+    SometimesInsufficientBalance,
     /// A node recognises a retried request as a duplicate.
     #[sometimes("a request is known by its number", when = Fact::Recognised { .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(snapshot::invariants);

@@ -25,7 +25,7 @@ struct TrackedSnapshot {
     /// The coins that the snapshot recorded as in flight on each channel.
     in_flight: MoneyPerChannel,
     /// The value of `Monitor::balance_version` when the first node recorded its state for this snapshot.
-    start_version: u64,
+    balance_version_at_start: u64,
 }
 
 /// Checks that every snapshot is a consistent cut and has the correct total.
@@ -70,7 +70,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
                 self.set_balance(id, self.balance_of(id) + coins);
             }
             Fact::Begins { .. } => {
-                report.goal_reached_if(!self.open_snapshots.is_empty(), ConcurrentSnapshotsObserved)
+                report.goal_reached_if(!self.open_snapshots.is_empty(), SometimesConcurrentSnapshots)
             }
             Fact::Records { snapshot, coins, .. } => self.on_state_recorded(id, *snapshot, *coins),
             Fact::Closes { snapshot, from, coins, .. } => {
@@ -85,7 +85,7 @@ impl sim::Monitor<ChandyLamport> for Monitor {
     }
 }
 
-fn money_on(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
+fn money_on_channel(flow: &MoneyPerChannel, from: ActorId, to: ActorId) -> u64 {
     flow.get(&(from, to)).copied().unwrap_or(0)
 }
 
@@ -105,24 +105,29 @@ impl Monitor {
         if snapshots.len() >= MAX_OPEN_SNAPSHOTS && !snapshots.contains_key(&snapshot) {
             snapshots.pop_first();
         }
-        let new = || TrackedSnapshot { start_version: self.balance_version, ..TrackedSnapshot::default() };
+        let new = || TrackedSnapshot {
+            balance_version_at_start: self.balance_version,
+            ..TrackedSnapshot::default()
+        };
         let tracked = snapshots.entry(snapshot).or_insert_with(new);
         tracked.recorded_balances.insert(node, coins);
         for other in &self.nodes {
-            tracked.sent_before_cut.insert((node, *other), money_on(&self.money_sent, node, *other));
-            tracked.received_before_cut.insert((*other, node), money_on(&self.money_received, *other, node));
+            tracked.sent_before_cut.insert((node, *other), money_on_channel(&self.money_sent, node, *other));
+            tracked
+                .received_before_cut
+                .insert((*other, node), money_on_channel(&self.money_received, *other, node));
         }
     }
 
     fn check_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
-        report.goal_reached(SnapshotCompletionObserved);
-        report.goal_reached_if(tracked.in_flight.values().any(|coins| *coins > 0), InFlightMoneyObserved);
+        report.goal_reached(SometimesSnapshotCompletion);
+        report.goal_reached_if(tracked.in_flight.values().any(|coins| *coins > 0), SometimesInFlightMoney);
         for from in &self.nodes {
             for to in self.nodes.iter().filter(|to| *to != from) {
-                let sent = money_on(&tracked.sent_before_cut, *from, *to);
-                let got = money_on(&tracked.received_before_cut, *from, *to);
-                let recorded = money_on(&tracked.in_flight, *from, *to);
+                let sent = money_on_channel(&tracked.sent_before_cut, *from, *to);
+                let got = money_on_channel(&tracked.received_before_cut, *from, *to);
+                let recorded = money_on_channel(&tracked.in_flight, *from, *to);
                 if sent < got {
                     let got = pluralize(got, "coin");
                     let sent = if sent == 0 { "none".to_owned() } else { format!("only {sent}") };
@@ -144,18 +149,18 @@ impl Monitor {
             let (shown, actual) = (pluralize(total, "coin"), self.total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
-        self.report_if_never_existed(&tracked, report);
+        self.report_if_hypothetical_state(&tracked, report);
     }
 
-    /// Reports the `HypotheticalStateObserved` coverage goal if the snapshot recorded a combination of balances that the cluster
+    /// Reports the `SometimesSnapshotOfUnvisitedState` coverage goal if the snapshot recorded a combination of balances that the cluster
     /// never had at any single instant while the snapshot was being taken.
-    fn report_if_never_existed(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
+    fn report_if_hypothetical_state(&self, tracked: &TrackedSnapshot, report: &mut MonitorReport) {
         // One state per change since the snapshot began, plus the state before them.
-        let wanted = self.balance_version - tracked.start_version + 1;
+        let wanted = self.balance_version - tracked.balance_version_at_start + 1;
         if wanted <= self.past_balances.len() as u64 {
             let mut states = self.past_balances.iter().rev().take(wanted as usize);
             let existed = states.any(|balances| **balances == tracked.recorded_balances);
-            report.goal_reached_if(!existed, HypotheticalStateObserved);
+            report.goal_reached_if(!existed, SometimesSnapshotOfUnvisitedState);
         }
     }
 }

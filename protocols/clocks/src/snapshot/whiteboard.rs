@@ -128,7 +128,8 @@ impl SnapshotCut {
             lane.points.extend(balance.map(point));
             lanes.lanes.push(lane);
         }
-        let recorded = (0..).zip(&self.recorded_balances).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
+        let recorded =
+            (0..).zip(&self.recorded_balances).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", Leader).tooltip("The cut") });
         }

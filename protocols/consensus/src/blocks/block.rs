@@ -61,7 +61,7 @@ pub struct Reorganisation {
 impl BlockTree {
     /// Rebuilds the block tree from a persisted main chain.
     pub fn from_main_chain(main_chain: &ChunkedVec<Arc<Block>>) -> Self {
-        let spent = main_chain.iter().flat_map(|block| spent_coins_with_height_and_payee(block)).collect();
+        let spent = main_chain.iter().flat_map(|block| spend_index_entries(block)).collect();
         Self { main_chain: main_chain.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
     }
 
@@ -214,7 +214,7 @@ impl BlockTree {
             self.side_blocks.insert(block.id, Arc::clone(block));
         }
         for block in &added {
-            spent.extend(spent_coins_with_height_and_payee(block));
+            spent.extend(spend_index_entries(block));
             self.side_blocks.remove(&block.id);
             self.main_chain.push(Arc::clone(block));
         }
@@ -243,7 +243,7 @@ impl BlockTree {
     }
 }
 
-fn spent_coins_with_height_and_payee(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
+fn spend_index_entries(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
     block.payments.iter().map(|payment| (payment.coin, (block.id.height, payment.to)))
 }
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 const LATEST_BLOCK_HEIGHTS_SHOWN: u64 = 12;
 /// How many block heights (columns) the diagram shows when it explains an invariant violation caused by a fork. The
 /// first is that of the last block that the branches share.
-const HEIGHTS_SHOWN_AFTER_FORK: u64 = 7;
+const FORK_VIEW_COLUMNS: u64 = 7;
 /// The most blocks shown at one height.
 const MAX_SHOWN_BLOCKS_PER_HEIGHT: usize = 4;
 /// How many blocks back the diagram searches for the last block that two chains share, to keep drawing cheap.
@@ -93,11 +93,11 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
         orphaned_payments: &[],
     };
     let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop)).min();
-    let reorg_fork = |_| scene.load_reorg_and_get_fork_height(past.focus_time()).or(fork_height);
+    let reorg_fork = |_| scene.highlight_reorg_at(past.focus_time()).or(fork_height);
     let fork = past.shown_violation().and_then(reorg_fork);
     let top = chains.iter().map(|chain| chain.blocks.len()).max().unwrap_or(0);
     let latest = top.saturating_sub(LATEST_BLOCK_HEIGHTS_SHOWN - 1)..=top;
-    let heights = fork.map_or(latest, |fork| fork..=top.min(fork + HEIGHTS_SHOWN_AFTER_FORK - 1));
+    let heights = fork.map_or(latest, |fork| fork..=top.min(fork + FORK_VIEW_COLUMNS - 1));
     scene.lay_out_blocks(heights.clone());
     if fork.is_some() && scene.orphaned_payments.is_empty() {
         // A chain split needs the room for its rival branches.
@@ -119,7 +119,7 @@ impl<'a> BlockTreeDiagram<'a> {
 
     /// If a node switched branches at `time`, stores the payments of the blocks that it abandoned, for highlighting,
     /// and returns the height of the last block that both branches share. Otherwise returns `None`.
-    fn load_reorg_and_get_fork_height(&mut self, time: Time) -> Option<u64> {
+    fn highlight_reorg_at(&mut self, time: Time) -> Option<u64> {
         let (fork, payments) = self.reorg_and_reject_facts.iter().find_map(|(at, _, fact)| match *fact {
             Fact::Drops { height, payments, .. } if *at == time => Some((height - 1, payments)),
             _ => None,

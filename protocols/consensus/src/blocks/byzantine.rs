@@ -16,7 +16,7 @@ pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-
 
 /// A miner that attempts a double spend abandons its secret branch once the public chain is this many blocks longer,
 /// because it is then unlikely to catch up.
-const ATTACK_GIVE_UP_LAG: u64 = 6;
+const MAX_ATTACKER_LAG_BLOCKS: u64 = 6;
 
 /// When a miner publishes its blocks: at once (honest), or later, to waste others' work or to spend a coin twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub struct WithheldBranchState {
     pub racing: bool,
     /// During a double-spend attempt: the payment to the shop that the attacker plans to undo, and whether the shop has
     /// delivered the goods for it yet. Otherwise `None`.
-    double_spend_payment_and_delivered: Option<(Payment, bool)>,
+    double_spend_attempt: Option<(Payment, bool)>,
 }
 
 impl Miner {
@@ -98,7 +98,7 @@ impl Miner {
             let gold = self.attacker_payment_to_shop(height, context);
             context.report_fact(Fact::Pays { text: Arc::clone(&gold.text) });
             context.send(gold.to, Message::Order { number: height, payment: gold.clone() });
-            self.secret.double_spend_payment_and_delivered = Some((gold, false));
+            self.secret.double_spend_attempt = Some((gold, false));
         }
         self.try_double_spend(context);
     }
@@ -113,7 +113,7 @@ impl Miner {
         });
         if blocks_to_keep == 0 {
             context.report_fact(Fact::Shows { count: upto - from });
-            self.secret.double_spend_payment_and_delivered = None;
+            self.secret.double_spend_attempt = None;
         }
         self.broadcast_blocks(from, upto, context);
     }
@@ -129,7 +129,9 @@ impl Miner {
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
         match (MiningStrategy::current(context), height.checked_sub(id.height)) {
-            (DoubleSpend, _) if id.height < height + ATTACK_GIVE_UP_LAG => self.try_double_spend(context),
+            (DoubleSpend, _) if id.height < height + MAX_ATTACKER_LAG_BLOCKS => {
+                self.try_double_spend(context)
+            }
             (Selfish, Some(ahead)) if ahead > 1 => self.publish_withheld_blocks(ahead, context),
             (Selfish, Some(ahead)) => {
                 self.publish_withheld_blocks(0, context);
@@ -154,7 +156,7 @@ impl Miner {
     /// Handles the shop's reply that it has delivered the attacker's order `request_number`, and publishes the secret
     /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
     pub fn on_order_delivered(&mut self, request_number: u64, context: &mut Context<'_>) {
-        if let Some((gold, delivered)) = &mut self.secret.double_spend_payment_and_delivered {
+        if let Some((gold, delivered)) = &mut self.secret.double_spend_attempt {
             *delivered |= gold.coin.number == request_number;
         }
         self.try_double_spend(context);
@@ -163,7 +165,7 @@ impl Miner {
     /// Completes a double spend by publishing the attacker's secret branch, which undoes its payment to the shop. Does
     /// nothing until the shop has delivered the goods and that branch is longer than the public chain.
     fn try_double_spend(&mut self, context: &mut Context<'_>) {
-        if let Some((gold, true)) = &self.secret.double_spend_payment_and_delivered
+        if let Some((gold, true)) = &self.secret.double_spend_attempt
             && self.chain.height() > self.secret.public_chain_height
         {
             context.report_fact(Fact::Robs { text: Arc::clone(&gold.text) });

@@ -5,10 +5,10 @@ use sim::figure::{Axis, CurveScenario, FigureMethod, ReferenceCurve, Statistic};
 
 /// How often a double spend succeeds for an attacker with 30 % of the hash rate, according to Rosenfeld (2014). Each pair is
 /// (confirmations that the shop waits for, success rate in percent).
-const DOUBLE_SPEND_PCT_BY_DEPTH_AT_30_PCT_HASH_RATE: &[(f64, f64)] =
+const ROSENFELD_SUCCESS_RATES: &[(f64, f64)] =
     &[(1.0, 60.0), (2.0, 43.2), (3.0, 32.616), (4.0, 25.207), (5.0, 19.762), (6.0, 15.645), (10.0, 6.511)];
 /// The fault script for the double-spending figure's runs: miner n1 attempts double spends from the start.
-const N1_ATTACK_FAULT_SCRIPT: &[&str] = &["0s lie n1 steal"];
+const DOUBLE_SPEND_SCRIPT: &[&str] = &["0s lie n1 steal"];
 
 sim::figures! {
     /// How often a double spend succeeds, by the number of confirmations that the shop waits for. The
@@ -24,7 +24,7 @@ sim::figures! {
         y: Axis::linear("successful double spends", "%"),
         published: &[
             ReferenceCurve { name: "10 % of the power", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
-            ReferenceCurve { name: "30 % of the power", points: DOUBLE_SPEND_PCT_BY_DEPTH_AT_30_PCT_HASH_RATE },
+            ReferenceCurve { name: "30 % of the power", points: ROSENFELD_SUCCESS_RATES },
         ],
         ours: FigureMethod::Along {
             parameter: "depth",
@@ -32,8 +32,8 @@ sim::figures! {
             measure: "stolen",
             summary: Statistic::Mean,
             settings: &[
-                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: N1_ATTACK_FAULT_SCRIPT },
-                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: N1_ATTACK_FAULT_SCRIPT },
+                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
+                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
             ],
             seeds: 48,
             length: Span::secs(300),

@@ -21,22 +21,22 @@ pub enum Invariant {
     ChainsConverge,
     /// A node abandons a block because a competing branch has more work.
     #[sometimes("a block is dropped")]
-    AbandonedBlockObserved,
+    SometimesAbandonedBlock,
     /// A node abandons six or more blocks in one reorganisation.
     #[sometimes("six blocks are dropped at once")]
-    SixBlockReorgObserved,
+    SometimesSixBlockReorg,
     /// A payment returns to the mempool because its block was abandoned and the new branch does not contain it.
     #[sometimes("a payment waits for another block")]
-    ReturnToMempoolObserved,
+    SometimesReturnToMempool,
     /// A miner misses a block that it would have mined, because it is paused.
     #[sometimes("a sleeper finds nothing")]
-    PausedMinerObserved,
+    SometimesPausedMiner,
     /// A client retries an order, which the shop identifies by its coin.
     #[sometimes("a client asks again")]
-    ClientRetryObserved,
+    SometimesClientRetry,
     /// A client gives up on an order, for example because too many miners are down or partitioned.
     #[sometimes("a client gives up")]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(blocks::invariants);

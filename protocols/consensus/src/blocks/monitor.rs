@@ -18,10 +18,10 @@ pub struct Monitor {
     /// by then. They are suspended during faults.
     required_work_deadlines: DeadlineQueue<u64>,
     /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
-    paid_height_by_sold_coin: Arc<SortedMap<Coin, u64>>,
+    delivered_payment_heights: Arc<SortedMap<Coin, u64>>,
     /// The payments for which the shop has delivered goods, keyed by their index (from 0) in the shop's copy of the
     /// signed log.
-    sold_payment_by_log_index: Arc<SortedMap<u64, Payment>>,
+    delivered_log_entries: Arc<SortedMap<u64, Payment>>,
     /// The log entries that each witness, and the shop, has accepted from the operator.
     entries_by_node: SortedMap<ActorId, ChunkedVec<Payment>>,
     /// For each position of the log, the first payment that a witness or the shop accepted there. A different payment
@@ -39,8 +39,8 @@ impl sim::Monitor<PaymentLedger> for Monitor {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
             required_work_deadlines: DeadlineQueue::default(),
-            paid_height_by_sold_coin: Arc::default(),
-            sold_payment_by_log_index: Arc::default(),
+            delivered_payment_heights: Arc::default(),
+            delivered_log_entries: Arc::default(),
             entries_by_node: SortedMap::new(),
             first_seen_entry_by_index: ChunkedVec::new(),
             reinclusion: ReinclusionTracker::default(),
@@ -130,15 +130,15 @@ impl Monitor {
                 }
                 if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
-                    self.check_lost_payments_return(*height, miner, report);
+                    self.check_payment_reinclusion(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
-                report.goal_reached(AbandonedBlockObserved);
+                report.goal_reached(SometimesAbandonedBlock);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
                 self.reinclusion.track_if_lost(delivered, &miner.chain, at);
-                report.goal_reached_if(*count >= 6, SixBlockReorgObserved);
+                report.goal_reached_if(*count >= 6, SometimesSixBlockReorg);
                 report.violation_if(has < had, ChainWorkNeverDecreases, || {
                     let blocks = pluralize(*count, "block");
                     format!(
@@ -154,10 +154,10 @@ impl Monitor {
                     report.violation(PaymentsSurviveReorg, sentence);
                 }
             }
-            Fact::Returns { .. } => report.goal_reached(ReturnToMempoolObserved),
-            Fact::MissedBlockWhilePaused => report.goal_reached(PausedMinerObserved),
+            Fact::Returns { .. } => report.goal_reached(SometimesReturnToMempool),
+            Fact::MissedBlockWhilePaused => report.goal_reached(SometimesPausedMiner),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.paid_height_by_sold_coin).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.delivered_payment_heights).insert(payment.coin, *at);
                 let is_unpaid =
                     miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
@@ -174,7 +174,7 @@ impl Monitor {
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let is_theft = |it: &&Payment| it.to != shop && self.paid_height_by_sold_coin.contains_key(&it.coin);
+        let is_theft = |it: &&Payment| it.to != shop && self.delivered_payment_heights.contains_key(&it.coin);
         let Some(taken) = block.payments.iter().find(is_theft) else { return };
         let buyer = taken.coin.owner;
         let recipient =
@@ -188,7 +188,7 @@ impl Monitor {
 
     /// Reports a violation if the shop's block at `height` has spare room but omits a payment that a reorganisation
     /// removed after delivery, and that every miner should have received again by now.
-    fn check_lost_payments_return(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
+    fn check_payment_reinclusion(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let Some(coin) = self.reinclusion.find_overdue_coin(&miner.chain, height, capacity) else {
@@ -227,7 +227,7 @@ impl Monitor {
         match fact {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
-                Arc::make_mut(&mut self.sold_payment_by_log_index).insert(index, payment.clone());
+                Arc::make_mut(&mut self.delivered_log_entries).insert(index, payment.clone());
                 self.check_witnesses_agree_with_sale(index, report);
             }
             Fact::Splits { .. } => self.log_forked_on_purpose = true,
@@ -236,8 +236,8 @@ impl Monitor {
                     format!("an honest operator signed two logs that differ before entry {}", size + 1);
                 report.violation(OperatorNeverEquivocates, sentence);
             }
-            Fact::Retried { .. } => report.goal_reached(ClientRetryObserved),
-            Fact::GaveUp { .. } => report.goal_reached(ClientGiveUpObserved),
+            Fact::Retried { .. } => report.goal_reached(SometimesClientRetry),
+            Fact::GaveUp { .. } => report.goal_reached(SometimesClientGivesUp),
             _ => {}
         }
     }
@@ -245,7 +245,7 @@ impl Monitor {
     /// Reports a violation if the shop delivered goods for log entry `index` (from 0), a witness holds a different
     /// payment there, and no majority of witnesses holds the shop's version.
     fn check_witnesses_agree_with_sale(&self, index: u64, report: &mut MonitorReport) {
-        let Some(sold) = self.sold_payment_by_log_index.get(&index) else { return };
+        let Some(sold) = self.delivered_log_entries.get(&index) else { return };
         let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {

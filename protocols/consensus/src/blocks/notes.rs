@@ -2,7 +2,7 @@
 
 use super::names::DISPLAY_NAMES;
 use super::{LedgerKind, Settings};
-use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, overrides_note};
+use crate::overrides::{format_enabled_potholes, format_if_changed, format_on_off, format_overrides_note};
 use sim::Parameters;
 use sim::names::DisplayNames;
 
@@ -36,7 +36,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
                 .map(|set| DisplayNames::new(DISPLAY_NAMES).assignment_with_aliases(set))
                 .collect();
             vec![
-                overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())]),
+                format_overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=log".to_owned())]),
                 (!ignored.is_empty())
                     .then(|| format!("ledger=log has no blocks, so the run ignores {}.", ignored.join(", "))),
             ]
@@ -53,9 +53,12 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
                 format_if_changed("retarget", format_on_off(set.retarget), format_on_off(used.retarget));
             let depth = format_if_changed("confirmations", set.depth, used.depth);
             vec![
-                overrides_note(&cause, [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())]),
-                overrides_note("count_blocks=on", [retarget]),
-                overrides_note("deliver_too_soon=on", [depth]),
+                format_overrides_note(
+                    &cause,
+                    [(set.ledger != used.ledger).then(|| "ledger=chain".to_owned())],
+                ),
+                format_overrides_note("count_blocks=on", [retarget]),
+                format_overrides_note("deliver_too_soon=on", [depth]),
             ]
         }
     };

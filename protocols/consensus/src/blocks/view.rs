@@ -105,7 +105,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePan
 }
 
 /// Labels a payment with its item or, if the payee is not the shop, with the payee, as in `→n1`.
-fn item_or_payee(payment: &Payment, settings: &Settings) -> Arc<str> {
+fn payment_label(payment: &Payment, settings: &Settings) -> Arc<str> {
     let Payment { to, text, .. } = payment;
     if *to == settings.shop_id() { Arc::clone(text) } else { format!("→{to}").into() }
 }
@@ -143,8 +143,8 @@ fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             };
             let text: Arc<str> = match &block.payments[..] {
                 [] => block.miner.to_string().into(),
-                [one] => item_or_payee(one, settings),
-                [one, rest @ ..] => format!("{} +{}", item_or_payee(one, settings), rest.len()).into(),
+                [one] => payment_label(one, settings),
+                [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
             };
             LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
         });
@@ -167,7 +167,7 @@ fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             let other = shop.and_then(|shop| shop.get(index)).is_some_and(|one| one != entry);
             let state = if index < settled { LogCellState::Committed } else { LogCellState::Durable };
             let version = if other { 2 } else { 1 };
-            Some(LogCell { column: index + 1, version, text: item_or_payee(entry, cluster.settings), state })
+            Some(LogCell { column: index + 1, version, text: payment_label(entry, cluster.settings), state })
         });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
@@ -180,7 +180,7 @@ fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
-        let spend = state.and_then(|shop| spend_position_confirmations_and_payee(shop, payment));
+        let spend = state.and_then(|shop| locate_spend(shop, payment));
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
         let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
@@ -203,7 +203,7 @@ fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 
 /// Looks up `payment`'s coin in the shop's ledger. Returns the block height or log position (from 1) at which it is
 /// spent, the number of confirmations, and the payee, or `None` if it is unspent.
-fn spend_position_confirmations_and_payee(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
+fn locate_spend(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
     if let Some(Miner { chain, .. }) = shop.miner() {
         let (height, to) = chain.spend_height_and_payee(&payment.coin)?;
         return Some((height, chain.height() + 1 - height, to));

@@ -13,7 +13,7 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
 /// How many entries before and after the end of the shortest log the diagram searches for a position at which two
 /// nodes' logs differ. The limit keeps drawing cheap.
-const CONFLICT_SEARCH_ENTRIES: u64 = 100;
+const CONFLICT_SEARCH_RADIUS: u64 = 100;
 
 /// One row of the log diagram: a node's copy of the log, read from its disk if the node is down.
 struct LogDiagramRow<'a> {
@@ -61,9 +61,9 @@ fn logs_differ_at(rows: &[LogDiagramRow<'_>], position: u64) -> bool {
 fn log_entries_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
     let sizes = rows.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let search_end = last.min(shortest + CONFLICT_SEARCH_ENTRIES);
+    let search_end = last.min(shortest + CONFLICT_SEARCH_RADIUS);
     let conflict =
-        last_log_positions(search_end, 2 * CONFLICT_SEARCH_ENTRIES).find(|at| logs_differ_at(rows, *at));
+        last_log_positions(search_end, 2 * CONFLICT_SEARCH_RADIUS).find(|at| logs_differ_at(rows, *at));
     let focus = conflict.unwrap_or(last);
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
     let mut grid = empty_log_grid("entry", &columns, focus);

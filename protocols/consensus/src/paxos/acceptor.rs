@@ -43,7 +43,7 @@ impl PaxosNode {
             let value = payload.quoted_label();
             format!("accepts {value} for slot {slot}, because ballot {ballot} is not below its promise, {promised}{bug}")
         });
-        self.imply_promise(from, ballot, context);
+        self.raise_promise_implicitly(from, ballot, context);
         context.report_fact(Fact::Accepts { payload: payload.clone(), slot, ballot });
         self.persist(DiskRecord::Accept { slot, ballot, payload }, context);
         self.observe_ballot(ballot, context);
@@ -52,7 +52,12 @@ impl PaxosNode {
 
     /// Treats accepting or learning a value in `ballot` as a promise to reject lower ballots, even if no prepare request arrived.
     /// The `last_overwrites` pothole skips this step.
-    pub(super) fn imply_promise(&mut self, from: ActorId, ballot: Ballot, context: &mut Context<'_>) {
+    pub(super) fn raise_promise_implicitly(
+        &mut self,
+        from: ActorId,
+        ballot: Ballot,
+        context: &mut Context<'_>,
+    ) {
         if !context.settings().potholes.last_overwrites {
             self.raise_promise(from, ballot, context);
         }

@@ -14,25 +14,25 @@ pub enum Invariant {
     /// A new leader proposes a value that some acceptors accepted from a leader that has since crashed (Paxos Made Simple,
     /// §2.2).
     #[sometimes("a dead leader's value is finished")]
-    ValueAdoptionObserved,
+    SometimesLeaderAdoptsAcceptedValue,
     /// A new leader finds a gap in the log and fills it with a no-op (Paxos Made Simple, §3).
     #[sometimes("a hole gets a no-op", when = Fact::Fills { .. })]
-    NoOpGapFillObserved,
+    SometimesNoOpGapFill,
     /// Two nodes act as leader at once, because the node with the lower ballot has not heard of the higher one.
     #[sometimes("two lead at once")]
-    ConcurrentLeadersObserved,
+    SometimesConcurrentLeaders,
     /// A new leader learns from the acceptors' promises about a chosen value that it had missed.
     #[sometimes("a leader starts with an incomplete log")]
-    LeaderCatchUpObserved,
+    SometimesLeaderCatchUp,
     /// A leader steps down after it learns of a higher ballot.
     #[sometimes("a leader gives way")]
-    LeaderPreemptionObserved,
+    SometimesLeaderPreemption,
     /// A client retries a request that has already been applied.
     #[sometimes("a retry is recognised", when = Fact::Recognised { .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(paxos::invariants);

@@ -53,7 +53,7 @@ impl PaxosNode {
     /// then pass on to others.
     pub(super) fn on_chosen(&mut self, from: ActorId, votes: &SlotVotes, context: &mut Context<'_>) {
         let Some(ballot) = votes.iter().map(|(_, vote)| vote.ballot).max() else { return };
-        self.imply_promise(from, ballot, context);
+        self.raise_promise_implicitly(from, ballot, context);
         for (slot, vote) in votes.iter() {
             self.learn(*slot, vote, false, context);
         }

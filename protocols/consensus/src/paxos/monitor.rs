@@ -48,23 +48,23 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 self.check_majorities_agree(*slot, report);
             }
             Fact::Chosen { payload, slot, counted, .. } => {
-                self.check_learned(node, *slot, payload, report);
+                self.check_learned_value(node, *slot, payload, report);
                 self.check_majorities_agree(*slot, report);
                 let is_new_leader = self.latest_election == Some((node, at));
-                report.goal_reached_if(!counted && is_new_leader, LeaderCatchUpObserved);
+                report.goal_reached_if(!counted && is_new_leader, SometimesLeaderCatchUp);
             }
             Fact::Leads { .. } => {
                 self.latest_election = Some((node, at));
                 self.current_leaders.insert(node);
-                report.goal_reached_if(self.current_leaders.len() > 1, ConcurrentLeadersObserved);
+                report.goal_reached_if(self.current_leaders.len() > 1, SometimesConcurrentLeaders);
             }
             Fact::GivesWay { .. } => {
-                report.goal_reached_if(self.current_leaders.remove(&node), LeaderPreemptionObserved)
+                report.goal_reached_if(self.current_leaders.remove(&node), SometimesLeaderPreemption)
             }
             Fact::Keeps { before, slot, .. } => {
                 let was_chosen = self.chosen_by_slot.get(slot.0 - 1).is_some_and(Option::is_some);
                 let has_crashed = self.crashed_nodes.contains(&before.owner(self.node_count));
-                report.goal_reached_if(!was_chosen && has_crashed, ValueAdoptionObserved);
+                report.goal_reached_if(!was_chosen && has_crashed, SometimesLeaderAdoptsAcceptedValue);
             }
             _ => {}
         }
@@ -109,7 +109,13 @@ impl Monitor {
         }
     }
 
-    fn check_learned(&mut self, node: ActorId, slot: Slot, payload: &SlotValue, report: &mut MonitorReport) {
+    fn check_learned_value(
+        &mut self,
+        node: ActorId,
+        slot: Slot,
+        payload: &SlotValue,
+        report: &mut MonitorReport,
+    ) {
         self.chosen_by_slot.pad_to(slot.0);
         let Some(Some(known)) = self.chosen_by_slot.get(slot.0 - 1) else {
             self.chosen_by_slot.set(slot.0 - 1, Some(payload.clone()));

@@ -17,6 +17,6 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         format_switch_if_changed("eager_announce", set.eager, used.eager),
         format_span_if_changed("heartbeat", set.heartbeat, used.heartbeat),
     ];
-    let notes = [overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()];
+    let notes = [format_overrides_note(&potholes, changes), used.workload_mix().excess_share_warning()];
     notes.into_iter().flatten().collect()
 }

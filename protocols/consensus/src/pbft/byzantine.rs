@@ -110,7 +110,7 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, ran
         ("quantum", Message::Vote(vote)) if vote.phase != Checkpoint => {
             Some(impersonate_replicas(vote, to, |by, claim| KeyPair::derive(by, Ed25519).sign(claim, 1)))
         }
-        ("repeat", Message::Vote(vote)) if vote.phase == Checkpoint => Some(forge_state_alone(vote)),
+        ("repeat", Message::Vote(vote)) if vote.phase == Checkpoint => Some(forge_state_transfer(vote)),
         ("contradict", Message::PrePrepare { vote, request }) => {
             let vote = with_own_signature(Vote { digest: Digest::NULL, ..vote.clone() });
             Some(Message::PrePrepare { vote, request: Arc::clone(request) })
@@ -205,7 +205,7 @@ fn forge_with_own_key(vote: &Vote, to: ActorId) -> Message {
 
 /// Builds a state-transfer message with a false snapshot for a future sequence number. Its proof looks like a quorum of different
 /// signatures, but the sender of `vote` made them all.
-fn forge_state_alone(vote: &Vote) -> Message {
+fn forge_state_transfer(vote: &Vote) -> Message {
     let number = SequenceNumber(vote.number.0 * 2);
     let snapshot = falsified_snapshot(number, &KeyValueStore::default());
     let claim = Vote { number, digest: snapshot.digest, ..vote.clone() };
@@ -281,12 +281,16 @@ fn falsify_reply_or_state(message: &Message) -> Option<Message> {
             let proof = first.into_iter().chain(proof.iter().cloned()).collect();
             Some(Message::State { proof, snapshot: Arc::clone(snapshot) })
         }
-        Message::State { proof, snapshot } => Some(false_state(proof, snapshot.number, &snapshot.store)),
-        Message::Proof(proof) => Some(false_state(proof, proof.first()?.number, &KeyValueStore::default())),
+        Message::State { proof, snapshot } => {
+            Some(falsified_state_message(proof, snapshot.number, &snapshot.store))
+        }
+        Message::Proof(proof) => {
+            Some(falsified_state_message(proof, proof.first()?.number, &KeyValueStore::default()))
+        }
         Message::Vote(vote) if vote.phase == Checkpoint => {
             // Claim a future checkpoint, so that every receiver believes that it is lagging.
             let future = SequenceNumber(vote.number.0 * 2);
-            Some(false_state(&[vote.clone()].into(), future, &KeyValueStore::default()))
+            Some(falsified_state_message(&[vote.clone()].into(), future, &KeyValueStore::default()))
         }
         _ => None,
     }
@@ -294,7 +298,7 @@ fn falsify_reply_or_state(message: &Message) -> Option<Message> {
 
 /// Builds a state-transfer message for sequence number `number` whose snapshot is `store` with a fabricated value written into
 /// it. `proof` is attached unchanged.
-fn false_state(proof: &Arc<[Vote]>, number: SequenceNumber, store: &KeyValueStore) -> Message {
+fn falsified_state_message(proof: &Arc<[Vote]>, number: SequenceNumber, store: &KeyValueStore) -> Message {
     Message::State { proof: Arc::clone(proof), snapshot: Arc::new(falsified_snapshot(number, store)) }
 }
 

@@ -37,7 +37,9 @@ impl Replica {
     /// Starts the status timer, with exponential backoff, if the replica is missing something.
     pub(super) fn arm_status_timer(&mut self, context: &mut Context<'_>) {
         if self.is_missing_messages() && !context.is_timer_set(Timer::ReportStatus) {
-            if self.last_checked_progress.replace(self.current_progress()) != Some(self.current_progress()) {
+            if self.progress_at_status_timer_start.replace(self.current_progress())
+                != Some(self.current_progress())
+            {
                 self.statuses_since_progress = 0;
             }
             let backoff = (1u64 << self.statuses_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
@@ -49,7 +51,7 @@ impl Replica {
 
     /// Broadcasts the replica's status if it has made no progress since the timer was set.
     pub(super) fn on_status_timer(&mut self, context: &mut Context<'_>) {
-        let has_progressed = self.last_checked_progress != Some(self.current_progress());
+        let has_progressed = self.progress_at_status_timer_start != Some(self.current_progress());
         if !self.is_missing_messages() || (has_progressed && !self.just_restarted) {
             return;
         }

@@ -83,7 +83,12 @@ impl Replica {
 
     /// Handles `proof`, a set of CHECKPOINT messages that replica `from` has forwarded. If it proves a newer stable checkpoint,
     /// adopts that checkpoint.
-    pub(super) fn on_proof(&mut self, from: ActorId, proof: Arc<[Vote]>, context: &mut Context<'_>) {
+    pub(super) fn on_checkpoint_proof(
+        &mut self,
+        from: ActorId,
+        proof: Arc<[Vote]>,
+        context: &mut Context<'_>,
+    ) {
         let Some(first) = proof.first().filter(|vote| vote.number > self.stable_checkpoint()) else { return };
         if is_checkpoint_proof(&proof, first.number, context.settings()) {
             self.adopt_stable_checkpoint(proof, context);

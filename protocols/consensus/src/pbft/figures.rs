@@ -27,7 +27,7 @@ const CLUSTER_SIZE_LABELS: &[&str] = &["f = 1", "f = 2", "f = 3"];
 
 const MESSAGE_COUNT_LABELS: &[&str] = &["request", "pre-prepare", "prepare", "commit", "reply", "total"];
 
-const QUORUM_FIGURE_LABELS: &[&str] = &[
+const QUORUM_STEP_LABELS: &[&str] = &[
     "replicas",
     "PREPAREs in a certificate",
     "COMMITs needed to execute",
@@ -62,7 +62,7 @@ sim::figures! {
     "quorums": "Quorum sizes" {
         source: "Castro and Liskov, OSDI 1999, sections 3, 4.1 to 4.5.2",
         provenance: DerivedFromPublishedFormula,
-        x: Axis::categories("step", QUORUM_FIGURE_LABELS),
+        x: Axis::categories("step", QUORUM_STEP_LABELS),
         y: Axis::linear("quorum size", ""),
         published: &[
             bars!("f = 1" => 4.0, 2.0, 3.0, 2.0, 3.0, 3.0, 2.0),
@@ -175,12 +175,12 @@ fn message_count_points(part: u32) -> Vec<CurvePoint> {
 }
 
 /// The persistent state of the replica with node number `number` (2 for n2), or `None` if it is not running.
-fn disk_of(world: &World<Pbft>, number: u16) -> Option<&Durable> {
+fn replica_durable_state(world: &World<Pbft>, number: u16) -> Option<&Durable> {
     world.actor(ActorId::node(number)).and_then(Actor::replica).map(Replica::durable_state)
 }
 
 /// Measures how many replicas or messages each protocol step needs in a cluster that tolerates f = `part` + 1 faults. Returns a
-/// chart point for each step in `QUORUM_FIGURE_LABELS`.
+/// chart point for each step in `QUORUM_STEP_LABELS`.
 fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let f = part + 1;
     let idle = || idle_cluster_experiment(f);
@@ -190,12 +190,14 @@ fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let suspecting = idle().commands((2..=f + 1).map(|n| format!("{}ms suspect n{n}", 100 + n)));
     let (quiet, _) = run_for(suspecting.clone(), 2);
     let (changed, change_trace) = run_for(suspecting.command(&format!("1s suspect n{}", f + 2)), 3);
-    let certificate = disk_of(&first, 2).and_then(|disk| disk.prepared.get(&SequenceNumber(1)));
+    let certificate = replica_durable_state(&first, 2).and_then(|disk| disk.prepared.get(&SequenceNumber(1)));
     let prepares = certificate.map(|certificate| certificate.prepares.len());
-    let proof = disk_of(&stable, 2).map(|disk| disk.proof.len());
-    let begun = disk_of(&changed, 3).and_then(|disk| Some(disk.new_view.as_ref()?.changes.len()));
+    let proof = replica_durable_state(&stable, 2).map(|disk| disk.proof.len());
+    let begun =
+        replica_durable_state(&changed, 3).and_then(|disk| Some(disk.new_view.as_ref()?.changes.len()));
     // No replica joined while only f had asked, and the rest joined after f+1.
-    let waited = disk_of(&quiet, 3 * u16::try_from(f).unwrap_or(1) + 1).is_some_and(|it| it.view().0 == 1);
+    let waited = replica_durable_state(&quiet, 3 * u16::try_from(f).unwrap_or(1) + 1)
+        .is_some_and(|it| it.view().0 == 1);
     let joined = count_facts!(change_trace, Fact::Changing { .. }) > f64::from(f + 1);
     let asked = (waited && joined).then_some(f as usize + 1);
     let replies = trace.facts_of_type().find_map(|(.., fact)| match fact {

@@ -29,55 +29,55 @@ pub enum Invariant {
     OneVotePerReplica,
     /// A new primary takes over after a view change.
     #[sometimes("a view is changed", when = Fact::Primary { view } if *view > View(1))]
-    ViewChangeObserved,
+    SometimesViewChange,
     /// Requests that were prepared in an earlier view keep their sequence numbers in the new view.
     #[sometimes("a new view takes over an order")]
-    PreparedCarryOverObserved,
+    SometimesPreparedRequestSurvivesViewChange,
     /// A new primary fills an unused sequence number with a null request (§4.4).
     #[sometimes("a null request fills a gap")]
-    NullRequestGapFillObserved,
+    SometimesNullRequestGapFill,
     /// A replica joins a view change because f+1 other replicas have started it (§4.5.2).
     #[sometimes("a view is joined", when = Fact::Changing { why: ViewChangeReason::JoinedOtherReplicas, .. })]
-    ViewChangeJoinObserved,
+    SometimesReplicaJoinsViewChange,
     /// A view change times out because the next primary does not start its view (§4.5.2).
     #[sometimes("a view is waited for in vain", when = Fact::Changing { why: ViewChangeReason::NewViewTimedOut, .. })]
-    ViewChangeTimeoutObserved,
+    SometimesViewChangeTimeout,
     /// 2f+1 replicas agree on a checkpoint, so the log before it can be discarded.
     #[sometimes("a checkpoint becomes stable", when = Fact::Stable { .. })]
-    StableCheckpointObserved,
+    SometimesStableCheckpoint,
     /// A replica lags so far behind that it has to fetch a checkpoint from another replica.
     #[sometimes("a state is taken over", when = Fact::Installed { .. })]
-    StateTransferObserved,
+    SometimesStateTransfer,
     /// A backup receives two different pre-prepares for one sequence number, both signed by the primary.
     #[sometimes("a liar contradicts itself", when = Fact::Equivocation { .. })]
-    EquivocationDetected,
+    SometimesEquivocationDetected,
     /// A replica rejects a message that was sent in another replica's name.
     #[sometimes("a forged signature is refused", when = Fact::Refused { what: RejectionReason::InvalidSignature, .. })]
-    ForgedSignatureObserved,
+    SometimesForgedSignature,
     /// A replica rejects an invalid proof that a request was prepared or that a checkpoint is stable.
     #[sometimes("a false certificate is refused", when = Fact::Refused { what: RejectionReason::MalformedCertificate, .. })]
-    InvalidCertificateObserved,
+    SometimesInvalidCertificate,
     /// A replica rejects a NEW-VIEW message that does not follow from the certificates it contains.
     #[sometimes("a false new view is refused", when = Fact::Refused { what: RejectionReason::InvalidNewView, .. })]
-    InvalidNewViewObserved,
+    SometimesInvalidNewView,
     /// A replica rejects a transferred state whose digest is not backed by 2f+1 replicas.
     #[sometimes("a false state is refused", when = Fact::Refused { what: RejectionReason::StateDigestMismatch, .. })]
-    UnprovenStateObserved,
+    SometimesUncertifiedStateRejected,
     /// A client receives different replies to the same request.
     #[sometimes("a client hears replies that differ", when = Fact::Differ { .. })]
-    ClientSawConflictingReplies,
+    SometimesConflictingReplies,
     /// A replica receives a request that it has already executed (§4.1).
     #[sometimes("a retry is recognised", when = Fact::Repeated { .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A request is assigned two sequence numbers, but takes effect only at the first.
     #[sometimes("a request has two numbers", when = Fact::Executed { done: Some(ExecutionResult { again: true, .. }), .. })]
-    RequestOrderedTwiceObserved,
+    SometimesRequestOrderedTwice,
     /// A replica restarts from an older state and executes committed requests again.
     #[sometimes("a replica recovers with less than it had executed")]
-    StaleStateRestartObserved,
+    SometimesStaleStateRestart,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(pbft::invariants);

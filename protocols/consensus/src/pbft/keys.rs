@@ -79,7 +79,7 @@ impl DigestBuilder {
     }
 
     pub fn finish(self) -> Digest {
-        Digest(bytes_to_words(&self.0.finalize()))
+        Digest(bytes_to_u64s(&self.0.finalize()))
     }
 }
 
@@ -102,7 +102,7 @@ pub(super) fn u64s_to_bytes(words: &[u64; 8]) -> [u8; 64] {
 }
 
 /// Decodes the start of `bytes` as `N` little-endian `u64` values. Panics if there are too few bytes.
-pub(super) fn bytes_to_words<const N: usize>(bytes: &[u8]) -> [u64; N] {
+pub(super) fn bytes_to_u64s<const N: usize>(bytes: &[u8]) -> [u64; N] {
     let (chunks, _) = bytes.as_chunks();
     std::array::from_fn(|index| u64::from_le_bytes(chunks[index]))
 }

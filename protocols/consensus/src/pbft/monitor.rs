@@ -142,7 +142,7 @@ impl Monitor {
             }
             Fact::Recovered { number, .. } => {
                 let reached = self.last_executed_by_replica.get(&actor);
-                report.goal_reached_if(reached.is_some_and(|it| number < it), StaleStateRestartObserved);
+                report.goal_reached_if(reached.is_some_and(|it| number < it), SometimesStaleStateRestart);
             }
             _ => {}
         }
@@ -243,8 +243,11 @@ impl Monitor {
         order: &[(SequenceNumber, Digest, Arc<str>)],
         report: &mut MonitorReport,
     ) {
-        report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), NullRequestGapFillObserved);
-        report.goal_reached_if(order.iter().any(|it| it.1 != Digest::NULL), PreparedCarryOverObserved);
+        report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), SometimesNullRequestGapFill);
+        report.goal_reached_if(
+            order.iter().any(|it| it.1 != Digest::NULL),
+            SometimesPreparedRequestSurvivesViewChange,
+        );
         let numbers = (from.0 + 1..).map(SequenceNumber);
         for (number, first) in numbers.zip(self.first_execution_by_slot.range(from.0, u64::MAX)) {
             let FirstExecution { digest, request_label, replica, view: committed } = first.clone();

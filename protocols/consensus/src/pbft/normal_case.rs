@@ -183,7 +183,7 @@ impl Replica {
         let (view, number) = (self.view(), vote.number);
         if !self.has_entered(vote.view) {
             let Some(request) = request else { return };
-            return self.buffer_early(from, (vote, Arc::clone(request)), context);
+            return self.buffer_early_pre_prepare(from, (vote, Arc::clone(request)), context);
         }
         if vote.view != view || !self.is_within_watermarks(number, context) {
             return context.rule("prepare", || {
@@ -230,7 +230,12 @@ impl Replica {
 
     /// Buffers a pre-prepare for a view that this replica has not entered. For each sequence number, the earlier view wins, so
     /// a Byzantine replica cannot evict an entry by naming a view that never starts.
-    fn buffer_early(&mut self, from: ActorId, early: (Vote, Arc<Request>), context: &mut Context<'_>) {
+    fn buffer_early_pre_prepare(
+        &mut self,
+        from: ActorId,
+        early: (Vote, Arc<Request>),
+        context: &mut Context<'_>,
+    ) {
         let (vote, primary) = (&early.0, context.settings().primary(early.0.view));
         let sooner = |(kept, _): &(Vote, Arc<Request>)| kept.view >= self.view() && kept.view <= vote.view;
         if (vote.phase, vote.by) == (VotePhase::PrePrepare, primary)
@@ -360,7 +365,8 @@ impl Replica {
             {
                 self.reply(&request, response, None, context);
             }
-            if context.settings().potholes.any_progress_calms && self.timed_queue_position.take().is_some() {
+            if context.settings().potholes.any_progress_calms && self.timed_request_position.take().is_some()
+            {
                 context.rule("timer", || {
                     "restarts its view-change timer, whichever request it was waiting for".to_owned()
                 });
@@ -406,10 +412,10 @@ impl Replica {
         }
         let first = self.pending_requests.values().map(|waiting| waiting.place).min();
         if first.is_none() || matches!(self.role, Role::Primary(_)) {
-            self.timed_queue_position = None;
+            self.timed_request_position = None;
             context.cancel_timer(Timer::ViewChange);
-        } else if first != self.timed_queue_position || !context.is_timer_set(Timer::ViewChange) {
-            self.timed_queue_position = first;
+        } else if first != self.timed_request_position || !context.is_timer_set(Timer::ViewChange) {
+            self.timed_request_position = first;
             context.set_timer(Timer::ViewChange, self.view_change_timeout);
         }
     }

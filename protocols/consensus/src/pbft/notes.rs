@@ -1,7 +1,9 @@
 //! Notes on settings that other settings override.
 
 use super::Settings;
-use crate::overrides::{format_enabled_potholes, format_if_changed, format_span_if_changed, overrides_note};
+use crate::overrides::{
+    format_enabled_potholes, format_if_changed, format_overrides_note, format_span_if_changed,
+};
 use sim::Parameters;
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
@@ -20,10 +22,10 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         format_span_if_changed("think_time", set.think, used.think),
     ];
     let notes = [
-        overrides_note("the increased view_change_timeout setting", [max_timeout]),
-        overrides_note("the increased checkpoint_every setting", [format_if_changed("window", set.window, used.window)]),
-        overrides_note("old_scheme_accepted=on", [signatures]),
-        overrides_note(&busy_clients, for_busy_clients),
+        format_overrides_note("the increased view_change_timeout setting", [max_timeout]),
+        format_overrides_note("the increased checkpoint_every setting", [format_if_changed("window", set.window, used.window)]),
+        format_overrides_note("old_scheme_accepted=on", [signatures]),
+        format_overrides_note(&busy_clients, for_busy_clients),
         (set.bandwidth == 0 && used.link > 0).then(|| {
             format!(
                 "Because of timers_for_small_messages=on, bandwidth=0 is not unlimited. Links carry {} bytes per \

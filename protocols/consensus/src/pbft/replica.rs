@@ -79,7 +79,7 @@ pub struct Replica {
     pub(super) next_queue_position: u64,
     /// Identifies the pending request that the view-change timer is waiting for, by its position in the queue of pending
     /// requests.
-    pub(super) timed_queue_position: Option<u64>,
+    pub(super) timed_request_position: Option<u64>,
     /// The latest VIEW-CHANGE from each replica.
     pub(super) view_change_by_sender: SortedMap<ActorId, Arc<ViewChange>>,
     /// The current view-change timeout. It starts at the configured value (the paper's T) and doubles after each view in which no
@@ -91,7 +91,7 @@ pub struct Replica {
     pub(super) next_state_transfer_peer: u16,
     /// The replica's progress when it last set the status timer. If it has advanced by the time the timer fires, the replica does
     /// not ask for retransmissions.
-    pub(super) last_checked_progress: Option<ReplicaStatus>,
+    pub(super) progress_at_status_timer_start: Option<ReplicaStatus>,
     /// How many status messages the replica has sent since it last made progress.
     pub(super) statuses_since_progress: u32,
     /// Whether the replica has just restarted, and so does not know what it missed.
@@ -117,12 +117,12 @@ impl Replica {
             early_pre_prepares: SortedMap::new(),
             pending_requests: SortedMap::new(),
             next_queue_position: 0,
-            timed_queue_position: None,
+            timed_request_position: None,
             view_change_by_sender: SortedMap::new(),
             view_change_timeout: context.settings().patience,
             executed_since_view_change: true,
             next_state_transfer_peer: 0,
-            last_checked_progress: None,
+            progress_at_status_timer_start: None,
             statuses_since_progress: 0,
             just_restarted: recovery.starts > 0,
             durable_state: disk.clone(),
@@ -197,7 +197,7 @@ impl Replica {
             Message::NewView(new) => self.on_new_view(from, &new, context),
             Message::Status(status) => self.on_status(from, status, context),
             Message::Relay(slots) => self.on_relay(from, &slots, context),
-            Message::Proof(proof) => self.on_proof(from, proof, context),
+            Message::Proof(proof) => self.on_checkpoint_proof(from, proof, context),
             Message::Fetch(number) => self.on_fetch(from, number, context),
             Message::State { proof, snapshot } => self.on_state_transfer(from, &proof, &snapshot, context),
             Message::Reply(_) => {}

@@ -249,7 +249,7 @@ impl Settings {
             kilobytes => kilobytes * 1_000,
         };
         // A status message may be answered with a NEW-VIEW, so the interval must allow for transmitting one.
-        let (change, all) = settings.view_change_send_times();
+        let (change, all) = settings.view_change_transmission_times();
         settings.patience = settings.patience + change * 2;
         settings.patience_max = settings.patience_max + all * 3;
         settings.status = settings.status + all;
@@ -281,7 +281,7 @@ impl Settings {
     /// Returns two transmission times on one link: for the largest possible VIEW-CHANGE, and for that message plus the largest
     /// possible NEW-VIEW. The former holds a checkpoint proof and a certificate for each sequence number between the watermarks.
     /// The latter holds 2f+1 VIEW-CHANGE messages and the new view's pre-prepares.
-    fn view_change_send_times(&self) -> (Span, Span) {
+    fn view_change_transmission_times(&self) -> (Span, Span) {
         let quorum = u64::from(self.quorum_size());
         let change = quorum * (1 + self.window);
         let all = change * (1 + quorum) + self.window;

@@ -11,7 +11,7 @@
 //! bytes, because SLH-DSA takes a second per signature in a browser and only the size matters to the protocol. Keys are derived
 //! from actor IDs and signing is deterministic (FIPS 204: rnd = 0), so that runs are reproducible.
 
-use super::keys::{DigestBuilder, bytes_to_words};
+use super::keys::{DigestBuilder, bytes_to_u64s};
 use super::{Digest, SignedStatement};
 use ed25519_dalek::hazmat::{ExpandedSecretKey, raw_sign};
 use ed25519_dalek::{Signature as Ed25519, Signer, SigningKey};
@@ -121,7 +121,12 @@ pub(super) fn keyed_hash(owner: ActorId, statement: &SignedStatement) -> u64 {
 
 /// Creates a simulated signature of `scheme` from a keyed hash, with no real cryptography. Each `salt` gives a different valid
 /// signature.
-fn simulated_signature(signer: ActorId, scheme: SignatureScheme, statement: &SignedStatement, salt: u64) -> Signature {
+fn simulated_signature(
+    signer: ActorId,
+    scheme: SignatureScheme,
+    statement: &SignedStatement,
+    salt: u64,
+) -> Signature {
     let hash = keyed_hash(signer, statement);
     if scheme == SignatureScheme::SimulatedEd25519 && salt == 0 {
         return Signature::Tag(hash);
@@ -156,13 +161,13 @@ impl KeyPair {
         let bytes = statement.to_bytes();
         match self {
             KeyPair::Ed25519(key) if salt == 0 => {
-                Signature::Ed25519(bytes_to_words(&key.sign(&bytes).to_bytes()))
+                Signature::Ed25519(bytes_to_u64s(&key.sign(&bytes).to_bytes()))
             }
             KeyPair::Ed25519(key) => {
                 let mut secret = ExpandedSecretKey::from(key.as_bytes());
                 secret.hash_prefix[..8].copy_from_slice(&salt.to_le_bytes());
                 let signature = raw_sign::<Sha512>(&secret, &bytes, &key.verifying_key());
-                Signature::Ed25519(bytes_to_words(&signature.to_bytes()))
+                Signature::Ed25519(bytes_to_u64s(&signature.to_bytes()))
             }
             KeyPair::MlDsa44(key) => {
                 let mut randomness = [0; 32];

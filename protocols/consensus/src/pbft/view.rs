@@ -126,7 +126,7 @@ impl RequestLabels {
 pub(super) fn state_panels(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let labels = RequestLabels::from_cluster(cluster);
     let members = cluster.nodes_with_disks(Actor::replica).filter(|(id, ..)| cluster.settings.is_member(*id));
-    let rows = members.map(|(id, replica, disk)| request_row(id, disk, replica, &labels));
+    let rows = members.map(|(id, replica, disk)| replica_log_row(id, disk, replica, &labels));
     let legend = "Number and colour show the view. Thin outline: pre-prepared. Outline: prepared. Filled: committed. \
         Marked: executed.";
     let requests = StatePanel::cells("Requests", legend, rows);
@@ -162,7 +162,12 @@ fn send_queues_panel(cluster: &Cluster<'_, Pbft>) -> StatePanel {
 
 /// Builds one replica's row in the log display: its stable checkpoint, and the request and its stage at each later sequence
 /// number. `replica` is `None` if the replica is down, in which case `disk` is shown.
-fn request_row(actor: ActorId, disk: &Durable, replica: Option<&Replica>, labels: &RequestLabels) -> LogRow {
+fn replica_log_row(
+    actor: ActorId,
+    disk: &Durable,
+    replica: Option<&Replica>,
+    labels: &RequestLabels,
+) -> LogRow {
     let durable = replica.map_or(disk, Replica::durable_state);
     let stable = durable.stable_checkpoint_number();
     let executed = replica.map_or(stable, Replica::last_executed);

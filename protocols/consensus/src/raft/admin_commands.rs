@@ -152,7 +152,7 @@ impl RaftNode {
     }
 
     /// Gives up on adding a new server to the cluster if it has stopped responding while its log catches up.
-    pub(super) fn abandon_stalled_join(&mut self, context: &mut Context<'_>) {
+    pub(super) fn abandon_stalled_catch_up(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let timeout = context.settings().election_max * u64::from(MAX_CATCH_UP_ROUNDS);
         let Role::Leader(leader) = &mut self.role else { return };

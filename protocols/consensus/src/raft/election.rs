@@ -55,7 +55,7 @@ impl RaftNode {
         for peer in self.peers() {
             self.send(peer, MessageBody::PreVote { last: self.last_entry_id() }, context);
         }
-        self.on_prevoted(self.id, self.term().next(), true, context);
+        self.on_pre_vote_reply(self.id, self.term().next(), true, context);
     }
 
     /// Starts an election (§5.2). Vote requests go out once the node's own vote is durable or, with `parallel_votes`, while it
@@ -122,7 +122,13 @@ impl RaftNode {
     }
 
     /// Grants a pre-vote if the sender's term and log are up to date and this node has not heard from a leader recently.
-    pub(super) fn on_prevote(&mut self, from: ActorId, term: Term, last: EntryId, context: &mut Context<'_>) {
+    pub(super) fn on_pre_vote_request(
+        &mut self,
+        from: ActorId,
+        term: Term,
+        last: EntryId,
+        context: &mut Context<'_>,
+    ) {
         let (own_term, own_last) = (self.term(), self.last_entry_id());
         let heard = self.has_recent_leader_contact(context);
         let granted = term >= own_term && last >= own_last && !heard;
@@ -186,7 +192,13 @@ impl RaftNode {
 
     /// Records whether node `by` granted this node's pre-vote request for term `about`, and starts the real election once a
     /// majority has granted it.
-    pub(super) fn on_prevoted(&mut self, by: ActorId, about: Term, granted: bool, context: &mut Context<'_>) {
+    pub(super) fn on_pre_vote_reply(
+        &mut self,
+        by: ActorId,
+        about: Term,
+        granted: bool,
+        context: &mut Context<'_>,
+    ) {
         let next = self.term().next();
         let Role::PreCandidate(votes) = &mut self.role else {
             return context.note_decision(|| "ignores a late response to a pre-vote that has ended".into());

@@ -28,40 +28,40 @@ pub enum Invariant {
     AcknowledgedWriteSurvives,
     /// A different node is elected leader.
     #[sometimes("a leader is replaced")]
-    LeaderReplacementObserved,
+    SometimesLeaderReplacement,
     /// Several candidates compete in one term, and none of them is elected.
     #[sometimes("a vote is split")]
-    SplitVoteObserved,
+    SometimesSplitVote,
     /// A follower deletes entries that conflict with the leader's log (§5.3).
     #[sometimes("an entry is overwritten", when = Fact::Truncated { same: false, .. })]
-    EntryOverwriteObserved,
+    SometimesEntryOverwrite,
     /// A follower lags so far behind that the leader has to send it a snapshot.
     #[sometimes("a snapshot is installed", when = Fact::Installed { .. })]
-    SnapshotInstallObserved,
+    SometimesSnapshotInstall,
     /// A configuration change that adds a node is committed.
     #[sometimes("a member is added", when = Fact::Added { .. })]
-    MemberAdditionObserved,
+    SometimesMemberAddition,
     /// A configuration change that removes a node is committed.
     #[sometimes("a member is removed", when = Fact::Removed { .. })]
-    MemberRemovalObserved,
+    SometimesMemberRemoval,
     /// An entry from an earlier term is committed together with an entry from the leader's own term (§5.4.2).
     #[sometimes("an older term's entry is committed")]
-    OldTermEntryCommitObserved,
+    SometimesOldTermEntryCommit,
     /// A node receives a request that it has already applied, and does not apply it again (§8).
     #[sometimes("a retry is recognised", when = Fact::Deduplicated { late: false, .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A stale leader learns of a newer term and steps down.
     #[sometimes("a stale leader is told", when = Fact::Follower { why: FollowerReason::NewerTerm(_), led: true, .. })]
-    StaleLeaderStepDownObserved,
+    SometimesStaleLeaderStepDown,
     /// A node restarts without log entries that it had written but not yet synced.
     #[sometimes("an unsynced write is lost")]
-    UnsyncedEntryLossObserved,
+    SometimesUnsyncedEntryLoss,
     /// A node takes over as leader at the previous leader's request.
     #[sometimes("leadership is transferred")]
-    LeadershipTransferObserved,
+    SometimesLeadershipTransfer,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(raft::invariants);

@@ -167,7 +167,7 @@ impl RaftNode {
                 Probe { .. } | Pipelining => self.send_append(peer, started, context),
             }
         }
-        self.confirm_acked_round(context);
+        self.confirm_heartbeat_round(context);
         round
     }
 
@@ -175,7 +175,7 @@ impl RaftNode {
         if !self.is_leader() || self.step_down_if_quorum_lost(context) {
             return;
         }
-        self.abandon_stalled_join(context);
+        self.abandon_stalled_catch_up(context);
         self.start_heartbeat_round(context);
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
@@ -213,7 +213,13 @@ impl RaftNode {
     }
 
     /// Handles a successful AppendEntries: the log of `by` matches the leader's up to `index`.
-    pub(super) fn on_matched(&mut self, by: ActorId, index: LogIndex, round: u64, context: &mut Context<'_>) {
+    pub(super) fn on_append_accepted(
+        &mut self,
+        by: ActorId,
+        index: LogIndex,
+        round: u64,
+        context: &mut Context<'_>,
+    ) {
         let last = self.last_entry_id().index;
         let Some(progress) = self.record_reply(by, round, context.monotonic_time()) else { return };
         let sane = context.assert_or_abort(index <= last, || {
@@ -237,7 +243,7 @@ impl RaftNode {
             ReplicationMode::Snapshot { .. } if grown => progress.flow = Probe { waiting: false },
             _ => {}
         }
-        self.confirm_acked_round(context);
+        self.confirm_heartbeat_round(context);
         self.advance_commit(context);
         if context.settings().eager {
             self.replicate_to(by, context);
@@ -279,12 +285,12 @@ impl RaftNode {
             });
             self.replicate_to(from, context);
         }
-        self.confirm_acked_round(context);
+        self.confirm_heartbeat_round(context);
     }
 
     /// Finds the latest heartbeat round that a majority has acknowledged, and confirms the reads that were waiting for it. With
     /// lease reads, it also extends the leader's lease, counting from the time at which that round was sent.
-    fn confirm_acked_round(&mut self, context: &mut Context<'_>) {
+    fn confirm_heartbeat_round(&mut self, context: &mut Context<'_>) {
         let Role::Leader(leader) = &self.role else { return };
         let Some(confirmed) = self.majority_value(leader.round, |it| it.round) else { return };
         let Role::Leader(leader) = &mut self.role else { return };

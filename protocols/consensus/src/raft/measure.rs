@@ -37,7 +37,7 @@ sim::measures! {
 fn longest_failover_ms(trace: &Trace) -> f64 {
     let mut longest = f64::NAN;
     for (index, crash) in trace.facts.iter().enumerate().filter(|(_, record)| record.is_crash()) {
-        let Some(led) = term_led_at_crash(trace, &crash) else { continue };
+        let Some(led) = leader_term_at_crash(trace, &crash) else { continue };
         let follows_successor = |record: &FactRecord| matches!(record.downcast(), Some(Fact::Follows { term, .. }) if term.0 > led);
         let Some(heard) = trace.facts.range(index..).find(follows_successor) else { return f64::NAN };
         longest = longest.max(heard.at.since(crash.at).milliseconds());
@@ -46,7 +46,7 @@ fn longest_failover_ms(trace: &Trace) -> f64 {
 }
 
 /// The node's term when it crashed, if it was the leader.
-fn term_led_at_crash(trace: &Trace, crash: &FactRecord) -> Option<u64> {
+fn leader_term_at_crash(trace: &Trace, crash: &FactRecord) -> Option<u64> {
     let bands = &trace.story.lane(crash.actor)?.bands;
     let before = bands[..bands.partition_point(|band| band.event < crash.event)].last()?;
     match before.state {

@@ -201,7 +201,7 @@ impl Monitor {
         record.is_transfer_election = transfer;
         let had_rivals =
             self.candidates_by_term.get(&before).is_some_and(|all| all.len() > 1 && all.contains(&node));
-        report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SplitVoteObserved);
+        report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SometimesSplitVote);
         let candidates = Arc::make_mut(&mut self.candidates_by_term);
         candidates.entry(term).or_default().insert(node);
         candidates.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
@@ -210,9 +210,9 @@ impl Monitor {
     fn on_elected(&mut self, node: ActorId, term: Term, report: &mut MonitorReport) {
         let record = self.tracked_node_mut(node);
         (record.term, record.is_leader) = (term, true);
-        report.goal_reached_if(record.is_transfer_election, LeadershipTransferObserved);
+        report.goal_reached_if(record.is_transfer_election, SometimesLeadershipTransfer);
         let is_replacement = self.leader_by_term.last_key_value().is_some_and(|(_, last)| *last != node);
-        report.goal_reached_if(is_replacement, LeaderReplacementObserved);
+        report.goal_reached_if(is_replacement, SometimesLeaderReplacement);
         let first = *Arc::make_mut(&mut self.leader_by_term).entry(term).or_insert(node);
         report.violation_if(first != node, ElectionSafety, || {
             format!("{first} and {node} were both elected leader in term {term}")
@@ -314,14 +314,14 @@ impl Monitor {
     fn on_started(&mut self, node: ActorId, log: Option<&Log>, report: &mut MonitorReport) {
         let Some(log) = log else { return };
         let (before, last) = (self.tracked_node_mut(node).last_entry, log.last_entry_id());
-        report.goal_reached_if(before != last && before != EntryId::ZERO, UnsyncedEntryLossObserved);
-        self.reset_to_log(node, log.last_compacted().index, log, report);
+        report.goal_reached_if(before != last && before != EntryId::ZERO, SometimesUnsyncedEntryLoss);
+        self.resync_with_log(node, log.last_compacted().index, log, report);
         self.tracked_node_mut(node).is_leader = false;
     }
 
     /// Brings the monitor's record of the entries that `node` holds after index `base` into line with `log`, its actual log. Sets
     /// the recorded commit index to `base`.
-    fn reset_to_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
+    fn resync_with_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
         for index in base.next().through(last) {
@@ -348,7 +348,7 @@ impl Monitor {
                 }
             }
         }
-        self.reset_to_log(node, last.index, log, report);
+        self.resync_with_log(node, last.index, log, report);
     }
 
     /// Records that `node`, which now holds the committed entry at `index`, no longer holds any uncommitted entry there. Reports
@@ -383,13 +383,13 @@ impl Monitor {
         acknowledged.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
         for (leader, later) in self.leaders_after(term) {
             if self.commit_index_by_term.contains_key(&later) {
-                self.check_survives(leader, later, entry.index, report);
+                self.check_leader_has_write(leader, later, entry.index, report);
             }
         }
     }
 
     /// Checks that `node`, the leader of `term`, holds the acknowledged entry at `index`.
-    fn check_survives(&self, node: ActorId, term: Term, index: LogIndex, report: &mut MonitorReport) {
+    fn check_leader_has_write(&self, node: ActorId, term: Term, index: LogIndex, report: &mut MonitorReport) {
         let versions = self.entries_by_index.get(index.0.saturating_sub(1));
         let is_lost = |version: &&ObservedLogEntry| version.is_acknowledged && !version.is_held_by(node);
         if let Some(version) = versions.and_then(|versions| versions.iter().find(is_lost)) {
@@ -407,7 +407,7 @@ impl Monitor {
         let term = self.tracked_node_mut(node).term;
         if !self.commit_index_by_term.contains_key(&term) {
             for (_, acknowledged) in self.acknowledged_index_by_term.range(..term) {
-                self.check_survives(node, term, *acknowledged, report);
+                self.check_leader_has_write(node, term, *acknowledged, report);
             }
         }
         let highest = Arc::make_mut(&mut self.commit_index_by_term).entry(term).or_default();
@@ -439,7 +439,7 @@ impl Monitor {
             let sentence = format!("{node} applied {own} at index {index}, but another node applied {other}");
             report.violation(StateMachineSafety, sentence);
         }
-        report.goal_reached_if(counted && here.entry.term < term, OldTermEntryCommitObserved);
+        report.goal_reached_if(counted && here.entry.term < term, SometimesOldTermEntryCommit);
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);

@@ -236,7 +236,7 @@ impl RaftNode {
             // Operator commands carry no term, and a pre-vote is for a term that no node has entered, so both skip the term
             // check.
             Order { verb, node } => return self.on_admin_command(verb, node, context),
-            PreVote { last } => return self.on_prevote(from, theirs, last, context),
+            PreVote { last } => return self.on_pre_vote_request(from, theirs, last, context),
             Vote { transfer: false, .. } if self.should_deny_vote(from, theirs, context) => {
                 return self.deny_vote(from, theirs, context);
             }
@@ -256,7 +256,7 @@ impl RaftNode {
         match message.body {
             Vote { last, .. } => self.on_vote_request(from, last, context),
             VoteReply { granted } => self.on_vote_reply(from, granted, context),
-            PreVoteReply { about, granted } => self.on_prevoted(from, about, granted, context),
+            PreVoteReply { about, granted } => self.on_pre_vote_reply(from, about, granted, context),
             Append { previous, entries, committed, round } => {
                 if self.accept_leader(from, context) {
                     self.on_append(from, previous, &entries, committed, round, context);
@@ -267,7 +267,7 @@ impl RaftNode {
                     self.on_install_snapshot(from, snapshot, round, context);
                 }
             }
-            Matched { index, round, .. } => self.on_matched(from, index, round, context),
+            Matched { index, round, .. } => self.on_append_accepted(from, index, round, context),
             Refused { previous, term, first, round } => {
                 self.on_append_rejected(from, previous, term, first, round, context);
             }
@@ -292,7 +292,7 @@ impl RaftNode {
             Append { previous, round, .. } => Refused { previous: previous.index, term: None, first, round },
             Snapshot { round, .. } => Matched { index: LogIndex(0), round, idle: false },
             Vote { .. } => VoteReply { granted: false },
-            PreVoteReply { about, granted } => return self.on_prevoted(from, about, granted, context),
+            PreVoteReply { about, granted } => return self.on_pre_vote_reply(from, about, granted, context),
             _ => return,
         };
         self.send(from, rejection, context);

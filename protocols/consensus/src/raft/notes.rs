@@ -26,10 +26,10 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         format_switch_if_changed("eager_replication", set.eager, used.eager),
     ];
     let notes = [
-        overrides_note("the increased election_min setting", [election_max]),
-        overrides_note("lease_under_drift=on", for_drifting_lease),
-        overrides_note(lease, [format_switch_if_changed("leader_stickiness", set.sticky, used.sticky)]),
-        overrides_note(&slow_entries, for_slow_entries),
+        format_overrides_note("the increased election_min setting", [election_max]),
+        format_overrides_note("lease_under_drift=on", for_drifting_lease),
+        format_overrides_note(lease, [format_switch_if_changed("leader_stickiness", set.sticky, used.sticky)]),
+        format_overrides_note(&slow_entries, for_slow_entries),
         (set.trailing > 0 && set.snapshot_every == 0)
             .then(|| "trailing_logs has no effect with snapshot_every=0, because the run keeps the whole log.".to_owned()),
         (set.heartbeat > used.election_min).then(|| {

@@ -53,7 +53,12 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
         view.add_field("heard", "last heard from a majority", answered, "");
-        view.add_field("leads", "reason for remaining leader", explain_still_leader(raft, leader, heard), "");
+        view.add_field(
+            "leads",
+            "reason for remaining leader",
+            explain_why_still_leader(raft, leader, heard),
+            "",
+        );
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));
         view.add_field("matched", "match index", join_with(matched, ", "), "");
         view.add_field("reads", "pending reads", leader.reads.len(), "");
@@ -66,7 +71,11 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
 }
 
 /// Explains why a leader has not stepped down, whether or not a majority still responds. Times are on the leader's own clock.
-fn explain_still_leader(raft: &RaftNode, leader: &LeaderState, majority_heard_at: Option<Time>) -> String {
+fn explain_why_still_leader(
+    raft: &RaftNode,
+    leader: &LeaderState,
+    majority_heard_at: Option<Time>,
+) -> String {
     let Some(majority_heard_at) = majority_heard_at else { return "it is the only voter".to_owned() };
     let silent = leader.rounds.iter().filter(|(_, sent)| sent.monotonic > majority_heard_at).count();
     let term = raft.term();

@@ -11,7 +11,7 @@ const MAX_SHOWN_ENTRIES: u64 = 12;
 /// The maximum number of role changes shown for each server.
 const MAX_SHOWN_ROLE_CHANGES: usize = 25;
 /// The whiteboard warns that leadership is unstable if at least this many leaders were elected in the time range that it shows.
-const UNSTABLE_ELECTION_COUNT: usize = 4;
+const UNSTABLE_ELECTION_THRESHOLD: usize = 4;
 type TimeRange = (Time, Time);
 
 /// A server's log, read from its disk if the server is down.
@@ -179,7 +179,7 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     if let Some((term, one, other)) = rivals {
         let text = format!("{one} and {other} were both elected leader in term {term}.");
         panel.add_note(&text, ItemStyle::Violation);
-    } else if elections >= UNSTABLE_ELECTION_COUNT && past.violation().is_none() {
+    } else if elections >= UNSTABLE_ELECTION_THRESHOLD && past.violation().is_none() {
         let length = period.1.since(period.0).rounded();
         let text = format!("Leadership is unstable: {elections} leaders were elected in {length}.");
         panel.add_note(&text, ItemStyle::Violation);
@@ -187,7 +187,11 @@ fn terms_panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>, servers:
     panel
 }
 
-fn recent_roles(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange) -> Vec<(Time, Time, TimelineState)> {
+fn recent_roles(
+    past: &TraceSoFar<'_>,
+    server: ActorId,
+    period: TimeRange,
+) -> Vec<(Time, Time, TimelineState)> {
     let mut states = past.actor_states(server, period);
     states.drain(..states.len().saturating_sub(MAX_SHOWN_ROLE_CHANGES));
     states
@@ -202,7 +206,12 @@ fn other_leader_of_term(leaders: &[(u64, ActorId)], term: u64, leader: ActorId) 
 /// Builds the timeline lane of `server`, with a bar for each role that it had during `period`. Roles other than leader are
 /// labelled only if they fill more than a third of it. `leaders` holds the term and winner of each election, so that two leaders
 /// of one term can be highlighted.
-fn server_lane(past: &TraceSoFar<'_>, server: ActorId, period: TimeRange, leaders: &[(u64, ActorId)]) -> Lane {
+fn server_lane(
+    past: &TraceSoFar<'_>,
+    server: ActorId,
+    period: TimeRange,
+    leaders: &[(u64, ActorId)],
+) -> Lane {
     let heading = DiagramItem::new(&format!("server {server}"), ItemStyle::Plain);
     let mut lane = Lane::new(heading.selecting(server));
     for (from, to, state) in recent_roles(past, server, period) {

@@ -25,25 +25,25 @@ pub enum Invariant {
     AckImpliesNoStuckJobs,
     /// A member that has crashed is declared dead.
     #[sometimes("a dead member is found")]
-    CrashDetectionObserved,
+    SometimesCrashDetection,
     /// A running member is declared dead because it is paused or partitioned, or because its messages were lost.
     #[sometimes("a living member is buried")]
-    WronglyDeclaredDeadObserved,
+    SometimesWronglyDeclaredDead,
     /// A member that was declared dead is considered alive again.
     #[sometimes("a member returns")]
-    DeadMemberRevivalObserved,
+    SometimesDeadMemberRevival,
     /// A member refutes a suspicion by incrementing its incarnation number.
     #[sometimes("an accused member answers", when = Fact::Refutes { .. })]
-    SuspicionRefutationObserved,
+    SometimesSuspicionRefutation,
     /// A direct ping goes unanswered, but an indirect probe through another member succeeds.
     #[sometimes("others reach a member", when = Fact::Reaches { helped: true, .. })]
-    IndirectAckObserved,
+    SometimesIndirectAck,
     /// A member notices that it was paused and does not suspect other members because of it.
     #[sometimes("a member notices that it slept", when = Fact::Slept { .. })]
-    LocalPauseDetectionObserved,
+    SometimesLocalPauseDetection,
     /// A client gives up on a job without knowing whether it ran.
     #[sometimes("a client gives up", when = Fact::ClientGaveUp)]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(swim::invariants);

@@ -15,7 +15,7 @@ struct TrackedPeerStatus {
     max_dead_incarnation: u64,
     /// The number of protocol periods that the observing member has started since the peer last crashed or restarted, or since it
     /// last accepted an update about the peer.
-    periods_in_status: u64,
+    periods_since_change: u64,
 }
 
 /// The monitor's record of one member.
@@ -23,7 +23,7 @@ struct TrackedPeerStatus {
 struct MonitoredMember {
     is_up: bool,
     /// When this member's current protocol period began: first on its own monotonic clock, then in simulation time.
-    period_start_local_and_true: Option<(Time, Time)>,
+    period_started_at: Option<(Time, Time)>,
     peer_statuses: SortedMap<ActorId, TrackedPeerStatus>,
     /// The client jobs that this member has accepted but not finished. Maps the client and request number to the job's arrival
     /// time.
@@ -57,7 +57,11 @@ impl sim::Monitor<Swim> for Monitor {
             Buries { about, .. } => {
                 self.check_not_paused(id, format_args!("declared {about} dead"), report);
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
-                report.goal_reached(if is_up { WronglyDeclaredDeadObserved } else { CrashDetectionObserved });
+                report.goal_reached(if is_up {
+                    SometimesWronglyDeclaredDead
+                } else {
+                    SometimesCrashDetection
+                });
             }
             Reaches { about, .. } => self.check_no_stuck_jobs(at, id, about, report),
             _ => {}
@@ -67,19 +71,19 @@ impl sim::Monitor<Swim> for Monitor {
             // A period during which the member was paused does not count.
             Slept { .. } => {
                 for belief in record.peer_statuses.values_mut() {
-                    belief.periods_in_status = belief.periods_in_status.saturating_sub(1);
+                    belief.periods_since_change = belief.periods_since_change.saturating_sub(1);
                 }
             }
             Buries { about, number } | HearsDead { about, number } | HearsAgain { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
-                (belief.is_considered_dead, belief.periods_in_status) = (true, 0);
+                (belief.is_considered_dead, belief.periods_since_change) = (true, 0);
                 belief.max_dead_incarnation = belief.max_dead_incarnation.max(number);
             }
             HearsSuspect { about, number } | Returns { about, number } | Renews { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
                 let (is_alive, died) = (!matches!(fact, HearsSuspect { .. }), belief.max_dead_incarnation);
-                report.goal_reached_if(is_alive && belief.is_considered_dead, DeadMemberRevivalObserved);
-                (belief.is_considered_dead, belief.periods_in_status) = (false, 0);
+                report.goal_reached_if(is_alive && belief.is_considered_dead, SometimesDeadMemberRevival);
+                (belief.is_considered_dead, belief.periods_since_change) = (false, 0);
                 let needs_higher = !is_alive || self.settings.detector == FailureDetector::Swim;
                 let is_stale = number < died || (needs_higher && number == died);
                 report.violation_if(is_stale, NoRevivalByStaleGossip, || {
@@ -137,7 +141,7 @@ impl Monitor {
             *record = MonitoredMember { is_up, peer_statuses, ..MonitoredMember::default() };
         }
         for record in members.values_mut() {
-            record.peer_statuses.entry(member).or_default().periods_in_status = 0;
+            record.peer_statuses.entry(member).or_default().periods_since_change = 0;
         }
     }
 
@@ -149,11 +153,11 @@ impl Monitor {
         let members = Arc::make_mut(&mut self.members);
         let down: SortedSet<_> = members.iter().filter(|(_, it)| !it.is_up).map(|(id, _)| *id).collect();
         let Some(record) = members.get_mut(&observer) else { return };
-        record.period_start_local_and_true = Some((report.actor_monotonic_time(), at));
+        record.period_started_at = Some((report.actor_monotonic_time(), at));
         for (target, belief) in record.peer_statuses.iter_mut() {
-            belief.periods_in_status += 1;
+            belief.periods_since_change += 1;
             let (is_down, seems_dead) = (down.contains(target), belief.is_considered_dead);
-            let periods = belief.periods_in_status;
+            let periods = belief.periods_since_change;
             report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
                 format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
             });
@@ -165,7 +169,7 @@ impl Monitor {
 
     /// When a member's current protocol period began, on its own clock and in simulation time.
     fn period_start(&self, member: ActorId) -> Option<(Time, Time)> {
-        self.members.get(&member)?.period_start_local_and_true
+        self.members.get(&member)?.period_started_at
     }
 
     /// Reports a violation if `member` accused another member right after being paused itself, which shows as a protocol period

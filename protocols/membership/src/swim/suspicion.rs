@@ -10,7 +10,7 @@ use sim::prelude::*;
 
 /// The maximum number of protocol periods that a member catches up on after a pause, treating each as a failed probe. Only the
 /// `judge_after_pause` pothole does this.
-const MAX_MISSED_PERIODS: u64 = 1_000;
+const MAX_REPLAYED_PERIODS: u64 = 1_000;
 
 impl Member {
     pub(super) fn on_period_timer(&mut self, context: &mut Context<'_>) {
@@ -25,7 +25,7 @@ impl Member {
             });
         }
         self.end_period(context);
-        let missed_periods = if late > slack { (late.0 / period.0).min(MAX_MISSED_PERIODS) } else { 0 };
+        let missed_periods = if late > slack { (late.0 / period.0).min(MAX_REPLAYED_PERIODS) } else { 0 };
         for _ in 0..missed_periods {
             self.current_probe = self.next_probe_target(context).map(|id| ProbeAttempt::new(id, 0));
             self.end_period(context);
@@ -47,7 +47,7 @@ impl Member {
     }
 
     /// Records why `member` is about to be declared dead.
-    fn explain_declaring_dead(&self, member: ActorId, context: &mut Context<'_>) {
+    fn explain_death_verdict(&self, member: ActorId, context: &mut Context<'_>) {
         let Some(belief) = self.membership.get(&member) else { return };
         let Some(heard) = self.heartbeat_histories.get(&member) else { return };
         let (now, &Settings { detector, silence, phi, .. }) = (context.monotonic_time(), context.settings());
@@ -96,7 +96,7 @@ impl Member {
         let expired = self.membership.iter().filter(|(id, it)| has_expired(**id, it) && it.word != Dead);
         let expired: Vec<_> = expired.map(|(member, belief)| (*member, belief.number)).collect();
         for (member, number) in expired {
-            self.explain_declaring_dead(member, context);
+            self.explain_death_verdict(member, context);
             let Some(belief) = self.membership.get_mut(&member) else { continue };
             accuse(belief, member, Dead);
             context.report_fact(Fact::Buries { about: member, number });

@@ -13,7 +13,7 @@ const MAX_TRACKED_WRITES: usize = 4_096;
 #[derive(Clone, Debug, Default)]
 pub struct LostWriteDetector {
     /// The configuration number of each acknowledged write, by log position.
-    acked_write_configs: SortedMap<u64, u64>,
+    acked_config_by_position: SortedMap<u64, u64>,
     /// For each configuration, the leader that ordered its first write, and that write's ID. Writes from older configurations at
     /// or after that log position count as overwritten.
     first_write_per_config: Vec<(ActorId, WriteId)>,
@@ -28,7 +28,7 @@ pub struct LostWriteDetector {
 struct LeaderLogSummary {
     node: ActorId,
     /// The last write in the leader's log when it became leader.
-    write_at_promotion: WriteId,
+    last_write_at_promotion: WriteId,
     /// The position of the last write in the leader's log.
     last_position: u64,
 }
@@ -38,7 +38,8 @@ impl LostWriteDetector {
     fn is_missing_from_leader(&self, id: WriteId) -> bool {
         self.newest_leader.is_some_and(|leader| match id.config.cmp(&self.newest_config_number) {
             Ordering::Less => {
-                id.place > leader.write_at_promotion.place || id.config > leader.write_at_promotion.config
+                id.place > leader.last_write_at_promotion.place
+                    || id.config > leader.last_write_at_promotion.config
             }
             Ordering::Equal => id.place > leader.last_position,
             Ordering::Greater => false,
@@ -47,22 +48,22 @@ impl LostWriteDetector {
 
     /// Records that a client received the acknowledgement of write `id`. Returns true if the write is already lost, because the
     /// newest leader lacks it or a later configuration has overwritten it.
-    pub fn is_lost_when_acked(&mut self, id: WriteId) -> bool {
+    pub fn record_ack_and_check_lost(&mut self, id: WriteId) -> bool {
         let overwrites =
             |(_, first): &(ActorId, WriteId)| first.config > id.config && first.place <= id.place;
         if self.is_missing_from_leader(id) || self.first_write_per_config.iter().any(overwrites) {
             return true;
         }
-        self.acked_write_configs.insert(id.place, id.config);
-        if self.acked_write_configs.len() > MAX_TRACKED_WRITES {
-            self.acked_write_configs.pop_first();
+        self.acked_config_by_position.insert(id.place, id.config);
+        if self.acked_config_by_position.len() > MAX_TRACKED_WRITES {
+            self.acked_config_by_position.pop_first();
         }
         false
     }
 
     /// Records that the leader `node` appended write `id` to its log. Returns how many acknowledged writes are lost as a result:
     /// those at the same or a later position. Returns 0 for a write from an outdated configuration.
-    pub fn count_lost_on_write(&mut self, node: ActorId, id: WriteId) -> u64 {
+    pub fn record_ordered_write(&mut self, node: ActorId, id: WriteId) -> u64 {
         if id.config < self.newest_config_number {
             return 0;
         }
@@ -75,13 +76,13 @@ impl LostWriteDetector {
                 self.first_write_per_config.remove(0);
             }
         }
-        self.acked_write_configs.split_off(&id.place).len() as u64
+        self.acked_config_by_position.split_off(&id.place).len() as u64
     }
 
     /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Forgets any later
     /// writes that it had ordered, because no other node saw them. If it `leads` the newest configuration, returns how many
     /// acknowledged writes its log lacks, and otherwise 0.
-    pub fn count_lost_on_role_change(&mut self, id: ActorId, leads: bool, config: u64, last: WriteId) -> u64 {
+    pub fn record_role_change(&mut self, id: ActorId, leads: bool, config: u64, last: WriteId) -> u64 {
         self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);
         if !leads || config < self.newest_config_number {
@@ -89,12 +90,12 @@ impl LostWriteDetector {
         }
         self.newest_config_number = config;
         self.newest_leader =
-            Some(LeaderLogSummary { node: id, write_at_promotion: last, last_position: last.place });
+            Some(LeaderLogSummary { node: id, last_write_at_promotion: last, last_position: last.place });
         // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last`.
         self.first_write_per_config.retain(|(_, first)| first.config <= last.config);
-        let before = self.acked_write_configs.len();
-        self.acked_write_configs.retain(|place, by| *place <= last.place && *by <= last.config);
-        (before - self.acked_write_configs.len()) as u64
+        let before = self.acked_config_by_position.len();
+        self.acked_config_by_position.retain(|place, by| *place <= last.place && *by <= last.config);
+        (before - self.acked_config_by_position.len()) as u64
     }
 }
 
@@ -112,50 +113,47 @@ mod tests {
     #[test]
     fn writes_missing_from_a_new_leader_are_counted_once() {
         let mut lost = LostWriteDetector::default();
-        assert!((1..=5).all(|place| !lost.is_lost_when_acked(id(place, 1))));
+        assert!((1..=5).all(|place| !lost.record_ack_and_check_lost(id(place, 1))));
         assert_eq!(
-            (
-                lost.count_lost_on_role_change(N2, true, 2, id(3, 1)),
-                lost.count_lost_on_role_change(N2, true, 3, id(3, 1))
-            ),
+            (lost.record_role_change(N2, true, 2, id(3, 1)), lost.record_role_change(N2, true, 3, id(3, 1))),
             (2, 0)
         );
         assert_eq!(
-            lost.count_lost_on_role_change(N1, true, 1, id(0, 0)),
+            lost.record_role_change(N1, true, 1, id(0, 0)),
             0,
             "who hears late that it leads an old configuration leads nobody"
         );
-        assert_eq!(lost.count_lost_on_role_change(N2, true, 3, id(0, 0)), 3, "it came back with nothing");
+        assert_eq!(lost.record_role_change(N2, true, 3, id(0, 0)), 3, "it came back with nothing");
     }
 
     #[test]
     fn a_late_acknowledgement_is_a_lost_write_if_the_new_leader_lacks_it() {
         let mut lost = LostWriteDetector::default();
-        lost.count_lost_on_role_change(N2, true, 2, id(3, 1));
-        assert!(lost.is_lost_when_acked(id(4, 1)));
-        assert_eq!(lost.count_lost_on_write(N2, id(4, 2)), 0, "the loss is counted once");
-        assert_eq!(lost.count_lost_on_write(N1, id(4, 1)), 0, "n1 has not heard yet that others go on");
+        lost.record_role_change(N2, true, 2, id(3, 1));
+        assert!(lost.record_ack_and_check_lost(id(4, 1)));
+        assert_eq!(lost.record_ordered_write(N2, id(4, 2)), 0, "the loss is counted once");
+        assert_eq!(lost.record_ordered_write(N1, id(4, 1)), 0, "n1 has not heard yet that others go on");
         assert!(
-            lost.is_lost_when_acked(id(5, 1))
-                && !lost.is_lost_when_acked(id(3, 1))
-                && !lost.is_lost_when_acked(id(4, 2))
+            lost.record_ack_and_check_lost(id(5, 1))
+                && !lost.record_ack_and_check_lost(id(3, 1))
+                && !lost.record_ack_and_check_lost(id(4, 2))
         );
-        lost.count_lost_on_role_change(N2, false, 1, id(3, 1));
-        assert!(!lost.is_lost_when_acked(id(5, 1)), "n2 forgot its write before anybody heard of it");
+        lost.record_role_change(N2, false, 1, id(3, 1));
+        assert!(!lost.record_ack_and_check_lost(id(5, 1)), "n2 forgot its write before anybody heard of it");
     }
 
     #[test]
     fn a_returning_leader_has_only_the_writes_in_its_own_log() {
         let mut lost = LostWriteDetector::default();
-        lost.count_lost_on_role_change(N1, true, 2, id(3, 1));
-        lost.count_lost_on_write(N1, id(4, 2));
+        lost.record_role_change(N1, true, 2, id(3, 1));
+        lost.record_ordered_write(N1, id(4, 2));
         // n2 never replicated that write. It has its own fourth write, from configuration 1, and now becomes the leader.
-        assert_eq!(lost.count_lost_on_role_change(N2, true, 3, id(4, 1)), 0);
-        assert!(!lost.is_lost_when_acked(id(4, 1)), "the one that n1 had in its place is gone");
-        lost.count_lost_on_write(N2, id(5, 3));
-        assert!(!lost.is_lost_when_acked(id(5, 3)));
+        assert_eq!(lost.record_role_change(N2, true, 3, id(4, 1)), 0);
+        assert!(!lost.record_ack_and_check_lost(id(4, 1)), "the one that n1 had in its place is gone");
+        lost.record_ordered_write(N2, id(5, 3));
+        assert!(!lost.record_ack_and_check_lost(id(5, 3)));
         assert_eq!(
-            lost.count_lost_on_role_change(N1, true, 4, id(6, 2)),
+            lost.record_role_change(N1, true, 4, id(6, 2)),
             1,
             "n1 has a fifth write, and not the one that was acknowledged"
         );

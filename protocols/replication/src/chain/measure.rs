@@ -30,10 +30,10 @@ fn count_lost_writes(trace: &Trace) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type::<Fact>().map(|(_, node, fact)| match *fact {
         Fact::Stands { post, config, last } => {
-            detector.count_lost_on_role_change(node, post.is_leader(), config, last)
+            detector.record_role_change(node, post.is_leader(), config, last)
         }
-        Fact::Takes { id, from: None, .. } => detector.count_lost_on_write(node, id),
-        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.is_lost_when_acked(wrote).into(),
+        Fact::Takes { id, from: None, .. } => detector.record_ordered_write(node, id),
+        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.record_ack_and_check_lost(wrote).into(),
         _ => 0,
     });
     losses.sum()

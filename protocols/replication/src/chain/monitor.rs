@@ -11,14 +11,18 @@ use std::sync::Arc;
 pub struct Monitor {
     lost_write_detector: Arc<LostWriteDetector>,
     /// Each server's configuration number and the position of its last write.
-    progress_by_server: SortedMap<ActorId, (u64, u64)>,
+    config_and_position_by_server: SortedMap<ActorId, (u64, u64)>,
     topology: Topology,
 }
 
 impl sim::Monitor<ChainLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let topology = settings.copies;
-        Self { lost_write_detector: Arc::default(), progress_by_server: SortedMap::new(), topology }
+        Self {
+            lost_write_detector: Arc::default(),
+            config_and_position_by_server: SortedMap::new(),
+            topology,
+        }
     }
 
     fn on_fact(
@@ -32,8 +36,8 @@ impl sim::Monitor<ChainLab> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Stands { post, config, last } => {
-                self.progress_by_server.insert(actor, (*config, last.place));
-                let lost = self.detector().count_lost_on_role_change(actor, post.is_leader(), *config, *last);
+                self.config_and_position_by_server.insert(actor, (*config, last.place));
+                let lost = self.detector().record_role_change(actor, post.is_leader(), *config, *last);
                 report.violation_if(lost > 0, AckedWriteSurvives, || {
                     let log = format_write_count(last.place);
                     let lacks = pluralize(lost, "acknowledged write");
@@ -46,7 +50,7 @@ impl sim::Monitor<ChainLab> for Monitor {
                 }
             }
             &Fact::Takes { id: id @ WriteId { place, .. }, from, .. } => {
-                let progress = self.progress_by_server.entry(actor).or_default();
+                let progress = self.config_and_position_by_server.entry(actor).or_default();
                 let before = std::mem::replace(&mut progress.1, place);
                 report.violation_if(place != before + 1, ExactlyOnceInOrder, || match place == before {
                     true => format!("{actor} applied write {before} twice"),
@@ -54,25 +58,25 @@ impl sim::Monitor<ChainLab> for Monitor {
                         format!("{actor} applied write {place} out of order, directly after write {before}")
                     }
                 });
-                let overwrites = from.is_none() && self.detector().count_lost_on_write(actor, id) > 0;
+                let overwrites = from.is_none() && self.detector().record_ordered_write(actor, id) > 0;
                 let sentence = || format!("{actor} overwrote an acknowledged write at log position {place}");
                 report.violation_if(overwrites, AckedWriteSurvives, sentence);
             }
             Fact::Copied { has, .. } => {
-                self.progress_by_server.entry(actor).or_default().1 = *has;
-                report.goal_reached(ServerRejoinObserved);
+                self.config_and_position_by_server.entry(actor).or_default().1 = *has;
+                report.goal_reached(SometimesServerRejoin);
             }
             Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
-                report.violation_if(self.detector().is_lost_when_acked(*wrote), AckedWriteSurvives, || {
+                report.violation_if(self.detector().record_ack_and_check_lost(*wrote), AckedWriteSurvives, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \
                          have that write"
                     )
                 });
             }
-            Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(HeadRemovalObserved),
-            Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(MiddleRemovalObserved),
-            Fact::Removes { post: ReplicaRole::Tail, .. } => report.goal_reached(TailRemovalObserved),
+            Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(SometimesHeadRemoval),
+            Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(SometimesMiddleRemoval),
+            Fact::Removes { post: ReplicaRole::Tail, .. } => report.goal_reached(SometimesTailRemoval),
             _ => {}
         }
     }
@@ -85,9 +89,9 @@ impl Monitor {
 
     /// Checks that a server in a chain has every write that its successor has. A successor that has just rejoined is exempt.
     fn check_successor_not_ahead(&self, id: ActorId, config: &ChainConfig, report: &mut MonitorReport) {
-        let (number, position) = self.progress_by_server.get(&id).copied().unwrap_or_default();
+        let (number, position) = self.config_and_position_by_server.get(&id).copied().unwrap_or_default();
         for next in config.downstream_of(id, self.topology).iter().filter(|it| Some(**it) != config.fresh) {
-            let Some(&(next_number, more)) = self.progress_by_server.get(next) else { continue };
+            let Some(&(next_number, more)) = self.config_and_position_by_server.get(next) else { continue };
             if next_number == number && more > position {
                 let writes = format_write_count(position);
                 let sentence = format!("{next} has write {more}, but its predecessor {id} has only {writes}");

@@ -81,7 +81,7 @@ fn servers_in_chain_order(cluster: &Cluster<'_, ChainLab>) -> Vec<ActorId> {
 
 /// Returns the log and commit position of server `id`. If the server is down, returns the log on its disk and the last compacted
 /// position, which is known to be committed.
-pub(super) fn log_and_commit<'a>(
+pub(super) fn log_and_commit_position<'a>(
     cluster: &'a Cluster<'_, ChainLab>,
     id: ActorId,
 ) -> Option<(&'a WriteLog, u64)> {
@@ -92,7 +92,7 @@ pub(super) fn log_and_commit<'a>(
 
 fn logs_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
     let row = |id: &ActorId| {
-        let (history, committed) = log_and_commit(cluster, *id)?;
+        let (history, committed) = log_and_commit_position(cluster, *id)?;
         Some(history.to_view_row(*id, committed, &cluster.disk(*id)?.history))
     };
     let legend = "The number and colour show the configuration in which a write was made. Filled writes are known to \
@@ -101,10 +101,10 @@ fn logs_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel 
 }
 
 fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
-    let leader_log = order.first().and_then(|first| log_and_commit(cluster, *first));
+    let leader_log = order.first().and_then(|first| log_and_commit_position(cluster, *first));
     let leader_position = leader_log.map_or(0, |(history, _)| history.last_write_id().place);
     let row = |id: &ActorId| {
-        let (history, committed) = log_and_commit(cluster, *id)?;
+        let (history, committed) = log_and_commit_position(cluster, *id)?;
         let server = cluster.actor_state(*id).and_then(Actor::server);
         let role = server.map_or("down", |server| server.role().display_name());
         let has = history.last_write_id().place;

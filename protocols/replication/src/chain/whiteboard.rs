@@ -1,7 +1,7 @@
 //! The lab's whiteboard: the chain, or the primary and its standbys, with each replica's latest writes, next to the clients'
 //! requests and the leader changes.
 
-use super::view::{log_and_commit, newest_config};
+use super::view::{log_and_commit_position, newest_config};
 use super::{Actor, ChainConfig, ChainLab, Fact, ReplicaRole, StandbyAckPolicy, Topology, WriteId, WriteLog};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use sim::prelude::drawing::*;
@@ -34,7 +34,7 @@ fn mark_lost_write<'a>(
     requests: &mut RequestTimeline,
 ) -> LostWrite<'a> {
     let first = config.head_or_primary()?;
-    let (history, _) = log_and_commit(cluster, first)?;
+    let (history, _) = log_and_commit_position(cluster, first)?;
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
         let Fact::Answered { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
@@ -97,7 +97,7 @@ fn replica_card(
     };
     let heading = DiagramItem::new(&format!("{} {id}{status}", post.display_name()), style);
     let mut card = GraphCard::new(heading.selecting(id));
-    if let Some((history, commit_position)) = log_and_commit(cluster, id) {
+    if let Some((history, commit_position)) = log_and_commit_position(cluster, id) {
         let commit_position = if state.is_some() { commit_position } else { u64::MAX };
         card.lines = draw_latest_writes(history, commit_position, lost.map(|(id, _)| id));
     }

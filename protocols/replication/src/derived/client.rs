@@ -80,11 +80,11 @@ pub struct ClientState {
     read_target: ReadTarget,
     /// How many times the cache has told the pending read to wait for another client's fill. Above
     /// `MAX_LOOKUP_RETRIES`, the client reads from the store.
-    cache_wait_response_count: u32,
+    lookup_retry_count: u32,
     /// With the injected bug `drop_if_older`, a client reads the store twice after a cache miss, and caches the first
     /// read's text under the second read's version. This holds the first result between the two reads, and is otherwise
     /// `None`.
-    earlier_store_read: Option<VersionedRow>,
+    first_store_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
     newest_seen_versions: SortedMap<DocumentId, u64>,
     /// The document that the latest successful request asked for, then the document that its response came from.
@@ -163,7 +163,7 @@ impl Requests for ClientState {
     fn begin(&mut self, request: &DocumentRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let number = self.next_unique_write_number(context);
         self.issued_request_count += 1;
-        (self.read_target, self.cache_wait_response_count, self.earlier_store_read) = Default::default();
+        (self.read_target, self.lookup_retry_count, self.first_store_read) = Default::default();
         context.cancel_timer(Timer::RetryCacheLookup);
         let (function, node) = match &request.operation {
             Put(text) => {
@@ -187,7 +187,7 @@ impl Requests for ClientState {
     fn send(&mut self, pending: &mut PendingOp, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
-            (self.read_target, self.earlier_store_read) = (ReadTarget::PrimaryStore, None);
+            (self.read_target, self.first_store_read) = (ReadTarget::PrimaryStore, None);
         }
         let message = match (&pending.request.operation, self.read_target) {
             (Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
@@ -235,8 +235,8 @@ impl Requests for ClientState {
             Message::Behind { .. } => fall_back_to_store(client, None, DerivedCopyTooStale, context),
             Message::Missing { lease, .. } => fall_back_to_store(client, Some(lease), CacheMiss, context),
             Message::Wait { .. } => {
-                client.memory.cache_wait_response_count += 1;
-                if client.memory.cache_wait_response_count > MAX_LOOKUP_RETRIES {
+                client.memory.lookup_retry_count += 1;
+                if client.memory.lookup_retry_count > MAX_LOOKUP_RETRIES {
                     fall_back_to_store(client, None, FillWaitTimedOut, context);
                 } else {
                     context.set_timer(Timer::RetryCacheLookup, CACHE_RETRY_INTERVAL);
@@ -294,8 +294,8 @@ fn on_read_response(
     }
     if is_store && let ReadTarget::StoreWithLease(lease) = read_target {
         if reads_separately {
-            let Some(first) = client.memory.earlier_store_read.take() else {
-                client.memory.earlier_store_read = Some(row);
+            let Some(first) = client.memory.first_store_read.take() else {
+                client.memory.first_store_read = Some(row);
                 return client.send_open_request(false, context);
             };
             row = VersionedRow { version: row.version, ..first };

@@ -13,26 +13,26 @@ pub enum Invariant {
     ResponseMatchesRequest,
     /// A derived copy rejects a read because it has not heard from the store recently enough.
     #[sometimes("a copy says that it may be too old", when = Fact::Behind { .. })]
-    StaleCopyRejected,
+    SometimesStaleCopyRejected,
     /// The cache rejects a fill because the document changed while the client was fetching it (Nishtala et al. 2013,
     /// section 3.2.1).
     #[sometimes("the cache does not keep a late answer", when = Fact::Refuses { .. })]
-    StaleFillRejected,
+    SometimesStaleFillRejected,
     /// A client stops waiting for another client to fill the cache and reads from the store instead.
     #[sometimes("a client waits in vain for the cache", when = Fact::Fetches { why: StoreReadReason::FillWaitTimedOut, .. })]
-    CacheWaitTimeoutObserved,
+    SometimesCacheFillWaitTimesOut,
     /// A derived copy ignores an update because a newer version arrived first.
     #[sometimes("a change comes too late for a copy", when = Fact::Late { .. })]
-    OutdatedUpdateIgnored,
+    SometimesOutdatedUpdateIgnored,
     /// The assistant reuses a cached answer for the same tenant and document version.
     #[sometimes("an answer is given again", when = Fact::Reuses { .. })]
-    CachedAnswerReuseObserved,
+    SometimesCachedAnswerReuse,
     /// The assistant switches to a new embedding model after re-embedding every document.
     #[sometimes("a new model takes over", when = Fact::Switches { .. })]
-    ModelSwitchObserved,
+    SometimesEmbeddingModelSwitch,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(derived::invariants);

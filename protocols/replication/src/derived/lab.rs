@@ -54,7 +54,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
     if settings.fresh != Freshness::UnboundedStaleness {
-        let bounded = |name| GuaranteeClaim::time_bounded(name, settings.real_staleness_bound(), faults);
+        let bounded = |name| GuaranteeClaim::time_bounded(name, settings.real_time_staleness_bound(), faults);
         claims.extend(["bounded-staleness", "convergent"].map(bounded));
     }
     if settings.fresh == Freshness::BoundedWithSession {

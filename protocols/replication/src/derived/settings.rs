@@ -120,7 +120,7 @@ impl Settings {
 
     /// Returns the longest real time for which a copy may serve stale data: `max_age` plus 25 % and 1 ms. A copy
     /// measures `max_age` on its own clock, which may count only four seconds while five pass.
-    pub fn real_staleness_bound(&self) -> Span {
+    pub fn real_time_staleness_bound(&self) -> Span {
         Span(self.max_age.0 / 4 * 5) + Span::millis(1)
     }
 

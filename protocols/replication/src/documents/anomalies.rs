@@ -31,7 +31,7 @@ pub(super) struct Anomaly {
 }
 
 impl Anomaly {
-    fn on_own_line(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
+    fn on_separate_line(device: ActorId, change_id: ChangeId, label: String, explanation: String) -> Self {
         Self { device, location: SeparateLine, change_id, label, explanation }
     }
 }
@@ -50,11 +50,11 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
         let explanation = format!(
             "{device} applied {author}'s edit “{edit}” before it had received the edits that {author} had seen."
         );
-        found.push(Anomaly::on_own_line(device, change.id, format!("too early: {edit}"), explanation));
+        found.push(Anomaly::on_separate_line(device, change.id, format!("too early: {edit}"), explanation));
     }
     for (device, replica) in view::device_replicas(cluster) {
         for change in changes.iter().filter(|change| replica.have.contains(change.id)) {
-            found.extend(find_invisible(device, replica, change, &changes));
+            found.extend(find_unreflected_change(device, replica, change, &changes));
         }
         let list = &replica.document.list;
         if let Some([before, intruder, after]) = list.find_interleaving()
@@ -74,7 +74,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
             let explanation = format!(
                 "{author}'s edit “{edit}” has still not reached {device}, long after all faults healed."
             );
-            found.push(Anomaly::on_own_line(device, change.id, format!("missing: {edit}"), explanation));
+            found.push(Anomaly::on_separate_line(device, change.id, format!("missing: {edit}"), explanation));
         }
         let is_divergent = |it: &Replica| {
             it.have == replica.have && it.document.format_contents() != replica.document.format_contents()
@@ -86,7 +86,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
                 "{device} and {other} have applied the same change IDs, but they show different documents."
             );
             let label = format!("differs from {other}");
-            found.push(Anomaly::on_own_line(device, ChangeId::default(), label, explanation));
+            found.push(Anomaly::on_separate_line(device, ChangeId::default(), label, explanation));
         }
     }
     found
@@ -114,11 +114,16 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
 
 /// Returns an anomaly if `device` has applied `change` but its document does not reflect it, such as an inserted item that is
 /// missing although nobody deleted it. `all` holds the recent changes of all devices.
-fn find_invisible(device: ActorId, replica: &Replica, change: &Change, all: &[&Change]) -> Option<Anomaly> {
+fn find_unreflected_change(
+    device: ActorId,
+    replica: &Replica,
+    change: &Change,
+    all: &[&Change],
+) -> Option<Anomaly> {
     use Edit::*;
     let (document, id, author) = (&replica.document, change.id, change.id.device());
     let shown = |id: ChangeId| document.list.get(id).and_then(|item| item.visible_text());
-    let lost_because = |text: &str, why| Anomaly::on_own_line(device, id, format!("{text} (lost)"), why);
+    let lost_because = |text: &str, why| Anomaly::on_separate_line(device, id, format!("{text} (lost)"), why);
     let lost = |text: &str| {
         let edit = change.edit.label();
         let reason = format!(

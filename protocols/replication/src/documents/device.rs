@@ -32,7 +32,7 @@ pub struct Device {
     buffered_changes: Vec<Arc<Change>>,
     /// Two periodic samples of this device's version vector, used to expire tombstones by age: `(latest sample, when it was
     /// taken, previous sample)`. The changes in the previous sample count as expired.
-    tombstone_age_marks: (VersionVector, Time, VersionVector),
+    version_vector_samples: (VersionVector, Time, VersionVector),
 }
 
 impl Device {
@@ -40,8 +40,8 @@ impl Device {
         let peers = context.settings().device_ids().filter(|other| *other != context.me());
         let peers = peers.map(|other| (other, PeerState::default())).collect();
         context.set_timer(Timer::AntiEntropy, context.settings().beat);
-        let tombstone_age_marks = (Default::default(), context.monotonic_time(), Default::default());
-        Self { replica: durable.clone(), peers, tombstone_age_marks, ..Self::default() }
+        let version_vector_samples = (Default::default(), context.monotonic_time(), Default::default());
+        Self { replica: durable.clone(), peers, version_vector_samples, ..Self::default() }
     }
 
     pub fn replica(&self) -> &Replica {
@@ -124,7 +124,7 @@ impl Device {
         let document = &self.replica.document;
         match ask {
             UserRequest::ReadList => None,
-            UserRequest::Add { text, at } => Some(self.insert_edit(text, at, context)),
+            UserRequest::Add { text, at } => Some(self.build_insert_edit(text, at, context)),
             UserRequest::Delete { text } => {
                 let (item, _) = document.list.visible_items().into_iter().find(|(_, it)| it.text == *text)?;
                 Some(Edit::Delete { item, text: Arc::clone(text) })
@@ -143,7 +143,12 @@ impl Device {
         }
     }
 
-    fn insert_edit(&self, text: &Arc<str>, position: &InsertPosition, context: &mut Context<'_>) -> Edit {
+    fn build_insert_edit(
+        &self,
+        text: &Arc<str>,
+        position: &InsertPosition,
+        context: &mut Context<'_>,
+    ) -> Edit {
         let list = &self.replica.document.list;
         let shown = list.visible_items();
         let index_of = |text: &Arc<str>| shown.iter().position(|(_, item)| item.text == *text);
@@ -256,7 +261,13 @@ impl Device {
 
     /// Merges `snapshot`, the full document of device `from`, into this device's document, unless it is not needed. After a
     /// merge, replies with the resulting document if `wants_reply` is true, and otherwise with this device's version vector.
-    fn on_snapshot(&mut self, from: ActorId, snapshot: Snapshot, wants_reply: bool, context: &mut Context<'_>) {
+    fn on_snapshot(
+        &mut self,
+        from: ActorId,
+        snapshot: Snapshot,
+        wants_reply: bool,
+        context: &mut Context<'_>,
+    ) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
         let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
             (true, _) => (LastModifiedWins, !replica.have.dominates(&snapshot.have)),
@@ -294,7 +305,7 @@ impl Device {
     fn collect_tombstones(&mut self, context: &mut Context<'_>) {
         let early = context.settings().potholes.forget_deletes_by_age;
         let (closed, stable_everywhere) = if early {
-            let old = self.poll_expired_changes(context.settings(), context.monotonic_time());
+            let old = self.advance_expired_changes(context.settings(), context.monotonic_time());
             (old, old)
         } else {
             let (Replica { have, closed, .. }, peers) = (&self.replica, || self.peers.values());
@@ -322,12 +333,12 @@ impl Device {
 
     /// Returns a version vector of changes that this device has held for at least the tombstone lifetime,
     /// `settings.forget_after`. To track their age, it samples the device's version vector at most once per lifetime.
-    fn poll_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
-        let (last, since, _) = self.tombstone_age_marks;
+    fn advance_expired_changes(&mut self, settings: &Settings, now: Time) -> VersionVector {
+        let (last, since, _) = self.version_vector_samples;
         if now.since(since) >= settings.forget_after {
-            self.tombstone_age_marks = (self.replica.have, now, last);
+            self.version_vector_samples = (self.replica.have, now, last);
         }
-        self.tombstone_age_marks.2
+        self.version_vector_samples.2
     }
 }
 

@@ -29,22 +29,22 @@ pub enum Invariant {
     EventualDelivery,
     /// Two devices each change the document without having seen the other's change.
     #[sometimes("two change it at once")]
-    ConcurrentEditsObserved,
+    SometimesConcurrentEdits,
     /// A device buffers a change until the changes that it depends on arrive.
     #[sometimes("a change waits", when = Fact::Waits { .. })]
-    BufferedChangeObserved,
+    SometimesBufferedChange,
     /// A tag survives its removal because another device added it concurrently (add-wins).
     #[sometimes("a tag outlives its removal")]
-    ConcurrentTagAddWinObserved,
+    SometimesConcurrentAddWins,
     /// A device discards a tombstone after every device has confirmed the deletion.
     #[sometimes("a deleted item is forgotten", when = Fact::Forgets { .. })]
-    TombstoneCollectionObserved,
+    SometimesTombstoneCollection,
     /// A device recognises a retried request and does not execute it again.
     #[sometimes("a repeated request is recognised", when = Fact::Recognised { .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("somebody gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(documents::invariants);

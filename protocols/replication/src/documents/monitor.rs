@@ -43,7 +43,7 @@ pub struct Monitor {
     tracked_items: Arc<SortedMap<ChangeId, TrackedListItem>>,
     /// `(item, deletion)` pairs for the items that were dropped from `tracked_items` once every device had received their
     /// deletion. They are kept to detect an item that reappears.
-    collected_tombstones: ChunkedVec<(ChangeId, ChangeId)>,
+    fully_deleted_items: ChunkedVec<(ChangeId, ChangeId)>,
     expected_contents: ExpectedDocumentContents,
     /// The pending request and latest acknowledged change of each device's user, by device ID.
     sessions: SortedMap<ActorId, UserSession>,
@@ -57,7 +57,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         Self {
             settings: settings.clone(),
             tracked_items: Arc::default(),
-            collected_tombstones: ChunkedVec::new(),
+            fully_deleted_items: ChunkedVec::new(),
             expected_contents: ExpectedDocumentContents::default(),
             sessions: SortedMap::new(),
             device_states: SortedMap::new(),
@@ -105,7 +105,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             Fact::Takes { change, .. } => {
                 if let Edit::Untag { tag, .. } = &change.edit {
                     let survives = !device.replica().document.tag_addition_ids(tag).is_empty();
-                    report.goal_reached_if(survives, Invariant::ConcurrentTagAddWinObserved);
+                    report.goal_reached_if(survives, Invariant::SometimesConcurrentAddWins);
                 }
             }
             Fact::Copied { .. } => *self.applied_changes(id) = device.replica().have,
@@ -145,7 +145,7 @@ impl Monitor {
         let applied_changes = device.replica().have;
         let is_rolled_back = |id: ChangeId| id.device() == actor && !applied_changes.contains(id);
         self.expected_contents.roll_back(actor, &applied_changes);
-        let tombstones = &mut self.collected_tombstones;
+        let tombstones = &mut self.fully_deleted_items;
         if tombstones.iter().any(|(_, by)| is_rolled_back(*by)) {
             *tombstones = tombstones.iter().filter(|(_, by)| !is_rolled_back(*by)).copied().collect();
         }
@@ -202,7 +202,7 @@ impl Monitor {
         items.retain(|id, TrackedListItem { deleted_by, .. }| {
             let is_collected = !deleted_by.is_empty() && deleted_by.iter().all(|by| heard(*by));
             if is_collected {
-                self.collected_tombstones.push((*id, deleted_by[0]));
+                self.fully_deleted_items.push((*id, deleted_by[0]));
             }
             !is_collected
         });
@@ -222,7 +222,7 @@ impl Monitor {
             format!("{actor} applied {author}'s change “{edit}” before receiving all the changes that {author} had seen")
         });
         let is_concurrent = have.sequence_of(actor) > change.seen.sequence_of(actor);
-        report.goal_reached_if(is_concurrent, Invariant::ConcurrentEditsObserved);
+        report.goal_reached_if(is_concurrent, Invariant::SometimesConcurrentEdits);
         have.include(change.id);
     }
 
@@ -277,7 +277,7 @@ impl Monitor {
         let untracked = document.list.in_list_order().filter(|(id, _)| !self.tracked_items.contains_key(id));
         for (id, text) in untracked.filter_map(|(id, item)| Some((id, item.visible_text()?))) {
             let is_deletion = |(item, by): &&(ChangeId, ChangeId)| *item == id && have.contains(*by);
-            let Some((_, by)) = self.collected_tombstones.iter().rev().find(is_deletion) else { continue };
+            let Some((_, by)) = self.fully_deleted_items.iter().rev().find(is_deletion) else { continue };
             let sentence = format!(
                 "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                 by.device()

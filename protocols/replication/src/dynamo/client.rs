@@ -167,7 +167,7 @@ impl Requests for ClientState {
         let settings = context.settings();
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
         let probes = settings.load == Workload::WriteThenReadBack;
-        let key = if probes { read_back_probe_key(context.me()) } else { settings.workload_key(key).into() };
+        let key = if probes { read_back_key(context.me()) } else { settings.workload_key(key).into() };
         let request = |operation| ClientRequest { key: Arc::clone(&key), what: operation, only: None };
         if !probes && kind < settings.reads_share {
             return Some(request(ClientOperation::Get { merge: settings.reconcile }));
@@ -285,7 +285,7 @@ fn reconciling_request(key: &Key, siblings: &[Arc<str>], context: &mut Context<'
 /// has a request in progress.
 pub(super) fn read_back_own_write(client: &mut Client<ClientState>, context: &mut Context<'_>) {
     if client.open_request().is_none() {
-        let (key, what) = (read_back_probe_key(context.me()), ClientOperation::Get { merge: false });
+        let (key, what) = (read_back_key(context.me()), ClientOperation::Get { merge: false });
         client.start_request(ClientRequest { key, what, only: None }, context);
     }
 }
@@ -310,7 +310,7 @@ fn union_of_siblings(values: &[Arc<str>]) -> Arc<str> {
     items.join("+").into()
 }
 
-fn read_back_probe_key(client: ActorId) -> Key {
+fn read_back_key(client: ActorId) -> Key {
     format!("probe{}", client.number()).into()
 }
 

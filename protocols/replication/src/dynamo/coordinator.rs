@@ -152,7 +152,7 @@ impl Node {
         leg.owner_responded || (leg.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
 
-    fn quorum_members(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
+    fn quorum_responders(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
         counted.map(|leg| if leg.owner_responded { leg.owner } else { leg.node }).collect()
     }
@@ -246,7 +246,8 @@ impl Node {
     fn check_write_quorum(&mut self, id: u64, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get(&id) else { return };
         let QuorumOperation::Put { dot, .. } = pending.operation else { return };
-        let (counted, needed) = (Self::quorum_members(pending, context), Self::quorum_size(pending, context));
+        let (counted, needed) =
+            (Self::quorum_responders(pending, context), Self::quorum_size(pending, context));
         if !pending.has_replied_to_client && counted.len() >= usize::from(needed) {
             let (client, key, text) = (pending.client, Arc::clone(&pending.key), Arc::clone(&pending.label));
             context.rule("quorum", || {
@@ -289,7 +290,13 @@ impl Node {
         }
     }
 
-    pub(super) fn on_fetched(&mut self, from: ActorId, id: u64, entry: Versions, context: &mut Context<'_>) {
+    pub(super) fn on_fetch_reply(
+        &mut self,
+        from: ActorId,
+        id: u64,
+        entry: Versions,
+        context: &mut Context<'_>,
+    ) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, repairing } = &mut pending.operation else { return };
         // A response that arrives during read repair is left out of the result, because the repaired replicas would lack it.
@@ -309,7 +316,7 @@ impl Node {
     fn check_read_quorum(&mut self, id: u64, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let needed = usize::from(Self::quorum_size(pending, context));
-        let counted = Self::quorum_members(pending, context);
+        let counted = Self::quorum_responders(pending, context);
         let QuorumOperation::Get { repairing, .. } = &mut pending.operation else { return };
         if !pending.has_replied_to_client && counted.len() >= needed {
             if context.settings().read_repair == ReadRepair::BeforeResponse {
@@ -448,7 +455,7 @@ impl Node {
             // R nodes may have responded while their merged result is not yet on W nodes.
             let (had, needed) = match pending.operation {
                 QuorumOperation::Get { repairing: true, .. } => Self::read_repair_progress(pending, context),
-                _ => (Self::quorum_members(pending, context).len(), Self::quorum_size(pending, context)),
+                _ => (Self::quorum_responders(pending, context).len(), Self::quorum_size(pending, context)),
             };
             let had = u16::try_from(had).unwrap_or(u16::MAX);
             let (client, text) = (pending.client, Arc::clone(&pending.label));

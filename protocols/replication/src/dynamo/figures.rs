@@ -154,7 +154,7 @@ sim::figures! {
         x: Axis::linear("replicas", ""),
         y: Axis::linear("fresh reads", "%"),
         published: &[ReferenceCurve { name: "R = 1, W = 1", points: &[(2.0, 57.5), (3.0, 43.9), (10.0, 21.1)] }],
-        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: freshness_by_replica_count },
+        ours: FigureMethod::Computed { names: &["R = 1, W = 1"], parts: 9, part: measure_freshness_by_replicas },
         tolerance: "within 1 percentage point",
     }
 
@@ -198,7 +198,7 @@ fn measure_fresh_at_commit(part_index: u32) -> Vec<CurvePoint> {
     trials.iter().map(|trials| (0, f64::from(part_index), 100.0 * trials.fresh_fraction_after(0.0))).collect()
 }
 
-fn freshness_by_replica_count(part_index: u32) -> Vec<CurvePoint> {
+fn measure_freshness_by_replicas(part_index: u32) -> Vec<CurvePoint> {
     let copies = part_index + 2;
     let trials = staleness_model::run_trials_with_replicas(1, copies as usize, MONTE_CARLO_TRIALS / 2);
     vec![(0, f64::from(copies), 100.0 * trials.fresh_fraction_after(0.0))]

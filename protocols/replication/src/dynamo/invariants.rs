@@ -34,49 +34,49 @@ pub enum Invariant {
     ReplacedValueNeverRead,
     /// Two concurrent writes to a key are both kept, as siblings (§4.4).
     #[sometimes("siblings are kept")]
-    SiblingsObserved,
+    SometimesSiblings,
     /// A client reads siblings and writes back their union.
     #[sometimes("siblings are reconciled", when = Fact::Reconciled { .. })]
-    ReconciliationObserved,
+    SometimesSiblingsReconciled,
     /// A node outside the first N of the preference list counts towards a sloppy quorum (§4.6).
     #[sometimes("a fallback is counted")]
-    FallbackInQuorumObserved,
+    SometimesFallbackInQuorum,
     /// A replica that was unreachable receives the writes that another node held for it (§4.6).
     #[sometimes("a hint is delivered")]
-    HintDeliveryObserved,
+    SometimesHintDelivery,
     /// A coordinator finds a stale replica during a read and updates it (§5).
     #[sometimes("a read repairs a replica", when = Fact::Repaired { .. })]
-    ReadRepairObserved,
+    SometimesReadRepair,
     /// Two replicas compare their Merkle trees and find a leaf that differs (§4.7).
     #[sometimes("replicas are found to differ", when = Fact::Differs { .. })]
-    MerkleMismatchObserved,
+    SometimesMerkleMismatch,
     /// An operator adds a node to the ring, and the change spreads by gossip (§4.8.1).
     #[sometimes("a node joins")]
-    NodeJoinObserved,
+    SometimesNodeJoin,
     /// An operator removes a node from the ring, and the change spreads by gossip (§4.8.1).
     #[sometimes("a node leaves")]
-    NodeLeaveObserved,
+    SometimesNodeLeave,
     /// A node drops a key after transferring it to the key's new replicas (§4.9).
     #[sometimes("a key is handed over")]
-    KeyHandoffObserved,
+    SometimesKeyHandoff,
     /// A coordinator fails a request because it cannot reach a quorum in time.
     #[sometimes("a key is unavailable", when = Fact::Unavailable { .. })]
-    QuorumUnavailableObserved,
+    SometimesQuorumUnavailable,
     /// A read misses an acknowledged write, which a sloppy quorum allows.
     #[sometimes("a read misses an acknowledged write")]
-    StaleReadObserved,
+    SometimesStaleRead,
     /// A node that was suspected because it was slow, partitioned or down responds again (§4.8.3).
     #[sometimes("a suspected node is heard again", when = Fact::Trusted { .. })]
-    SuspicionClearingObserved,
+    SometimesSuspectedNodeRecovers,
     /// Two coordinators execute the same retried put, which still creates only one version.
     #[sometimes("a retried write is kept twice")]
-    DuplicatePutObserved,
+    SometimesDuplicatePut,
     /// A node restarts without a write that it had not yet synced to disk.
     #[sometimes("an unsynced write is lost")]
-    UnsyncedWriteLossObserved,
+    SometimesUnsyncedWriteLoss,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(dynamo::invariants);

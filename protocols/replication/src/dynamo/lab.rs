@@ -75,7 +75,7 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 ///
 /// Deletions: a node that is down for longer than the tombstone grace period resurrects values deleted in the meantime. If
 /// tombstones expire, nothing is claimed, and the operator must repair each node in time. Nothing is claimed under Cassandra's
-/// rule either ([`Settings::guarantees_deletions`]).
+/// rule either ([`Settings::guarantees_no_resurrection`]).
 ///
 /// Reads: R + W > N implies fresh reads only if both quorums come from the same N nodes. For a sloppy quorum, that holds only
 /// while no node is suspected. No quorum setting is linearizable, because one reader may see an unacknowledged write that the
@@ -93,8 +93,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let overlaps = settings.claims_quorum_overlap() && settings.guarantees_siblings_kept();
     let candidates: [(_, _, &[FaultClass]); _] = [
         (AckedWriteSurvives, true, &tolerated),
-        (NoResurrectedVersion, settings.guarantees_deletions(), &tolerated),
-        (ReplacedValueNeverRead, settings.guarantees_deletions(), &tolerated),
+        (NoResurrectedVersion, settings.guarantees_no_resurrection(), &tolerated),
+        (ReplacedValueNeverRead, settings.guarantees_no_resurrection(), &tolerated),
         (ReplicasConverge, settings.guarantees_convergence() && timely, &tolerated),
         (FreshDespiteFaults, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
         (MonotonicReads, keeps_tombstones && settings.guarantees_monotonic_reads(), &faults),

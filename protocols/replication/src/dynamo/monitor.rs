@@ -43,7 +43,7 @@ struct KeyHistory {
     writes_seen_by_reads: VectorClock,
     /// The writes that a new version recorded as superseded although its client had never read them. If such a write is
     /// acknowledged, that is a lost update.
-    blindly_superseded: VectorClock,
+    superseded_unread_writes: VectorClock,
     /// The deletions whose tombstones were purged, and the writes that they deleted. These are meant to disappear, so their
     /// absence is not data loss, but their reappearance is a violation.
     purged_writes: VectorClock,
@@ -123,7 +123,7 @@ pub struct Monitor {
     /// True while no fault is active.
     is_healed: bool,
     /// Convergence is not checked before this time, so that replicas can catch up after faults heal or the membership changes.
-    converge_not_before: Time,
+    convergence_checks_start_at: Time,
     /// Convergence deadlines: by each time, these writes to the key must be on all its owners.
     convergence_deadlines: VecDeque<(Time, Key, VectorClock)>,
 }
@@ -142,7 +142,7 @@ impl sim::Monitor<DynamoLab> for Monitor {
             guarantees,
             uses_last_write_wins: !settings.guarantees_siblings_kept(),
             returns_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
-            deletions_permanent: settings.guarantees_deletions(),
+            deletions_permanent: settings.guarantees_no_resurrection(),
             is_fault_free: true,
             convergence_time_bound: (settings.guarantees_convergence() && timely)
                 .then(|| settings.max_convergence_time()),
@@ -178,11 +178,11 @@ impl sim::Monitor<DynamoLab> for Monitor {
     }
 
     fn set(&mut self, settings: &Settings) {
-        self.deletions_permanent &= settings.guarantees_deletions();
+        self.deletions_permanent &= settings.guarantees_no_resurrection();
     }
 
     fn due(&self) -> Option<Time> {
-        self.convergence_deadlines.front().map(|(due, ..)| self.converge_not_before.max(*due))
+        self.convergence_deadlines.front().map(|(due, ..)| self.convergence_checks_start_at.max(*due))
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -233,7 +233,7 @@ impl Monitor {
         let history = self.key_history_mut(key);
         history.replaced_values.on_write_acked(client, dot, at);
         history.acked_writes.insert(dot);
-        report.violation_if(history.blindly_superseded.contains(dot), AckedWriteSurvives, || {
+        report.violation_if(history.superseded_unread_writes.contains(dot), AckedWriteSurvives, || {
             let write = describe_write(dot, key);
             format!("{client} got an acknowledgement for {write}, but a concurrent write has overwritten it")
         });
@@ -242,7 +242,7 @@ impl Monitor {
 
     fn on_read(&mut self, client: ActorId, key: &Key, result: ReadResult<'_>, report: &mut MonitorReport) {
         let Some((_, asked)) = self.pending_reads.remove(&client).filter(|(of, _)| of == key) else { return };
-        if let Some(sentence) = self.check_replaced(client, key, asked.started_at, result) {
+        if let Some(sentence) = self.check_for_replaced_value(client, key, asked.started_at, result) {
             report.violation(ReplacedValueNeverRead, sentence);
         }
         let ((clock, _), purged) = (result, self.deliberately_purged_writes(key));
@@ -252,7 +252,7 @@ impl Monitor {
             format!("{client} read key “{key}” and missed write {dot}, which {reason} ({covered})")
         };
         if let Some(dot) = first_missed(&asked.writes_acked_before_start) {
-            report.goal_reached(StaleReadObserved);
+            report.goal_reached(SometimesStaleRead);
             let sentence = || describe_miss(dot, "was acknowledged before the read began");
             report.violation_if(self.guarantees.fresh, FreshDespiteFaults, sentence);
             report.violation_if(
@@ -279,7 +279,7 @@ impl Monitor {
     /// Checks the result of a read that client `by` started at time `asked`, and describes the violation if it contains an
     /// overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing write, that
     /// write has been purged, or the replicas have had time to converge.
-    fn check_replaced(
+    fn check_for_replaced_value(
         &mut self,
         by: ActorId,
         key: &Key,
@@ -288,7 +288,7 @@ impl Monitor {
     ) -> Option<String> {
         let (clock, values) = read;
         let within = self.convergence_time_bound.filter(|_| self.is_healed);
-        let (converged_by, purged) = (self.converge_not_before, self.deliberately_purged_writes(key));
+        let (converged_by, purged) = (self.convergence_checks_start_at, self.deliberately_purged_writes(key));
         let is_over = |&ReplacingWrite { dot, acked_at, .. }: &ReplacingWrite| {
             let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < asked);
             clock.contains(dot) || purged.contains(dot) || has_converged
@@ -309,7 +309,7 @@ impl Monitor {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
-                report.goal_reached(if joins { NodeJoinObserved } else { NodeLeaveObserved });
+                report.goal_reached(if joins { SometimesNodeJoin } else { SometimesNodeLeave });
                 if let Some(node) = node {
                     self.on_membership_view(at, id, node.members());
                 }
@@ -319,11 +319,11 @@ impl Monitor {
                 self.on_entry_changed(at, key, node, report)
             }
             Fact::Delivered { key, moved, .. } => {
-                report.goal_reached_if(!moved, HintDeliveryObserved);
+                report.goal_reached_if(!moved, SometimesHintDelivery);
                 self.on_entry_changed(at, key, node, report);
             }
             Fact::HandedOver { key } => {
-                report.goal_reached(KeyHandoffObserved);
+                report.goal_reached(SometimesKeyHandoff);
                 self.replica_state_mut(id, key).seen_since_restart = VectorClock::new();
                 self.on_entry_changed(at, key, node, report);
             }
@@ -339,7 +339,7 @@ impl Monitor {
             }
             Fact::Acknowledged { key, by, .. } | Fact::Read { key, by, .. } => {
                 let owners = self.ring.replicas_at(key_ring_position(key), self.replication_factor);
-                report.goal_reached_if(by.iter().any(|it| !owners.contains(it)), FallbackInQuorumObserved);
+                report.goal_reached_if(by.iter().any(|it| !owners.contains(it)), SometimesFallbackInQuorum);
             }
             _ => {}
         }
@@ -351,8 +351,8 @@ impl Monitor {
         self.membership_views.values().for_each(|members| drop(all.merge(members)));
         if all != self.merged_membership {
             self.is_fault_free = false;
-            self.converge_not_before =
-                self.converge_not_before.max(at + self.convergence_time_bound.unwrap_or_default());
+            self.convergence_checks_start_at =
+                self.convergence_checks_start_at.max(at + self.convergence_time_bound.unwrap_or_default());
             self.ring = ring_from_members(&all, self.tokens_per_node);
             self.merged_membership = all;
         }
@@ -367,12 +367,12 @@ impl Monitor {
         let &Fact::Made { ref key, ref text, dot, ref read, ref past } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
-        report.goal_reached_if(history.executed_writes.contains(dot), DuplicatePutObserved);
+        report.goal_reached_if(history.executed_writes.contains(dot), SometimesDuplicatePut);
         history.executed_writes.insert(dot);
         if by_timestamp {
             history.execution_time_ranges.entry(dot).or_insert((at, at)).1 = at;
         }
-        past.dots_missing_from(read).for_each(|claimed| history.blindly_superseded.insert(claimed));
+        past.dots_missing_from(read).for_each(|claimed| history.superseded_unread_writes.insert(claimed));
         if let Some(lost) =
             past.dots_missing_from(read).filter(|it| history.acked_writes.contains(*it)).last()
         {
@@ -395,9 +395,9 @@ impl Monitor {
             hinted_current.extend(entry.dots());
         }
         if current.len() > 1 {
-            report.goal_reached(SiblingsObserved);
+            report.goal_reached(SometimesSiblings);
             if self.returns_newest_sibling {
-                self.check_newest_sibling(key, &entry, report);
+                self.check_hidden_sibling(key, &entry, report);
             }
         }
         let deletions = self.deletions_permanent;
@@ -429,7 +429,7 @@ impl Monitor {
 
     /// Reports a violation if the sibling with the highest timestamp hides an acknowledged write that was really executed later.
     /// This matters when reads return only that sibling.
-    fn check_newest_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
+    fn check_hidden_sibling(&mut self, key: &Key, entry: &VersionSet, report: &mut MonitorReport) {
         let KeyHistory { acked_writes, execution_time_ranges: times, .. } = self.key_history_mut(key);
         let Some(newest) = entry.newest_version() else { return };
         let Some((_, last)) = times.get(&newest.dot) else { return };
@@ -450,7 +450,7 @@ impl Monitor {
             let before = std::mem::take(self.replica_state_mut(id, &key)).stored_clock;
             self.on_entry_changed(at, &key, Some(node), report);
             let lost_writes = !self.replica_state_mut(id, &key).stored_clock.dominates(&before);
-            report.goal_reached_if(lost_writes, UnsyncedWriteLossObserved);
+            report.goal_reached_if(lost_writes, SometimesUnsyncedWriteLoss);
             self.check_durability(&key, report);
         }
         self.on_membership_view(at, id, node.members());
@@ -506,14 +506,14 @@ impl Monitor {
             return;
         }
         let Some(within) = self.convergence_time_bound else { return };
-        self.converge_not_before = at + within;
+        self.convergence_checks_start_at = at + within;
         let histories = self.key_histories.iter();
         let everything = histories.map(|(key, it)| (at + within, Arc::clone(key), it.writes_held_anywhere()));
         self.convergence_deadlines = everything.collect();
     }
 
     fn check_convergence_deadlines(&mut self, at: Time, report: &mut MonitorReport) {
-        let is_overdue = |(due, ..): &mut (Time, _, _)| self.converge_not_before.max(*due) < at;
+        let is_overdue = |(due, ..): &mut (Time, _, _)| self.convergence_checks_start_at.max(*due) < at;
         while let Some((_, key, clock)) = self.convergence_deadlines.pop_front_if(is_overdue) {
             let Some(history) = self.key_histories.get(&key) else { continue };
             // When timestamps resolve conflicts, a discarded version may survive only in a later writer's context.

@@ -39,7 +39,7 @@ pub struct Node {
     pub(super) latest_requests: SortedMap<ActorId, LatestRequest>,
     /// The handoffs in progress, keyed by the replica that a hint is held for and the data key. The replica is `None` if this
     /// node is handing off its own entry for a key that it no longer owns.
-    pub(super) handoffs_by_owner_and_key: SortedMap<(Option<ActorId>, Key), Handoff>,
+    pub(super) active_handoffs: SortedMap<(Option<ActorId>, Key), Handoff>,
     /// Actions that are waiting for fsyncs, in order.
     pub(super) deferred_actions: VecDeque<(SyncId, DeferredAction)>,
     /// The ID of the most recently started fsync, or `None` once it has completed.
@@ -90,7 +90,7 @@ impl Node {
             suspected_peers: SortedSet::new(),
             in_flight_requests: SortedMap::new(),
             latest_requests: SortedMap::new(),
-            handoffs_by_owner_and_key: SortedMap::new(),
+            active_handoffs: SortedMap::new(),
             deferred_actions: VecDeque::new(),
             pending_sync: None,
             last_message_id: 0,
@@ -142,9 +142,9 @@ impl Node {
             Message::Store { .. } => self.on_store_request(from, &message, context),
             Message::Kept { id } => self.on_store_ack(from, id, context),
             Message::Fetch { id, key } => self.on_fetch(from, id, key, context),
-            Message::Fetched { id, entry, .. } => self.on_fetched(from, id, entry, context),
+            Message::Fetched { id, entry, .. } => self.on_fetch_reply(from, id, entry, context),
             Message::Gossip { members, answers } => self.on_gossip(from, &members, answers, context),
-            Message::Compare { branches } => self.on_compare(from, &branches, context),
+            Message::Compare { branches } => self.on_merkle_hashes(from, &branches, context),
             Message::Exchange { .. } => self.on_entry_exchange(from, &message, context),
             Message::Reply { .. } => {}
         }
@@ -196,13 +196,13 @@ impl Node {
     }
 
     /// Returns the fsync that must complete before this node reveals its state, if any. With `ack_before_fsync` there is none.
-    fn sync_to_await(&self, context: &Context<'_>) -> Option<SyncId> {
+    fn required_sync(&self, context: &Context<'_>) -> Option<SyncId> {
         self.pending_sync.filter(|_| !context.settings().potholes.ack_before_fsync)
     }
 
     /// Sends `message` once the pending fsync completes, because anything reported as stored must be durable.
     pub(super) fn send_after_sync(&self, to: ActorId, message: Message, context: &mut Context<'_>) {
-        context.send_when_synced(self.sync_to_await(context), to, message);
+        context.send_when_synced(self.required_sync(context), to, message);
     }
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
@@ -214,7 +214,7 @@ impl Node {
 
     /// Runs `action` once the pending fsync completes, or immediately if there is no fsync or `ack_before_fsync` is on.
     pub(super) fn defer_until_synced(&mut self, action: DeferredAction, context: &mut Context<'_>) {
-        match self.sync_to_await(context) {
+        match self.required_sync(context) {
             Some(sync) => self.deferred_actions.push_back((sync, action)),
             None => self.run_deferred(action, context),
         }
@@ -223,7 +223,7 @@ impl Node {
     fn run_deferred(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         match action {
             DeferredAction::AckOwnWrite(id) => self.on_store_ack(self.id, id, context),
-            DeferredAction::AnswerOwnRead(id, entry) => self.on_fetched(self.id, id, entry, context),
+            DeferredAction::AnswerOwnRead(id, entry) => self.on_fetch_reply(self.id, id, entry, context),
         }
     }
 

@@ -35,7 +35,7 @@ impl Node {
         let Some(entry) = self.durable.entry_or_hint(&key, owner).cloned() else { return };
         let handoff_key = (owner, Arc::clone(&key));
         let is_unchanged = |it: &Handoff| it.versions.has_same_versions(&entry) && it.recipients == to;
-        if !self.handoffs_by_owner_and_key.get(&handoff_key).is_some_and(is_unchanged) {
+        if !self.active_handoffs.get(&handoff_key).is_some_and(is_unchanged) {
             let (message_id, versions) = (self.next_message_id(), Arc::clone(&entry));
             let mut unacked_recipients: SortedSet<ActorId> = to.iter().copied().collect();
             // If the hint's owner has left, this node may now own the key itself.
@@ -44,9 +44,9 @@ impl Node {
                 self.start_sync(context);
             }
             let handoff = Handoff { message_id, versions, recipients: to, unacked_recipients };
-            self.handoffs_by_owner_and_key.insert(handoff_key.clone(), handoff);
+            self.active_handoffs.insert(handoff_key.clone(), handoff);
         }
-        let Some(handoff) = self.handoffs_by_owner_and_key.get(&handoff_key) else { return };
+        let Some(handoff) = self.active_handoffs.get(&handoff_key) else { return };
         if handoff.unacked_recipients.is_empty() {
             return self.complete_handoff(owner, &key, context);
         }
@@ -59,7 +59,7 @@ impl Node {
 
     /// Handles a recipient's acknowledgement of a handoff.
     pub(super) fn on_handoff_ack(&mut self, from: ActorId, message_id: u64, context: &mut Context<'_>) {
-        let found = self.handoffs_by_owner_and_key.iter_mut().find(|(_, it)| it.message_id == message_id);
+        let found = self.active_handoffs.iter_mut().find(|(_, it)| it.message_id == message_id);
         let Some(((hint_owner, key), transfer)) = found else { return };
         transfer.unacked_recipients.remove(&from);
         if transfer.unacked_recipients.is_empty() {
@@ -70,7 +70,7 @@ impl Node {
 
     /// Drops an entry that all its recipients have acknowledged, unless it has changed in the meantime.
     fn complete_handoff(&mut self, hint_owner: Option<ActorId>, key: &Key, context: &mut Context<'_>) {
-        let handoff = self.handoffs_by_owner_and_key.remove(&(hint_owner, Arc::clone(key)));
+        let handoff = self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         let Some(Handoff { versions, recipients, .. }) = handoff else { return };
         let owns_key_again = hint_owner.is_none() && self.replicas_of(key, context).contains(&self.id);
         let entry = self.durable.entry_or_hint(key, hint_owner);
@@ -139,7 +139,12 @@ impl Node {
     /// Compares a peer's Merkle tree nodes (`branches`) with the local tree. For an inner node that differs it replies with the
     /// children's hashes, and for a leaf with the entries in that range. Entries are sent only once durable, because a version
     /// that is sent and then lost in a crash could have its ID reused.
-    pub(super) fn on_compare(&mut self, from: ActorId, branches: &[MerkleNode], context: &mut Context<'_>) {
+    pub(super) fn on_merkle_hashes(
+        &mut self,
+        from: ActorId,
+        branches: &[MerkleNode],
+        context: &mut Context<'_>,
+    ) {
         let (below, ranges) = MerkleTree::from_entries(&self.durable.entries).find_differences(branches);
         if !below.is_empty() {
             context.send(from, Message::Compare { branches: below.into() });
@@ -149,13 +154,13 @@ impl Node {
             context.rule("anti-entropy", || {
                 format!("sends {from} its keys under the leaves whose hashes differ")
             });
-            let entries = self.entries_in(&ranges).collect();
+            let entries = self.entries_in_ranges(&ranges).collect();
             let exchange = Message::Exchange { parts: ranges.into(), entries, answers: false };
             self.send_after_sync(from, exchange, context);
         }
     }
 
-    fn entries_in(&self, ranges: &[RingRange]) -> impl Iterator<Item = (Key, Arc<VersionSet>)> {
+    fn entries_in_ranges(&self, ranges: &[RingRange]) -> impl Iterator<Item = (Key, Arc<VersionSet>)> {
         let is_in_ranges = move |position| ranges.iter().any(|part| part.contains(position));
         let held = self.durable.entries.iter().filter(move |(key, _)| is_in_ranges(key_ring_position(key)));
         held.map(|(key, entry)| (Arc::clone(key), Arc::clone(entry)))
@@ -178,7 +183,8 @@ impl Node {
         let has = |key: &Key, entry: &VersionSet| {
             entries.iter().any(|(theirs, other)| theirs == key && other.has_same_versions(entry))
         };
-        let lacks: Arc<[_]> = self.entries_in(ranges).filter(|(key, entry)| !has(key, entry)).collect();
+        let lacks: Arc<[_]> =
+            self.entries_in_ranges(ranges).filter(|(key, entry)| !has(key, entry)).collect();
         if !lacks.is_empty() {
             let exchange = Message::Exchange { parts: Arc::clone(ranges), entries: lacks, answers: true };
             self.send_after_sync(from, exchange, context);

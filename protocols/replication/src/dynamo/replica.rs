@@ -86,7 +86,7 @@ format!("keeps “{merged}” after comparing the {basis} of its own {own} and t
     pub(super) fn on_store_request(&mut self, from: ActorId, message: &Message, context: &mut Context<'_>) {
         let Message::Store { id: message_id, key, entry, hint: hint_owner, .. } = message else { return };
         let hint_owner = hint_owner.filter(|owner| *owner != self.id);
-        self.handoffs_by_owner_and_key.remove(&(hint_owner, Arc::clone(key)));
+        self.active_handoffs.remove(&(hint_owner, Arc::clone(key)));
         if self.merge_and_store(key, entry, StoreOptions { hint_owner, new_write_counter: None }, context) {
             self.start_sync(context);
         }

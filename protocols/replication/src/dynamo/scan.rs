@@ -9,7 +9,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invarian
     // If timestamps resolve conflicts or deletions leave no tombstone, an acknowledged write may legitimately be gone.
     let settings = cluster.settings;
     let siblings = settings.conflicts == ConflictResolution::KeepSiblings || settings.potholes.newest_wins;
-    if !siblings || settings.potholes.no_tombstones || !settings.guarantees_deletions() {
+    if !siblings || settings.potholes.no_tombstones || !settings.guarantees_no_resurrection() {
         return Vec::new();
     }
     // What a crash has lost from a disk is known only after the node restarts.

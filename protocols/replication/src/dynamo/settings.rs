@@ -291,7 +291,7 @@ impl Settings {
     /// tombstones expire, because a node may be down for longer than the grace period. It is also false with Cassandra-style
     /// last-write-wins, where a write retried through another coordinator gets a newer timestamp and beats the write that
     /// replaced it.
-    pub fn guarantees_deletions(&self) -> bool {
+    pub fn guarantees_no_resurrection(&self) -> bool {
         self.grace == DISABLED_INTERVAL
             && (self.conflicts != ConflictResolution::LastWriteWins || self.potholes.newest_wins)
     }

@@ -116,8 +116,9 @@ pub(super) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
 }
 
 fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, keys: &[Key]) -> Table {
-    let owners: Vec<_> = keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replica_count)).collect();
-    let disagree = keys.iter().zip(&owners).map(|(key, owners)| do_replicas_disagree(stores, owners, key));
+    let owners: Vec<_> =
+        keys.iter().map(|key| ring.replicas_at(key_ring_position(key), replica_count)).collect();
+    let disagree = keys.iter().zip(&owners).map(|(key, owners)| replicas_disagree(stores, owners, key));
     let disagree: Vec<bool> = disagree.collect();
     let rows = stores.iter().filter(|it| it.is_up || !it.durable.entries.is_empty()).map(|it| {
         let cell = |at: usize| key_cell(it.durable, &keys[at], owners[at].contains(&it.id), disagree[at]);
@@ -126,7 +127,7 @@ fn keys_table(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, k
     Table { columns: keys.to_vec(), rows: rows.collect() }
 }
 
-fn do_replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &Key) -> bool {
+fn replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &Key) -> bool {
     let replicas = stores.iter().filter(|store| owners.contains(&store.id));
     let mut entries = replicas.map(|store| store.durable.entries.get(key).cloned().unwrap_or_default());
     entries.next().is_some_and(|first| entries.any(|entry| !entry.has_same_versions(&first)))
@@ -159,7 +160,12 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     TableEntry::new(text).emphasised(tone).with_version(version).with_tooltip(detail)
 }
 
-fn build_ring_view(stores: &[NodeStorageView<'_>], ring: &Ring, replica_count: u16, keys: &[Key]) -> HashRingView {
+fn build_ring_view(
+    stores: &[NodeStorageView<'_>],
+    ring: &Ring,
+    replica_count: u16,
+    keys: &[Key],
+) -> HashRingView {
     let up = |node: ActorId| stores.iter().any(|store| store.id == node && store.is_up);
     let points = ring.tokens().iter().map(|&(at, actor)| HashRingToken { at, actor, up: up(actor) });
     let of = |key: &Key| {

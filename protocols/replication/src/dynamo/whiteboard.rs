@@ -15,7 +15,7 @@ struct FocusedKey {
     key: Key,
     /// The node that stored a deleted or overwritten version of the key again, and when it did so. `None` unless the whiteboard
     /// is showing that violation.
-    resurrected_by_and_at: Option<(ActorId, Time)>,
+    resurrection: Option<(ActorId, Time)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -28,7 +28,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
         let usual = if has_load { keys().min() } else { keys().next_back() };
         let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
-        FocusedKey { key, resurrected_by_and_at: None }
+        FocusedKey { key, resurrection: None }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
 
@@ -57,7 +57,7 @@ fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
             "Old data came back: replica {node} stores “{text}” again, although it had seen that version deleted or \
              overwritten."
         ));
-        Some(FocusedKey { key: key.clone(), resurrected_by_and_at: Some((node, at)) })
+        Some(FocusedKey { key: key.clone(), resurrection: Some((node, at)) })
     })
 }
 
@@ -108,7 +108,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
             _ => (String::new(), Plain),
         };
         let mut cell = entry_cell(&entry, shows_timestamps);
-        if focus.resurrected_by_and_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
+        if focus.resurrection.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
             cell.style = Violation;
         }
         grid.push_row(DiagramItem::new(&format!("{part} {id}{status}"), style).selecting(id), [cell]);
@@ -156,7 +156,7 @@ fn replica_lane(
     let mut lane = past.lane_with_downtime(&format!("replica {id}"), id, period);
     for (at, _, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| *actor == id) {
         let Fact::Stored { key, text } = fact else { continue };
-        let is_resurrected = focus.resurrected_by_and_at == Some((id, at));
+        let is_resurrected = focus.resurrection == Some((id, at));
         let item = match &**text {
             _ if *key != focus.key => continue,
             _ if is_resurrected => DiagramItem::new(&format!("{text} again"), Violation),

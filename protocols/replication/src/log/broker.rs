@@ -102,7 +102,9 @@ impl Broker {
                 Message::Fetch { .. } => self.on_fetch(from, message, context),
                 Message::Records { .. } => self.on_fetch_response(message, context),
                 Message::Differs { .. } => self.on_log_divergence(message, context),
-                Message::Reply { answer, .. } if self.is_coordinator() => self.on_marked(&answer, context),
+                Message::Reply { answer, .. } if self.is_coordinator() => {
+                    self.on_marker_confirmed(&answer, context)
+                }
                 _ => {}
             },
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),

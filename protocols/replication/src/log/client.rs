@@ -165,7 +165,7 @@ impl Requests for ClientState {
                     (0..).map(|at| request.partition_for_record(at, context.settings().partitions));
                 let steps = partitions.zip(values.iter().cloned().map(Value::Text));
                 let steps =
-                    Value::List(steps.map(|(partition, sent)| history_send_step(partition, sent)).collect());
+                    Value::List(steps.map(|(partition, sent)| history_send_entry(partition, sent)).collect());
                 let label = current_wording(&request.label()).into_owned();
                 let id = context.invoke_operation("txn", "", [steps], label);
                 let ask = BrokerRequest::BeginTransaction;
@@ -228,19 +228,26 @@ impl Requests for ClientState {
             OutOfOrderSequence if client.memory.transaction.is_some() => {
                 let epoch = client.memory.transactional_sequences.producer_epoch;
                 let abort = BrokerRequest::End { epoch, commit: false };
-                send_step(client, COORDINATOR_PARTITION, abort, context);
+                send_transaction_request(client, COORDINATOR_PARTITION, abort, context);
             }
             NotLeader { .. } | NotEnoughReplicas | OutOfOrderSequence | TransactionPending => {
-                on_error(client, from, &answer, context);
+                on_error_response(client, from, &answer, context);
             }
-            _ if client.memory.transaction.is_some() => on_step(client, from, &answer, context),
-            _ => on_result(client, from, answer, context),
+            _ if client.memory.transaction.is_some() => {
+                on_transaction_response(client, from, &answer, context)
+            }
+            _ => on_send_or_poll_response(client, from, answer, context),
         }
     }
 }
 
 /// Schedules a retry after an error response: almost immediately if it names another broker, otherwise after a delay.
-fn on_error(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, context: &mut Context<'_>) {
+fn on_error_response(
+    client: &mut LogClient,
+    from: ActorId,
+    answer: &BrokerResponse,
+    context: &mut Context<'_>,
+) {
     let Some(pending) = client.open_request() else { return };
     let (answer_label, text) = (answer.label().into(), pending.request.label().into());
     context.report_fact(Fact::Refused { text, answer: answer_label, node: from });
@@ -263,7 +270,12 @@ fn acked_record(partition: u16, offset: u64, producer_and_request: (ActorId, u64
 }
 
 /// Completes a send or a poll that is not part of a transaction.
-fn on_result(client: &mut LogClient, from: ActorId, answer: BrokerResponse, context: &mut Context<'_>) {
+fn on_send_or_poll_response(
+    client: &mut LogClient,
+    from: ActorId,
+    answer: BrokerResponse,
+    context: &mut Context<'_>,
+) {
     let Some(pending) = client.open_request().cloned() else { return };
     let (text, answer_label) = (pending.request.label().into(), answer.label().into());
     let memory = &mut client.memory;
@@ -295,7 +307,12 @@ fn on_result(client: &mut LogClient, from: ActorId, answer: BrokerResponse, cont
 }
 
 /// Handles the response to one step of the open transaction, and sends the next step or completes the operation.
-fn on_step(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, context: &mut Context<'_>) {
+fn on_transaction_response(
+    client: &mut LogClient,
+    from: ActorId,
+    answer: &BrokerResponse,
+    context: &mut Context<'_>,
+) {
     let Some(pending) = client.open_request().cloned() else { return };
     let ClientOperation::Transact(values) = &pending.request.what else { return };
     let partitions = context.settings().partitions;
@@ -316,7 +333,7 @@ fn on_step(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, conte
             let committed = matches!(answer, BrokerResponse::Ended { committed: true });
             let places = values.iter().zip(&transaction.acked_offsets).map(|(value, (partition, offset))| {
                 let sent = [Value::from(*offset), Value::Text(Arc::clone(value))];
-                history_send_step(*partition, Value::List(sent.into()))
+                history_send_entry(*partition, Value::List(sent.into()))
             });
             let outcome = if committed { OperationOutcome::Ok } else { OperationOutcome::Failed };
             let output = committed.then(|| Value::List(places.collect()));
@@ -337,18 +354,23 @@ fn on_step(client: &mut LogClient, from: ActorId, answer: &BrokerResponse, conte
         }
         None => (COORDINATOR_PARTITION, BrokerRequest::End { epoch, commit: true }),
     };
-    send_step(client, partition, ask, context);
+    send_transaction_request(client, partition, ask, context);
 }
 
 /// Sends the next request of the open transaction.
-fn send_step(client: &mut LogClient, partition: u16, ask: BrokerRequest, context: &mut Context<'_>) {
+fn send_transaction_request(
+    client: &mut LogClient,
+    partition: u16,
+    ask: BrokerRequest,
+    context: &mut Context<'_>,
+) {
     let node = client.memory.begin_request(partition, ask, context.settings());
     client.redirect(node, context);
 }
 
 /// Builds the entry for one record of a transaction in Jepsen's history format, such as `[send p1 milk]`. `sent` is the record's
 /// value in an invocation, and `[offset value]` in a result.
-fn history_send_step(partition: u16, sent: Value) -> Value {
+fn history_send_entry(partition: u16, sent: Value) -> Value {
     Value::List([Value::from("send"), Value::from(&*format!("p{partition}")), sent].into())
 }
 

@@ -103,12 +103,12 @@ impl Consumer {
         let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
         let partition = open.routing_partition;
         if !std::mem::take(&mut open.was_redirected) {
-            self.guess_next_broker_as_leader(partition, context);
+            self.guess_next_leader(partition, context);
         }
         self.send_pending_request(subject_partition, context);
     }
 
-    fn guess_next_broker_as_leader(&mut self, partition: u16, context: &Context<'_>) {
+    fn guess_next_leader(&mut self, partition: u16, context: &Context<'_>) {
         let next = next_node(self.presumed_leader(partition, context), context.settings().brokers);
         self.known_leader_by_partition.insert(partition, next);
     }
@@ -123,7 +123,7 @@ impl Consumer {
         self.unanswered_heartbeat_count += 1;
         if self.unanswered_heartbeat_count > context.settings().timeout.0 / heartbeat.max(1) {
             self.unanswered_heartbeat_count = 0;
-            self.guess_next_broker_as_leader(COORDINATOR_PARTITION, context);
+            self.guess_next_leader(COORDINATOR_PARTITION, context);
         }
         let ask = BrokerRequest::Alive { generation: self.generation };
         self.send_to_leader(COORDINATOR_PARTITION, 0, ask, context);

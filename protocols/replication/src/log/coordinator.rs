@@ -43,7 +43,7 @@ impl Broker {
     }
 
     /// Appends `state` to the coordinator's log. Returns false, without appending, if too few replicas are in sync.
-    pub(super) fn try_persist(&mut self, state: CoordinatorSnapshot, context: &mut Context<'_>) -> bool {
+    pub(super) fn try_log_snapshot(&mut self, state: CoordinatorSnapshot, context: &mut Context<'_>) -> bool {
         if self.is_below_min_insync(COORDINATOR_PARTITION, context) {
             context.note_decision(|| {
                 "cannot persist the coordinator's state, because too few replicas are in sync".to_owned()

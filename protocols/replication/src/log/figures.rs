@@ -51,7 +51,11 @@ mod tests {
             for (curve, x, y) in ours {
                 let (_, derived) = FIGURES[0].published[curve].points[part as usize];
                 let allowed = if curve == 0 { 0.001 } else { derived / 100.0 + 0.001 };
-                assert!((y - derived).abs() <= allowed, "{} at {x}: {y} ms, not {derived}", SERIES_NAMES[curve]);
+                assert!(
+                    (y - derived).abs() <= allowed,
+                    "{} at {x}: {y} ms, not {derived}",
+                    SERIES_NAMES[curve]
+                );
             }
         }
     }

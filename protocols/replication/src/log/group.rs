@@ -53,7 +53,7 @@ impl Broker {
                 // A delayed duplicate of an earlier commit has no effect.
                 if offset > *known {
                     *known = offset;
-                    if !self.try_persist(next, context) {
+                    if !self.try_log_snapshot(next, context) {
                         return;
                     }
                     context.report_fact(Fact::Committed { partition, offset, node: from });
@@ -91,7 +91,7 @@ impl Broker {
         next.group.members = members.clone();
         let group = next.group.clone();
         // If too few replicas are in sync, try again at the next periodic check.
-        if !self.try_persist(next, context) {
+        if !self.try_log_snapshot(next, context) {
             return;
         }
         self.volatile_coordinator.members.join_request_id_by_consumer.clear();

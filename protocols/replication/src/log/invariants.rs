@@ -35,37 +35,37 @@ pub enum Invariant {
     RecordProcessedAtMostOnce,
     /// The set of in-sync replicas shrinks to one, because all the other replicas are slow or down.
     #[sometimes("one copy is in sync")]
-    SingleMemberIsrObserved,
+    SometimesSingleMemberIsr,
     /// A follower truncates records that its leader does not have.
     #[sometimes("a log is cut")]
-    LogTruncationObserved,
+    SometimesLogTruncation,
     /// A follower catches up and rejoins the in-sync replicas.
     #[sometimes("a follower is in sync again")]
-    FollowerIsrRejoinObserved,
+    SometimesFollowerRejoinsIsr,
     /// A leader recognises a record that a producer has resent after a lost or late acknowledgement.
     #[sometimes("a record that is sent again is known", when = Fact::Known { .. })]
-    DuplicateRecordDetected,
+    SometimesDuplicateRecordDetected,
     /// A new leader starts with a lower high watermark than an earlier leader had.
     #[sometimes("a new leader's watermark lags")]
-    WatermarkLagObserved,
+    SometimesWatermarkLag,
     /// A partition goes offline because none of its in-sync replicas is available.
     #[sometimes("nobody can lead", when = Fact::Leaderless { .. })]
-    LeaderlessPartitionObserved,
+    SometimesLeaderlessPartition,
     /// A leader rejects a record because fewer than min_insync replicas are in sync.
     #[sometimes("too few are in sync", when = Fact::TooFew { .. })]
-    MinInsyncRejectionObserved,
+    SometimesMinInsyncRejection,
     /// A transaction is aborted, so its records stay in the log but readers skip them.
     #[sometimes("a transaction is aborted")]
-    TransactionAbortObserved,
+    SometimesTransactionAbort,
     /// A rebalance moves a partition to another consumer, which resumes processing it.
     #[sometimes("another consumer goes on")]
-    ReassignmentObserved,
+    SometimesPartitionReassigned,
     /// The coordinator rejects an offset commit from a consumer that has missed a rebalance.
     #[sometimes("a commit of an old generation is refused", when = Fact::Outdated { .. })]
-    StaleGenerationRejected,
+    SometimesStaleGenerationRejected,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(log::invariants);

@@ -70,7 +70,7 @@ impl Broker {
         match ask {
             Send { .. } => self.on_produce(caller, partition, ask, context),
             Poll { .. } => self.on_poll(caller, partition, &ask, context),
-            BeginTransaction | End { .. } => self.on_begin_or_end(caller, &ask, context),
+            BeginTransaction | End { .. } => self.on_transaction_request(caller, &ask, context),
             JoinGroup | Alive { .. } | Commit { .. } => self.on_group_request(caller, &ask, context),
             Mark(marker) => self.on_write_marker(caller.client, partition, marker, context),
         }

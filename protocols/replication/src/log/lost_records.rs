@@ -22,7 +22,7 @@ struct ReconstructedPartition {
     replicas: SortedMap<ActorId, ReconstructedReplica>,
     /// For each leader epoch, the log that its leader started with, as `(earlier_epoch, length)`: the first `length` records of
     /// the log of `earlier_epoch`'s leader.
-    parent_by_epoch: SortedMap<u64, (u64, u64)>,
+    initial_log_by_epoch: SortedMap<u64, (u64, u64)>,
     /// The epoch, offset and value of every record that a leader appended.
     appended_records: Vec<(u64, u64, Value)>,
 }
@@ -32,10 +32,10 @@ impl ReconstructedPartition {
     /// latest leader.
     fn surviving_values(self) -> impl Iterator<Item = Value> {
         let mut ends = BTreeMap::new();
-        let mut next = self.parent_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
+        let mut next = self.initial_log_by_epoch.last_key_value().map(|(epoch, _)| (*epoch, u64::MAX));
         while let Some((epoch, end)) = next {
             ends.insert(epoch, end);
-            let earlier = self.parent_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
+            let earlier = self.initial_log_by_epoch.get(&epoch).filter(|(source, _)| *source < epoch);
             next = earlier.map(|(source, length)| (*source, end.min(*length)));
         }
         let survives = move |epoch, offset| ends.get(&epoch).is_some_and(|end| offset < *end);
@@ -57,7 +57,7 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
         let replica = partition.replicas.entry(broker).or_default();
         match fact {
             Leads { epoch, end, .. } => {
-                partition.parent_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
+                partition.initial_log_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
                 *replica = ReconstructedReplica { epoch: *epoch, matching_leader_epoch: *epoch };
             }
             Follows { epoch, .. } => replica.epoch = *epoch,

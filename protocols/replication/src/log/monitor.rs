@@ -27,9 +27,9 @@ struct PartitionHistory {
     /// The record at each committed offset, according to the first broker that considered it committed.
     committed_records: ChunkedVec<Record>,
     /// The request ID of each producer's latest committed record.
-    last_commit_by_producer: SortedMap<ActorId, u64>,
+    last_committed_request_ids: SortedMap<ActorId, u64>,
     /// For each broker, the offset up to which its log has been compared with `committed_records`.
-    verified_offsets: SortedMap<ActorId, u64>,
+    verified_end_by_broker: SortedMap<ActorId, u64>,
     /// For each offset that clients have learned about: the record there, and when a client first learned of it.
     first_observations: ChunkedVec<Option<(RequestKey, Time)>>,
     /// How many in-sync replicas (ISR) the partition had when the controller last reported them.
@@ -104,7 +104,7 @@ impl sim::Monitor<KafkaLogLab> for Monitor {
             }
             // The broker may have lost the tail of its log.
             MonitorEvent::Started => {
-                self.partitions.values_mut().for_each(|it| _ = it.verified_offsets.remove(&actor))
+                self.partitions.values_mut().for_each(|it| _ = it.verified_end_by_broker.remove(&actor))
             }
             _ => {}
         }
@@ -125,7 +125,7 @@ impl Monitor {
             Fact::Leads { partition, epoch, watermark, .. } => {
                 let history = self.partitions.entry(*partition).or_default();
                 let lags = *watermark < history.committed_records.len();
-                report.goal_reached_if(lags, Invariant::WatermarkLagObserved);
+                report.goal_reached_if(lags, Invariant::SometimesWatermarkLag);
                 if history.newest_leader.as_ref().is_none_or(|(_, newest, _)| newest < epoch) {
                     history.newest_leader = Some((actor, *epoch, log_of_partition(*partition)));
                     history.check_new_leader(*partition, report);
@@ -191,14 +191,17 @@ impl Monitor {
                 history.check_committed_prefix(*partition, actor, &log, *offset, transactions, report);
             }
             Fact::Cut { partition, end, .. } => {
-                report.goal_reached(Invariant::LogTruncationObserved);
+                report.goal_reached(Invariant::SometimesLogTruncation);
                 let history = self.partitions.entry(*partition).or_default();
-                history.verified_offsets.entry(actor).and_modify(|verified| *verified = *end.min(verified));
+                history
+                    .verified_end_by_broker
+                    .entry(actor)
+                    .and_modify(|verified| *verified = *end.min(verified));
             }
             Fact::InSync { partition, in_sync } => {
                 let (history, now) = (self.partitions.entry(*partition).or_default(), in_sync.len() as u64);
-                report.goal_reached_if(now == 1, Invariant::SingleMemberIsrObserved);
-                report.goal_reached_if(now > history.isr_size, Invariant::FollowerIsrRejoinObserved);
+                report.goal_reached_if(now == 1, Invariant::SometimesSingleMemberIsr);
+                report.goal_reached_if(now > history.isr_size, Invariant::SometimesFollowerRejoinsIsr);
                 history.isr_size = now;
             }
             _ => {}
@@ -287,7 +290,7 @@ impl PartitionHistory {
         transactions: &mut TransactionTracker,
         report: &mut MonitorReport,
     ) {
-        let from = self.verified_offsets.get(&broker).copied().unwrap_or(0);
+        let from = self.verified_end_by_broker.get(&broker).copied().unwrap_or(0);
         for offset in from..watermark {
             let Some(record) = log.get(offset) else { continue };
             match self.committed_records.get(offset) {
@@ -306,7 +309,7 @@ impl PartitionHistory {
                 None => self.on_record_committed(partition, offset, record, transactions, report),
             }
         }
-        self.verified_offsets.insert(broker, from.max(watermark));
+        self.verified_end_by_broker.insert(broker, from.max(watermark));
     }
 
     fn on_record_committed(
@@ -318,7 +321,8 @@ impl PartitionHistory {
         report: &mut MonitorReport,
     ) {
         let (client, number) = record.by;
-        if let Some(latest) = self.last_commit_by_producer.get(&client).filter(|latest| number <= **latest) {
+        if let Some(latest) = self.last_committed_request_ids.get(&client).filter(|latest| number <= **latest)
+        {
             let value = record.display_text();
             let place = format!("at offset {offset} of partition p{partition}");
             let how = match number == *latest {
@@ -328,7 +332,7 @@ impl PartitionHistory {
             let sentence = format!("{client} sent {value} once, but it appears {how}");
             report.violation(Invariant::RecordsAppendedOnce, sentence);
         }
-        self.last_commit_by_producer.insert(client, number);
+        self.last_committed_request_ids.insert(client, number);
         self.committed_records.push(record.clone());
         let is_value = matches!(record.content, RecordContent::Value(_));
         self.is_offset_visible.push(is_value && record.transactional_producer().is_none());
@@ -337,7 +341,7 @@ impl PartitionHistory {
             for (part, at) in &open {
                 self.is_offset_visible.set(*at, committed);
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
-                report.goal_reached_if(!committed, Invariant::TransactionAbortObserved);
+                report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
                 self.last_ended_transactions.insert(producer, transaction);
                 transactions.check_outcome(
                     (producer, transaction),
@@ -385,7 +389,13 @@ impl PartitionHistory {
 impl TransactionTracker {
     /// Reports an atomicity violation if `committed` contradicts the first outcome reported for a transaction. `key` is the
     /// producer and the ID of its begin request. `observer` names who learned this outcome, such as “partition p1”.
-    fn check_outcome(&mut self, key: RequestKey, committed: bool, observer: &str, report: &mut MonitorReport) {
+    fn check_outcome(
+        &mut self,
+        key: RequestKey,
+        committed: bool,
+        observer: &str,
+        report: &mut MonitorReport,
+    ) {
         let known = *self.transaction_outcomes.entry(key).or_insert(committed);
         report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });

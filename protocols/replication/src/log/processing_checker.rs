@@ -9,7 +9,7 @@ pub(super) struct ConsumerProcessingChecker {
     /// The consumer that first processed each offset, and the value that it found there.
     first_consumer_by_offset: ChunkedVec<Option<(ActorId, Arc<str>)>>,
     /// The consumer that processed a record most recently.
-    latest_processing_consumer: Option<ActorId>,
+    last_consumer: Option<ActorId>,
     /// The consumer, if any, that has committed an offset past a record that it is still processing. That record does not count
     /// as skipped while the consumer may yet finish it.
     early_committer: Option<ActorId>,
@@ -50,8 +50,11 @@ impl ConsumerProcessingChecker {
         } else if from > end {
             skipped(end, format!("{}, so the group has skipped the earlier record", describe()));
         }
-        let previous = self.latest_processing_consumer.replace(consumer);
-        report.goal_reached_if(previous.is_some_and(|it| it != consumer), Invariant::ReassignmentObserved);
+        let previous = self.last_consumer.replace(consumer);
+        report.goal_reached_if(
+            previous.is_some_and(|it| it != consumer),
+            Invariant::SometimesPartitionReassigned,
+        );
         self.first_consumer_by_offset.pad_to(offset + 1);
         if let Some(Some((first, earlier))) = self.first_consumer_by_offset.get(offset)
             && earlier == value

@@ -25,7 +25,12 @@ impl Transaction {
 
 impl Broker {
     /// Handles a producer's request to begin or end a transaction.
-    pub(super) fn on_begin_or_end(&mut self, by: Caller, ask: &BrokerRequest, context: &mut Context<'_>) {
+    pub(super) fn on_transaction_request(
+        &mut self,
+        by: Caller,
+        ask: &BrokerRequest,
+        context: &mut Context<'_>,
+    ) {
         use BrokerRequest::{BeginTransaction, End};
         let Caller { client: from, request_id: begin_request_id } = by;
         let state = self.coordinator_state();
@@ -45,7 +50,7 @@ impl Broker {
                 let epoch = last.map_or(1, |last| last.next_epoch);
                 let begun =
                     Transaction { begin_request_id, epoch, next_epoch: epoch, end: None, marked: false };
-                if !self.try_log(from, begun, context) {
+                if !self.try_log_transaction(from, begun, context) {
                     return;
                 }
                 BrokerResponse::Begun { epoch }
@@ -71,17 +76,22 @@ impl Broker {
 
     /// Appends a snapshot to the coordinator's log in which `latest` is `producer`'s latest transaction. Returns false, without
     /// appending, if too few replicas are in sync.
-    fn try_log(&mut self, producer: ActorId, latest: Transaction, context: &mut Context<'_>) -> bool {
+    fn try_log_transaction(
+        &mut self,
+        producer: ActorId,
+        latest: Transaction,
+        context: &mut Context<'_>,
+    ) -> bool {
         let mut state = CoordinatorSnapshot::clone(&self.coordinator_state());
         state.transactions.insert(producer, latest);
-        self.try_persist(state, context)
+        self.try_log_snapshot(state, context)
     }
 
     /// Logs a transaction's outcome, which is final once that record is committed. Returns false if too few replicas are in sync
     /// to log it.
     fn try_log_outcome(&mut self, producer: ActorId, ended: Transaction, context: &mut Context<'_>) -> bool {
         let (next_epoch, committed) = (ended.next_epoch, ended.end == Some(true));
-        if !self.try_log(producer, Transaction { marked: false, ..ended }, context) {
+        if !self.try_log_transaction(producer, Transaction { marked: false, ..ended }, context) {
             return false;
         }
         self.volatile_coordinator.marking.confirmed_partitions.remove(&producer);
@@ -122,7 +132,7 @@ impl Broker {
 
     /// Handles a partition leader's confirmation that it has written a transaction's commit or abort marker. Once all partitions
     /// have confirmed, the producer may begin its next transaction.
-    pub(super) fn on_marked(&mut self, answer: &BrokerResponse, context: &mut Context<'_>) {
+    pub(super) fn on_marker_confirmed(&mut self, answer: &BrokerResponse, context: &mut Context<'_>) {
         let &BrokerResponse::Marked { partition, marker } = answer else { return };
         let TransactionMarker { producer, epoch, committed, .. } = marker;
         let Some(latest) = self.coordinator_state().transactions.get(&producer).copied() else { return };
@@ -132,7 +142,7 @@ impl Broker {
         let marked = self.volatile_coordinator.marking.confirmed_partitions.entry(producer).or_default();
         marked.insert(partition);
         if marked.len() == usize::from(context.settings().partitions) {
-            if self.try_log(producer, Transaction { marked: true, ..latest }, context) {
+            if self.try_log_transaction(producer, Transaction { marked: true, ..latest }, context) {
                 self.advance_watermark(COORDINATOR_PARTITION, context);
             } else {
                 // Resend the markers until their completion can be logged.

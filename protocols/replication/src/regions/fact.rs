@@ -45,7 +45,7 @@ impl ReplicaRole {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// A replica of the range `rows` took on the role `post` in `epoch`. `last` is the last entry in its log.
-    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", role_name_with_a_or_the(*post), rows.display_name(), format_write_count(last.place))]
+    #[says("{me} is {} for the {} rows in epoch {epoch}, with {} in its log", role_name_with_article(*post), rows.display_name(), format_write_count(last.place))]
     #[values(rows.to_string(), post.id(), epoch, last.place, last.config)]
     #[role(post.display_role(*rows, *epoch))]
     #[matters(*post == ReplicaRole::Leader)]
@@ -126,7 +126,7 @@ pub(super) fn acked_range_and_write_id(non_eu_write: WriteId, eu_write: WriteId)
     if non_eu_write.place > 0 { (RowRange::Unrestricted, non_eu_write) } else { (RowRange::EuOnly, eu_write) }
 }
 
-fn role_name_with_a_or_the(role: ReplicaRole) -> String {
+fn role_name_with_article(role: ReplicaRole) -> String {
     format!("{} {}", if role == ReplicaRole::Leader { "the" } else { "a" }, role.display_name())
 }
 

@@ -17,25 +17,25 @@ pub enum Invariant {
     DataResidency,
     /// A node in another region becomes the leader after the home region fails or is partitioned.
     #[sometimes("another region takes over")]
-    CrossRegionFailoverObserved,
+    SometimesCrossRegionFailover,
     /// Leadership returns to the home region once a voter there has caught up.
     #[sometimes("somebody at home leads again")]
-    LeaderFailbackObserved,
+    SometimesLeaderFailback,
     /// A leader stops serving requests because its lease has expired.
     #[sometimes("a leader stops answering", when = Fact::NoLease { .. })]
-    LeaderLeaseExpiryObserved,
+    SometimesLeaderLeaseExpiry,
     /// A node rejects a read because its replica is too stale and it cannot reach a leader.
     #[sometimes("a read is refused as too old", when = Fact::TooOld { .. })]
-    StaleReadRejectionObserved,
+    SometimesStaleReadRejection,
     /// A replica discards writes that never reached the new leader.
     #[sometimes("a copy throws writes away")]
-    DivergenceObserved,
+    SometimesDivergentWritesDiscarded,
     /// A leader recognises a retried request and does not execute it again.
     #[sometimes("a repeated request is recognised", when = Fact::Recognised { .. })]
-    DuplicateRequestDetected,
+    SometimesDuplicateRequest,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(regions::invariants);

@@ -64,7 +64,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 }
 
 /// Returns the network topology: which actors are in each region, and the latency between each pair of regions.
-pub(super) fn region_members_and_latencies(settings: &Settings) -> Sites {
+pub(super) fn region_topology(settings: &Settings) -> Sites {
     let mut sites = Sites::default();
     let everybody = [node_ids(1, NODE_COUNT), client_ids(settings.clients)].concat();
     let [east, west, europe] = Region::ALL.map(|region| {

@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// How many samples of its commit position the leader takes, at most, in each `close_after` period (the setting for how
 /// far followers' reads trail the present). Followers serve reads at a sampled position, so more samples make those
 /// reads fresher but use more memory.
-const MAX_RECENT_COMMIT_POSITION_SAMPLES: u64 = 16;
+const MAX_SAMPLES_PER_CLOSE_PERIOD: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -29,7 +29,7 @@ struct FollowerProgress {
     /// the first acknowledgement. The leader's lease is counted from these times.
     acked_message_sent_at: Option<Time>,
     /// The send time of the follower's latest acknowledgement, on the follower's clock.
-    ack_time_on_its_clock: Time,
+    last_ack_sent_at: Time,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -69,7 +69,7 @@ impl Replica {
         let (elected_at, log_end_when_elected) = (context.monotonic_time(), self.log_end());
         self.leader_last_heard_at = elected_at;
         self.leader_state = Some(LeaderState { elected_at, log_end_when_elected, ..LeaderState::default() });
-        self.report_role_as_fact(context);
+        self.report_role(context);
         self.replicate_to_followers(true, context);
         self.commit_and_reply_to_clients(context);
     }
@@ -292,8 +292,8 @@ impl Replica {
         let Some(leading) = &mut self.leader_state else { return };
         let known = leading.followers.entry(from).or_default();
         known.acked_message_sent_at = known.acked_message_sent_at.max(Some(echoed_sent_at));
-        if known.ack_time_on_its_clock <= ack_sent_at {
-            (known.ack_time_on_its_clock, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
+        if known.last_ack_sent_at <= ack_sent_at {
+            (known.last_ack_sent_at, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
         }
         if logs_match {
             // A follower that requests entries has nothing beyond `last_write`, whatever it reported before: its disk may have been
@@ -321,10 +321,10 @@ impl Replica {
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
         let samples = &mut leading.commit_position_samples;
-        let interval = Span(lag.0 / MAX_RECENT_COMMIT_POSITION_SAMPLES);
+        let interval = Span(lag.0 / MAX_SAMPLES_PER_CLOSE_PERIOD);
         if has_lease && samples.back().is_none_or(|last| last.taken_at + interval <= now) {
             let follower_clock_times =
-                leading.followers.iter().map(|(node, known)| (*node, known.ack_time_on_its_clock)).collect();
+                leading.followers.iter().map(|(node, known)| (*node, known.last_ack_sent_at)).collect();
             samples.push_back(CommitPositionSample { taken_at: now, commit_position, follower_clock_times });
         }
         while samples.get(1).is_some_and(|next| next.taken_at + lag <= now) {

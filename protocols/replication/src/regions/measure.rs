@@ -39,14 +39,14 @@ fn count_lost_writes(trace: &Trace, range: RowRange) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type().map(|(_, node, fact)| match fact {
         Fact::Stands { rows, post, epoch, last } if *rows == range => {
-            detector.count_lost_on_role_change(node, *post == ReplicaRole::Leader, *epoch, *last)
+            detector.record_role_change(node, *post == ReplicaRole::Leader, *epoch, *last)
         }
         Fact::Takes { id, key, from: None, .. } if RowRange::of_key(key) == range => {
-            detector.count_lost_on_write(node, *id)
+            detector.record_ordered_write(node, *id)
         }
         Fact::Answered { wrote, wrote_bound, .. } => {
             let id = if range == RowRange::Unrestricted { wrote } else { wrote_bound };
-            u64::from(id.place > 0 && detector.is_lost_when_acked(*id))
+            u64::from(id.place > 0 && detector.record_ack_and_check_lost(*id))
         }
         _ => 0,
     });

@@ -109,7 +109,7 @@ pub enum Timer {
     nodes = region::NODE_COUNT,
     roles = ["leader"],
     setting_warnings = lab::setting_warnings,
-    sites = lab::region_members_and_latencies,
+    sites = lab::region_topology,
     by_hand = crate::chain::client::to_user_command
 )]
 impl Protocol for MultiRegionLab {

@@ -8,13 +8,13 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Monitor {
     /// For each range, the highest epoch in which a write was acknowledged, and that epoch's leader.
-    newest_leader_to_ack_write: SortedMap<RowRange, (super::replica::Epoch, ActorId)>,
+    latest_acking_leader: SortedMap<RowRange, (super::replica::Epoch, ActorId)>,
     lost_write_detectors: SortedMap<RowRange, Arc<LostWriteDetector>>,
 }
 
 impl sim::Monitor<MultiRegionLab> for Monitor {
     fn new(_: &Settings, _: &Parameters) -> Self {
-        Self { newest_leader_to_ack_write: SortedMap::new(), lost_write_detectors: SortedMap::new() }
+        Self { latest_acking_leader: SortedMap::new(), lost_write_detectors: SortedMap::new() }
     }
 
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
@@ -23,7 +23,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
         let abroad = |range: RowRange| !range.may_be_stored_on(id);
         let region = Region::of_actor(id).display_name();
         match fact {
-            Fact::Confirms { rows, epoch, client } => match self.newest_leader_to_ack_write.get(rows) {
+            Fact::Confirms { rows, epoch, client } => match self.latest_acking_leader.get(rows) {
                 Some((newest, by)) if newest > epoch => {
                     let sentence = format!(
                         "{id} acknowledged {client}'s write as the leader of epoch {epoch}, although {by} \
@@ -31,7 +31,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                     );
                     report.violation(Invariant::DeposedLeaderNeverAcks, sentence);
                 }
-                _ => _ = self.newest_leader_to_ack_write.insert(*rows, (*epoch, id)),
+                _ => _ = self.latest_acking_leader.insert(*rows, (*epoch, id)),
             },
             Fact::Takes { key, text, .. } if abroad(RowRange::of_key(key)) => {
                 let sentence = format!("{id}, in {region}, stores the EU-only row {key}={text} on its disk");
@@ -40,7 +40,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
             Fact::Copied { rows, has, dropped, .. } => {
                 let sentence = || format!("{id}, in {region}, holds a replica of the EU-only rows");
                 report.violation_if(*has > 0 && abroad(*rows), Invariant::DataResidency, sentence);
-                report.goal_reached_if(*dropped > 0, Invariant::DivergenceObserved);
+                report.goal_reached_if(*dropped > 0, Invariant::SometimesDivergentWritesDiscarded);
             }
             Fact::Lists { key } if abroad(RowRange::of_key(key)) => {
                 let sentence = format!(
@@ -50,9 +50,9 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
             }
             Fact::Stands { rows, post: ReplicaRole::Leader, .. } => {
                 let is_away = |node| Region::of_actor(node) != rows.home_region();
-                let was_away = self.newest_leader_to_ack_write.get(rows).is_some_and(|(_, by)| is_away(*by));
-                report.goal_reached_if(is_away(id), Invariant::CrossRegionFailoverObserved);
-                report.goal_reached_if(was_away && !is_away(id), Invariant::LeaderFailbackObserved);
+                let was_away = self.latest_acking_leader.get(rows).is_some_and(|(_, by)| is_away(*by));
+                report.goal_reached_if(is_away(id), Invariant::SometimesCrossRegionFailover);
+                report.goal_reached_if(was_away && !is_away(id), Invariant::SometimesLeaderFailback);
             }
             _ => {}
         }
@@ -68,19 +68,19 @@ impl Monitor {
         let sentence = match fact {
             Fact::Stands { rows, post, epoch, last } => {
                 let (leads, range) = (*post == ReplicaRole::Leader, rows.display_name());
-                let lost = self.loss_detector(*rows).count_lost_on_role_change(actor, leads, *epoch, *last);
+                let lost = self.loss_detector(*rows).record_role_change(actor, leads, *epoch, *last);
                 let missing = || pluralize(lost, "acknowledged write");
                 (lost > 0).then(|| {
                     format!("{actor} leads the {range} range in epoch {epoch}, but is missing {}", missing())
                 })
             }
             Fact::Takes { id, key, from: None, .. } => {
-                (self.loss_detector(RowRange::of_key(key)).count_lost_on_write(actor, *id) > 0)
+                (self.loss_detector(RowRange::of_key(key)).record_ordered_write(actor, *id) > 0)
                     .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
             }
             Fact::Answered { text, node, wrote, wrote_bound, .. } => {
                 let (range, id) = super::fact::acked_range_and_write_id(*wrote, *wrote_bound);
-                (id.place > 0 && self.loss_detector(range).is_lost_when_acked(id)).then(|| {
+                (id.place > 0 && self.loss_detector(range).record_ack_and_check_lost(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })
             }

@@ -29,7 +29,7 @@ struct ElectionInProgress {
     epoch: u64,
     /// The votes received from other replicas so far, by voter. Each holds the latest epoch in which the voter's log matched a
     /// leader's, and that log, so that the winner can adopt the most recent one.
-    epoch_and_log_by_voter: SortedMap<ActorId, (Epoch, Snapshot)>,
+    votes_received: SortedMap<ActorId, (Epoch, Snapshot)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -39,7 +39,7 @@ pub struct Replica {
     is_voter: bool,
     /// The in-memory copy of the log and epochs that this replica persists. It is ahead of the disk until pending
     /// fsyncs finish.
-    pub(super) in_memory_log_and_epochs: RangeDurableState,
+    pub(super) durable_state_copy: RangeDurableState,
     unsynced_writes: UnsyncedWrites,
     /// The fsyncs that have not finished, oldest first, each with the last log position that it will make durable.
     pending_fsyncs: Vec<(SyncId, LogPosition)>,
@@ -73,7 +73,7 @@ impl Replica {
         let mut replica = Self {
             range,
             is_voter: context.settings().voter_nodes(range).contains(&context.me()),
-            in_memory_log_and_epochs: durable.clone(),
+            durable_state_copy: durable.clone(),
             unsynced_writes: UnsyncedWrites::default(),
             pending_fsyncs: Vec::new(),
             durable_log_position: durable.history.last_write_id().place,
@@ -97,22 +97,22 @@ impl Replica {
             }
         }
         if replica.epoch() > 0 {
-            replica.report_role_as_fact(context);
+            replica.report_role(context);
         }
         replica
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.in_memory_log_and_epochs.history
+        &self.durable_state_copy.history
     }
 
     /// Returns the position of the last entry in the log, durable or not, or 0 if nothing was ever written.
     pub(super) fn log_end(&self) -> u64 {
-        self.in_memory_log_and_epochs.history.last_write_id().place
+        self.durable_state_copy.history.last_write_id().place
     }
 
     pub fn epoch(&self) -> u64 {
-        self.in_memory_log_and_epochs.promised
+        self.durable_state_copy.promised
     }
 
     pub fn commit_position(&self) -> u64 {
@@ -144,7 +144,7 @@ impl Replica {
     // --- disk and network ---
 
     pub(super) fn apply_and_persist(&mut self, change: RangeUpdate, context: &mut Context<'_>) {
-        self.in_memory_log_and_epochs.apply(&change);
+        self.durable_state_copy.apply(&change);
         self.unsynced_writes.write_and_sync(DiskRecord::Log(self.range, change), context);
         self.pending_fsyncs.extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log_end())));
     }
@@ -164,7 +164,7 @@ impl Replica {
 
     // --- elections ---
 
-    pub(super) fn report_role_as_fact(&self, context: &mut Context<'_>) {
+    pub(super) fn report_role(&self, context: &mut Context<'_>) {
         let (post, last) = (self.current_role(), self.log().last_write_id());
         context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
     }
@@ -184,7 +184,7 @@ impl Replica {
     pub(super) fn step_down_to_follower(&mut self, context: &mut Context<'_>) {
         if self.leader_state.take().is_some() {
             self.known_leader = None;
-            self.report_role_as_fact(context);
+            self.report_role(context);
         }
         self.reset_election_deadline(context);
     }
@@ -220,7 +220,7 @@ impl Replica {
             epoch += 1;
         }
         self.highest_epoch_seen = epoch;
-        self.own_election = Some(ElectionInProgress { epoch, epoch_and_log_by_voter: SortedMap::new() });
+        self.own_election = Some(ElectionInProgress { epoch, votes_received: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
             self.send_after_sync(*voter, Message::Bid { rows, epoch, released: released_epoch }, context);
@@ -240,7 +240,7 @@ impl Replica {
     /// `released` is the epoch whose leader gave up its lease in a leadership transfer, or 0.
     pub fn on_vote_request(&mut self, from: ActorId, epoch: u64, released: u64, context: &mut Context<'_>) {
         let (mine, has_no_leader) = (self.epoch(), self.known_leader.is_none() && !self.is_leader());
-        let again = epoch == mine && has_no_leader && self.in_memory_log_and_epochs.fits < epoch;
+        let again = epoch == mine && has_no_leader && self.durable_state_copy.fits < epoch;
         if epoch <= mine && !again {
             context.rule("vote", || {
                 format!("refuses to vote for {from}, because epoch {epoch} is not newer than its own, {mine}")
@@ -266,7 +266,7 @@ impl Replica {
             self.known_leader = None;
             self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         }
-        let (fits, history) = (self.in_memory_log_and_epochs.fits, Arc::new(self.log().clone()));
+        let (fits, history) = (self.durable_state_copy.fits, Arc::new(self.log().clone()));
         self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
@@ -282,11 +282,11 @@ impl Replica {
     ) {
         let needed = context.settings().majority_size(self.range);
         let Some(bid) = self.own_election.as_mut().filter(|bid| bid.epoch == epoch) else { return };
-        bid.epoch_and_log_by_voter.insert(voter, (log_epoch, log));
-        if bid.epoch_and_log_by_voter.len() + 1 < needed {
+        bid.votes_received.insert(voter, (log_epoch, log));
+        if bid.votes_received.len() + 1 < needed {
             return;
         }
-        let promises = self.own_election.take().map(|bid| bid.epoch_and_log_by_voter).unwrap_or_default();
+        let promises = self.own_election.take().map(|bid| bid.votes_received).unwrap_or_default();
         context.rule("elect", || {
             let voters = join_and(promises.keys());
             format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
@@ -294,7 +294,7 @@ impl Replica {
         let recency = |(fits, log): &(Epoch, Snapshot)| (*fits, log.last_write_id().place);
         self.apply_and_persist(RangeUpdate::Promise(epoch), context);
         if let Some((from, vote)) = promises.iter().max_by_key(|(_, vote)| recency(vote))
-            && recency(vote) > (self.in_memory_log_and_epochs.fits, self.log_end())
+            && recency(vote) > (self.durable_state_copy.fits, self.log_end())
         {
             self.install_snapshot(*from, Arc::clone(&vote.1), context);
         }
@@ -336,13 +336,13 @@ impl Replica {
         self.leader_last_heard_at = context.monotonic_time();
         self.reset_election_deadline(context);
         if is_new {
-            self.report_role_as_fact(context);
+            self.report_role(context);
         }
         true
     }
 
     fn matches_leader_log(&self) -> bool {
-        self.in_memory_log_and_epochs.fits == self.epoch()
+        self.durable_state_copy.fits == self.epoch()
     }
 
     #[expect(clippy::too_many_arguments, reason = "what the message has")]

@@ -345,7 +345,7 @@ impl OutboundCallManager {
         let transition = gate.record_outcome(generation, is_ok, now, context.settings());
         let has_changed = transition != BreakerTransition::Unchanged;
         if has_changed || (!is_ok && gate.breaker_state() != before.breaker_state()) {
-            context.rule("breaker", || before.explain_change(to, generation, is_ok));
+            context.rule("breaker", || before.explain_breaker_change(to, generation, is_ok));
         }
         if has_changed {
             context.report_fact(Fact::Breaker { target: to, open: transition == BreakerTransition::Opened });

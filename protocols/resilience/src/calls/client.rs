@@ -39,7 +39,7 @@ pub struct Client {
 impl Client {
     /// Creates the client and, if load is on, schedules each device's first call at a random time.
     pub fn start(context: &mut Context<'_>) -> Self {
-        schedule_devices(context.settings().period, context);
+        schedule_device_calls(context.settings().period, context);
         let outbound_calls = OutboundCallManager::new(RecoveryInfo::default());
         Self { outbound_calls, load_surge_factor: 1, recent_outcomes: RecentCallOutcomes::default() }
     }
@@ -136,7 +136,7 @@ impl Client {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
         context.set_timer(Timer::SurgeEnd, duration);
-        schedule_devices(Span(context.settings().period.0 / u64::from(self.load_surge_factor)), context);
+        schedule_device_calls(Span(context.settings().period.0 / u64::from(self.load_surge_factor)), context);
     }
 
     fn on_call_finished(&mut self, result: Option<FinishedCall>, context: &mut Context<'_>) {
@@ -154,7 +154,7 @@ impl Client {
 
 /// Schedules the next call of each of the client's devices at a random time within `period` from now. Does nothing if the
 /// background workload (the `load` setting) is off.
-fn schedule_devices(period: Span, context: &mut Context<'_>) {
+fn schedule_device_calls(period: Span, context: &mut Context<'_>) {
     if context.settings().load {
         let mut draw = context.new_rng();
         for device in 0..context.settings().devices {

@@ -164,14 +164,14 @@ fn attempts_per_call_points(part_index: u32) -> Vec<CurvePoint> {
 const FAN_OUT_DEGREES: [u32; 9] = [1, 2, 5, 10, 20, 50, 100, 500, 2_000];
 /// The fewest requests that are simulated for each point of the tail latency figure. Each request fans out to a number of
 /// servers.
-const MIN_FAN_OUT_SAMPLES: u64 = 4_000;
+const MIN_SAMPLED_REQUESTS: u64 = 4_000;
 /// The fewest calls to individual servers that are simulated for each point of the tail latency figure. A small fan-out thus gets
 /// more requests, which it needs because few of them are slow.
-const MIN_SAMPLED_CALLS: u64 = 400_000;
+const MIN_SAMPLED_SERVER_CALLS: u64 = 400_000;
 
 fn tail_latency_points(part_index: u32) -> Vec<CurvePoint> {
     let fan = FAN_OUT_DEGREES[part_index as usize % FAN_OUT_DEGREES.len()];
-    let requests = MIN_FAN_OUT_SAMPLES.max(MIN_SAMPLED_CALLS / u64::from(fan));
+    let requests = MIN_SAMPLED_REQUESTS.max(MIN_SAMPLED_SERVER_CALLS / u64::from(fan));
     let share = |one_in: u64| {
         let slow = (0..requests).filter(|request| {
             let mut draw = KeyedRng::new(1, RandomPurpose::MessageLatency, one_in, *request, u64::from(fan));

@@ -29,37 +29,37 @@ pub enum Invariant {
     BreakerHonoursCooldown,
     /// Most calls fail for a while, and later most succeed again.
     #[sometimes("goodput is lost and returns")]
-    GoodputRecoveryObserved,
+    SometimesGoodputRecovery,
     /// A node sheds a request because its queue is full or the request could not meet its deadline.
     #[sometimes("a request is turned away", when = Fact::TurnedAway { .. })]
-    LoadSheddingObserved,
+    SometimesLoadShedding,
     /// A node drops a queued request because it can no longer meet its deadline.
     #[sometimes("a request is passed over", when = Fact::ExpiredRequestDropped)]
-    ExpiredRequestDropObserved,
+    SometimesExpiredRequestDrop,
     /// A call succeeds on a retry.
     #[sometimes("a retry is answered", when = Fact::Helped { hedged: false, .. })]
-    SuccessfulRetryObserved,
+    SometimesSuccessfulRetry,
     /// A hedged request gets its response before the original request does.
     #[sometimes("a hedge is answered first", when = Fact::Helped { hedged: true, .. })]
-    HedgeWinObserved,
+    SometimesHedgedRequestWins,
     /// A caller skips a retry because its retry budget is exhausted.
     #[sometimes("there is no budget for a retry", when = Fact::RetryBudgetExhausted)]
-    BudgetExhaustedObserved,
+    SometimesRetryBudgetExhausted,
     /// A circuit breaker opens after repeated failures.
     #[sometimes("a breaker opens", when = Fact::Breaker { open: true, .. })]
-    BreakerOpeningObserved,
+    SometimesBreakerOpens,
     /// A circuit breaker closes again after a call succeeds.
     #[sometimes("a breaker closes", when = Fact::Breaker { open: false, .. })]
-    BreakerClosingObserved,
+    SometimesBreakerCloses,
     /// Several cache misses for the same key share one read from the store.
     #[sometimes("several wait for one read", when = Fact::Shares { .. })]
-    CacheMissCoalescingObserved,
+    SometimesCacheMissCoalescing,
     /// A service loses its cache because of a restart or a flush.
     #[sometimes("a cache is lost")]
-    CacheLossObserved,
+    SometimesCacheLoss,
     /// Devices reconnect after the front end restarts.
     #[sometimes("devices connect again", when = Fact::DevicesReconnecting)]
-    DeviceReconnectionObserved,
+    SometimesDeviceReconnection,
 }
 
 crate::deprecated::aliases!(calls::invariants);

@@ -18,12 +18,12 @@ pub struct Monitor {
     front_queue_limit: u32,
     service_queue_limit: u32,
     goodput_recovery_time: Span,
-    breaker_open_duration: Span,
+    breaker_cooldown: Span,
     device_call_deadline: Span,
     /// The retries allowed per hundred calls.
     retry_budget_percent: u64,
     /// When each (caller, callee) circuit breaker opened, on the caller's clock.
-    breaker_open_time_by_link: SortedMap<(ActorId, ActorId), Time>,
+    breaker_opened_at: SortedMap<(ActorId, ActorId), Time>,
     health: ClusterHealth,
     /// The time of the last disturbance that was not a fault: a surge starting or ending, or a cache being emptied.
     last_disturbance_at: Time,
@@ -44,7 +44,7 @@ impl sim::Monitor<OverloadLab> for Monitor {
             front_queue_limit: Tier::FrontEnd.serving_config(settings).limit,
             service_queue_limit: Tier::Service.serving_config(settings).limit,
             goodput_recovery_time: settings.goodput_recovery_time(),
-            breaker_open_duration: settings.open_for,
+            breaker_cooldown: settings.open_for,
             device_call_deadline: settings.deadline,
             retry_budget_percent: settings.budget,
             ..Self::default()
@@ -76,15 +76,15 @@ impl sim::Monitor<OverloadLab> for Monitor {
             }
             Fact::Breaker { target, open } => self.on_breaker_change(id, *target, *open, report),
             Fact::CacheEmptied => {
-                report.goal_reached_if(at > Time::ZERO, Invariant::CacheLossObserved);
-                self.restart_recovery_period(at);
+                report.goal_reached_if(at > Time::ZERO, Invariant::SometimesCacheLoss);
+                self.record_disturbance(at);
             }
             Fact::Surge { times } => {
                 match times {
                     2.. => self.surging_clients.insert(id),
                     _ => self.surging_clients.remove(&id),
                 };
-                self.restart_recovery_period(at);
+                self.record_disturbance(at);
             }
             _ => {}
         }
@@ -133,9 +133,9 @@ impl Monitor {
 
     fn on_breaker_change(&mut self, id: ActorId, target: ActorId, is_open: bool, report: &mut MonitorReport) {
         if is_open {
-            self.breaker_open_time_by_link.insert((id, target), report.actor_monotonic_time());
-        } else if let Some(opened) = self.breaker_open_time_by_link.remove(&(id, target)) {
-            let (after, expected) = (report.actor_monotonic_time().since(opened), self.breaker_open_duration);
+            self.breaker_opened_at.insert((id, target), report.actor_monotonic_time());
+        } else if let Some(opened) = self.breaker_opened_at.remove(&(id, target)) {
+            let (after, expected) = (report.actor_monotonic_time().since(opened), self.breaker_cooldown);
             report.violation_if(after < expected, Invariant::BreakerHonoursCooldown, || {
                 let after = after.rounded();
                 format!("{id}'s circuit breaker for {target} closed after only {after}, but should have stayed open for {expected}")
@@ -143,7 +143,7 @@ impl Monitor {
         }
     }
 
-    fn restart_recovery_period(&mut self, at: Time) {
+    fn record_disturbance(&mut self, at: Time) {
         self.last_disturbance_at = at;
         self.post_recovery_outcomes = SuccessRateWindow::default();
     }
@@ -157,7 +157,7 @@ impl Monitor {
             self.has_goodput_collapsed = true;
         } else if self.has_goodput_collapsed && !is_below(90) {
             self.has_goodput_collapsed = false;
-            report.goal_reached(Invariant::GoodputRecoveryObserved);
+            report.goal_reached(Invariant::SometimesGoodputRecovery);
         }
         let Some(healed) = self.health.healthy_since() else { return };
         let since = healed.max(self.last_disturbance_at);

@@ -11,13 +11,13 @@ use sim::random::KeyedRng;
 
 /// Sets the retry budget's capacity: the budget can save up as many retries as this many calls earn, or [`INITIAL_RETRY_BUDGET`]
 /// retries if that is more.
-const CALLS_TO_FILL_RETRY_BUDGET: u64 = 20;
+const RETRY_BUDGET_CAPACITY_IN_CALLS: u64 = 20;
 
 /// A token bucket that limits retries and hedged requests to a percentage of calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct RetryBudget {
     /// The current balance, in hundredths of a retry.
-    balance_in_retry_hundredths: u64,
+    balance_hundredths: u64,
     /// The total retry allowance earned so far, in hundredths of a retry. It includes the initial balance, and credit that was
     /// discarded because the budget was full.
     earned_hundredths: u64,
@@ -27,37 +27,37 @@ pub struct RetryBudget {
 impl Default for RetryBudget {
     fn default() -> Self {
         let initial = INITIAL_RETRY_BUDGET * 100;
-        Self { balance_in_retry_hundredths: initial, earned_hundredths: initial, retry_count: 0 }
+        Self { balance_hundredths: initial, earned_hundredths: initial, retry_count: 0 }
     }
 }
 
 impl RetryBudget {
     /// Credits the fraction of a retry that one call earns, up to the bucket's capacity.
     pub fn earn_credit_for_call(&mut self, settings: &Settings) {
-        let capacity = (INITIAL_RETRY_BUDGET * 100).max(settings.budget * CALLS_TO_FILL_RETRY_BUDGET);
-        self.balance_in_retry_hundredths = (self.balance_in_retry_hundredths + settings.budget).min(capacity);
+        let capacity = (INITIAL_RETRY_BUDGET * 100).max(settings.budget * RETRY_BUDGET_CAPACITY_IN_CALLS);
+        self.balance_hundredths = (self.balance_hundredths + settings.budget).min(capacity);
         self.earned_hundredths += settings.budget;
     }
 
     /// Spends one retry. Returns false if the budget is exhausted.
     pub fn try_spend_retry(&mut self, settings: &Settings) -> bool {
-        if self.balance_in_retry_hundredths < 100 && !settings.potholes.retry_without_budget {
+        if self.balance_hundredths < 100 && !settings.potholes.retry_without_budget {
             return false;
         }
-        self.balance_in_retry_hundredths = self.balance_in_retry_hundredths.saturating_sub(100);
+        self.balance_hundredths = self.balance_hundredths.saturating_sub(100);
         self.retry_count += 1;
         true
     }
 
     /// Returns one retry to the budget, for a retry or hedged request that was paid for but could not be sent to any callee.
     pub fn refund_retry(&mut self) {
-        self.balance_in_retry_hundredths += 100;
+        self.balance_hundredths += 100;
         self.retry_count = self.retry_count.saturating_sub(1);
     }
 
     /// The number of whole retries currently available.
     pub fn retries_left(&self) -> u64 {
-        self.balance_in_retry_hundredths / 100
+        self.balance_hundredths / 100
     }
 
     /// The number of retries and hedged requests made.
@@ -167,7 +167,7 @@ impl CalleeOverloadGuard {
 
     /// Returns the values that `recent_failure_bitmap` and `recent_outcome_count` would have after recording one more attempt,
     /// without changing them.
-    fn window_after(&self, is_success: bool) -> (u32, u32) {
+    fn window_with_outcome(&self, is_success: bool) -> (u32, u32) {
         let bitmap = self.recent_failure_bitmap << 1 | u32::from(!is_success);
         (bitmap & ((1 << BREAKER_WINDOW_LEN) - 1), (self.recent_outcome_count + 1).min(BREAKER_WINDOW_LEN))
     }
@@ -175,11 +175,16 @@ impl CalleeOverloadGuard {
     /// Returns a phrase for the user that says why the circuit breaker for `target` opened or closed. Call it on the guard as it
     /// was before the attempt's outcome was recorded, with the `generation` and success flag that were passed to
     /// [`CalleeOverloadGuard::record_outcome`].
-    pub(super) fn explain_change(&self, target: ActorId, generation: Option<u32>, is_ok: bool) -> String {
+    pub(super) fn explain_breaker_change(
+        &self,
+        target: ActorId,
+        generation: Option<u32>,
+        is_ok: bool,
+    ) -> String {
         let is_trial = generation == Some(self.breaker_generation);
         let (verb, reason) = match (self.breaker_state, is_ok) {
             (BreakerState::Closed, _) => {
-                let (failures, count) = self.window_after(is_ok);
+                let (failures, count) = self.window_with_outcome(is_ok);
                 ("opens", format!("{} of the last {count} attempts failed", failures.count_ones()))
             }
             (_, false) => ("reopens", "an attempt failed while it was half-open".to_owned()),
@@ -215,7 +220,7 @@ impl CalleeOverloadGuard {
         let open = BreakerState::Open(now + settings.open_for);
         let (state, transition) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
-                let (failures, count) = self.window_after(is_success);
+                let (failures, count) = self.window_with_outcome(is_success);
                 (self.recent_failure_bitmap, self.recent_outcome_count) = (failures, count);
                 if count < BREAKER_MIN_OUTCOMES || failures.count_ones() * 2 < count {
                     return BreakerTransition::Unchanged;

@@ -65,7 +65,7 @@ pub struct RequestProcessor {
     queueing_delay: Span,
     /// The number of requests that were queued or waiting on a downstream call at the last [`Fact::Queue`]. It is kept so that
     /// only changes are reported.
-    last_reported_queue_length: u32,
+    last_reported_backlog: u32,
     /// Whether the last [`Fact::Works`] said that the node was busy. It is kept so that only changes are reported.
     was_reported_busy: bool,
 }
@@ -174,8 +174,8 @@ impl RequestProcessor {
     /// `awaiting_downstream`, the number that are waiting on downstream calls.
     pub fn report_backlog(&mut self, awaiting_downstream: u32, context: &mut Context<'_>) {
         let backlog = self.queue_len() + awaiting_downstream;
-        if backlog != self.last_reported_queue_length {
-            self.last_reported_queue_length = backlog;
+        if backlog != self.last_reported_backlog {
+            self.last_reported_backlog = backlog;
             context.report_fact(Fact::Queue { waiting: self.queue_len(), held: awaiting_downstream });
         }
     }

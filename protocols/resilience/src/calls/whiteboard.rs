@@ -48,7 +48,7 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
         recent.shade_outages(&mut chart, node);
     }
     shade_disruptions(&mut chart, recent.trace_so_far.now(), facts);
-    let collapse = recent.trace_so_far.violation().and_then(|_| find_collapse(&calls, &answers));
+    let collapse = recent.trace_so_far.violation().and_then(|_| find_goodput_collapse(&calls, &answers));
     let note = collapse.map(|(from, to)| {
         let label = DiagramItem::new("goodput collapses", ItemStyle::Violation);
         chart.labelled_x_ranges.push((calls[from].0, calls[to].0, label));
@@ -98,7 +98,7 @@ fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>) {
 
 /// Finds the longest period, of at least a second, in which the rate of successful calls (`answers`) stays below 60 % of the rate
 /// of new `calls`. Returns the indices of its first and last points in those curves.
-fn find_collapse(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
+fn find_goodput_collapse(calls: &CurvePoints, answers: &CurvePoints) -> Option<(usize, usize)> {
     let (mut start, mut longest) = (0, (0, 0));
     for (index, (call, answer)) in calls.iter().zip(answers).enumerate() {
         if answer.1 >= call.1 * 0.6 {
@@ -139,7 +139,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let (name, deadline) = (actor_label(id, settings), settings.deadline);
         format!("The queue at {name} is {wait} long, but devices give up after {deadline}.")
     });
-    let is_late = recent.is_first_violated_guarantee(Invariant::NoExpiredRequestServed.name());
+    let is_late = recent.first_violation_is(Invariant::NoExpiredRequestServed.name());
     let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::Meters(meters))
@@ -164,7 +164,10 @@ fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Optio
 
 /// If the run's first violation is a circuit breaker that closed before its cooldown ended, returns that breaker's caller, its
 /// callee and how long it had been open.
-fn find_early_close(past: &TraceSoFar<'_>, facts: &TimedFacts<'_>) -> Option<(ActorId, ActorId, Span)> {
+fn find_premature_breaker_close(
+    past: &TraceSoFar<'_>,
+    facts: &TimedFacts<'_>,
+) -> Option<(ActorId, ActorId, Span)> {
     let violation = past.violation().filter(|it| it.id == Invariant::BreakerHonoursCooldown.name())?;
     let mut changes = facts.iter().rev().filter_map(|&(at, caller, fact)| match *fact {
         Fact::Breaker { target, .. } if at <= violation.at => Some((caller, target, at)),
@@ -176,7 +179,7 @@ fn find_early_close(past: &TraceSoFar<'_>, facts: &TimedFacts<'_>) -> Option<(Ac
 }
 
 fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
-    let (settings, early) = (cluster.settings, find_early_close(&recent.trace_so_far, facts));
+    let (settings, early) = (cluster.settings, find_premature_breaker_close(&recent.trace_so_far, facts));
     let guard = settings.effective_overload_guard();
     let heading = if guard == OverloadGuardKind::AdaptiveThrottle { "throttle" } else { "breaker" };
     let (mut grid, mut overspent) = (Grid::with_columns("", [heading, "retry budget used"]), None);

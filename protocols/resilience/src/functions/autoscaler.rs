@@ -18,9 +18,9 @@ pub struct Autoscaler {
     last_sample_at: Time,
     /// The time that requests have spent running or waiting since the last sample, summed over all of them, in
     /// nanoseconds. Dividing it by the elapsed time gives the mean concurrency.
-    total_request_nanos: u64,
+    request_nanos_since_sample: u64,
     /// The current number of concurrent requests, and when it was recorded.
-    concurrency_and_read_time: (u64, Time),
+    concurrency_reading: (u64, Time),
     /// The CPU time that functions have used since the last sample.
     cpu_time_since_sample: Span,
     /// The number of instances that each recent load measurement called for, oldest first. The platform runs the
@@ -58,9 +58,9 @@ impl Autoscaler {
 
     /// Records that the number of concurrent requests is `count` from `now` on.
     pub fn record_concurrency(&mut self, count: u64, now: Time) {
-        let (before, since) = std::mem::replace(&mut self.concurrency_and_read_time, (count, now));
+        let (before, since) = std::mem::replace(&mut self.concurrency_reading, (count, now));
         let added = before.saturating_mul(now.since(since).0);
-        self.total_request_nanos = self.total_request_nanos.saturating_add(added);
+        self.request_nanos_since_sample = self.request_nanos_since_sample.saturating_add(added);
     }
 
     /// The number of instances that the latest load measurement alone called for. The platform runs more if another
@@ -79,11 +79,12 @@ impl Autoscaler {
     /// [`Fact::Scales`] with the load and that number. `ready` counts the instances that have started, and `starting` those still
     /// warming up.
     pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
-        self.record_concurrency(self.concurrency_and_read_time.0, now);
+        self.record_concurrency(self.concurrency_reading.0, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);
-        let load = self.total_request_nanos.saturating_mul(100) / elapsed;
+        let load = self.request_nanos_since_sample.saturating_mul(100) / elapsed;
         let computed = self.cpu_time_since_sample.0.saturating_mul(100) / elapsed;
-        (self.last_sample_at, self.total_request_nanos, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
+        (self.last_sample_at, self.request_nanos_since_sample, self.cpu_time_since_sample) =
+            (now, 0, Span::ZERO);
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };

@@ -97,7 +97,7 @@ impl Database {
             Event::Message { from: sender, message: Message::Query { number, part, ask } } => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
                 let query = QueryRequest { sender, request_id: number, order_index: part, statement: ask };
-                self.admit_queue_or_refuse_query(query, context);
+                self.handle_new_query(query, context);
             }
             Event::Timer(Timer::Query(request_id)) => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
@@ -122,7 +122,7 @@ impl Database {
         }
     }
 
-    fn admit_queue_or_refuse_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
+    fn handle_new_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
         let from = query.sender;
         let (functions, others) = self.connection_counts();
         let (slots, pool) = (context.settings().slots, context.settings().pool);

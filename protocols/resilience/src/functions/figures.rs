@@ -12,7 +12,7 @@ const POISON_ORDER_BAR_LABELS: &[&str] = &[
     "dead letters (whole batch fails)",
     "dead letters (one order fails)",
 ];
-const MAX_COLD_START_IN_SAMPLES: u32 = 6;
+const MAX_STARTUP_INTERVALS: u32 = 6;
 
 sim::figures! {
     /// A function receives a batch of ten orders, one of which is malformed. An order is dead-lettered after
@@ -53,7 +53,7 @@ sim::figures! {
         ],
         ours: FigureMethod::Computed {
             names: &["starting ones counted", "ready ones counted"],
-            parts: MAX_COLD_START_IN_SAMPLES,
+            parts: MAX_STARTUP_INTERVALS,
             part: autoscaler_overshoot_points,
         },
         tolerance: "equal",

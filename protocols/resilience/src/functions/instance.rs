@@ -118,12 +118,12 @@ impl FunctionInstance {
         self.set_state(InstanceState::Busy, context);
         context.report_fact(Fact::Runs { orders, cold });
         context.set_timer(Timer::FunctionTimeout, limit);
-        self.process_lookup_or_next_order(context);
+        self.run_next_step(context);
     }
 
     /// Spends the CPU time for the lookup or the batch's next order, then sends its database query. If no order is
     /// left, sends the batch's result to the platform instead.
-    fn process_lookup_or_next_order(&mut self, context: &mut Context<'_>) {
+    fn run_next_step(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {
             (InvocationTask::Find { order, .. }, _) => Some(DatabaseQuery::Find(*order)),
@@ -147,7 +147,7 @@ impl FunctionInstance {
             Some(ask) => context.send(DATABASE_NODE, Message::Query { number, part, ask }),
             None => {
                 context.rule("fail", || "cannot process the order because it is malformed".to_owned());
-                self.fail_lookup_or_order(context);
+                self.fail_current_step(context);
             }
         }
     }
@@ -155,14 +155,14 @@ impl FunctionInstance {
     fn on_query_result(&mut self, answer: DatabaseResponse, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         match (&work.task, answer) {
-            (_, DatabaseResponse::ConnectionRefused) => self.fail_lookup_or_order(context),
+            (_, DatabaseResponse::ConnectionRefused) => self.fail_current_step(context),
             (InvocationTask::Find { known, .. }, DatabaseResponse::Found { word }) => {
                 let word = word.or_else(|| known.clone());
                 self.finish_invocation(InvocationResult::Found { word }, context);
             }
             _ => {
                 work.current_order_index += 1;
-                self.process_lookup_or_next_order(context);
+                self.run_next_step(context);
             }
         }
     }
@@ -170,7 +170,7 @@ impl FunctionInstance {
     /// Handles a refused database connection or a malformed order. A lookup fails. An order fails its whole batch, is
     /// reported as failed on its own, or is wrongly reported as processed, depending on the retry policy and the
     /// injected bugs.
-    fn fail_lookup_or_order(&mut self, context: &mut Context<'_>) {
+    fn fail_current_step(&mut self, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let Some(work) = &mut self.invocation else { return };
         let Some(order) = work.current_order().map(|order| order.id) else {
@@ -195,7 +195,7 @@ impl FunctionInstance {
             work.failed_orders.push(order);
         }
         work.current_order_index += 1;
-        self.process_lookup_or_next_order(context);
+        self.run_next_step(context);
     }
 
     /// Aborts the invocation at its time limit. The function cannot report which orders it finished, so the timeout
@@ -205,7 +205,7 @@ impl FunctionInstance {
             let limit = context.settings().limit;
             let reason = || format!("stops the function because it exceeded its timeout of {limit}");
             context.rule("timeout", reason);
-            let counts = context.settings().timeout_uses_attempt();
+            let counts = context.settings().timeout_counts_as_failure();
             let result = if counts { InvocationResult::FunctionFailed } else { InvocationResult::TimedOut };
             self.finish_invocation(result, context);
         }

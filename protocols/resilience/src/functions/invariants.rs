@@ -19,25 +19,25 @@ pub enum Invariant {
     InstanceCountTracksLoad,
     /// The platform cold-starts a new instance.
     #[sometimes("a cold start", when = Fact::Is { life: InstanceState::ColdStarting })]
-    ColdStartObserved,
+    SometimesColdStart,
     /// A request is throttled because every instance is busy and the concurrency limit has been reached.
     #[sometimes("a request is turned away", when = Fact::TurnedAway { full: true })]
-    ThrottlingObserved,
+    SometimesThrottling,
     /// The platform retries an order that failed or timed out.
     #[sometimes("an order runs twice")]
-    OrderRerunObserved,
+    SometimesOrderRetried,
     /// A malformed order is moved to the dead-letter queue.
     #[sometimes("a bad order is set aside")]
-    DeadLetterObserved,
+    SometimesDeadLetter,
     /// A function waits because every connection in the shared pool is in use.
     #[sometimes("a function waits for a connection", when = Fact::Waits { .. })]
-    ConnectionWaitObserved,
+    SometimesConnectionWait,
     /// The platform times out waiting for an instance that has crashed or is unreachable.
     #[sometimes("nothing is heard of an instance", when = Fact::Silent { .. })]
-    HungInstanceObserved,
+    SometimesHungInstance,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(functions::invariants);

@@ -63,7 +63,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = ["linearizable", "no-lost-write", ConnectionsNeverExhausted.name()].map(always).to_vec();
     claims.extend((!settings.uses_sqs()).then(|| always(TriedBeforeDeadLetter.name())));
     claims.push(always(InstanceCountTracksLoad.name()));
-    claims.extend((!settings.timeout_uses_attempt()).then(|| always(NoValidOrderDeadLettered.name())));
+    claims.extend((!settings.timeout_counts_as_failure()).then(|| always(NoValidOrderDeadLettered.name())));
     if settings.has_enough_capacity() && settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }

@@ -32,7 +32,7 @@ impl sim::Monitor<ServerlessLab> for Monitor {
             Fact::Runs { orders, .. } => {
                 for order in orders.iter() {
                     let is_first_attempt = self.attempted_orders.insert(order.id);
-                    report.goal_reached_if(!is_first_attempt, Invariant::OrderRerunObserved);
+                    report.goal_reached_if(!is_first_attempt, Invariant::SometimesOrderRetried);
                 }
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
@@ -53,7 +53,7 @@ impl Monitor {
             format!("{node} dead-lettered order {order} ({payload}), which no function had ever attempted")
         });
         let is_valid = is_payload_well_formed(payload);
-        report.goal_reached_if(!is_valid, Invariant::DeadLetterObserved);
+        report.goal_reached_if(!is_valid, Invariant::SometimesDeadLetter);
         report.violation_if(is_valid, Invariant::NoValidOrderDeadLettered, || {
             format!("{node} dead-lettered order {order} ({payload}), although the order is valid")
         });

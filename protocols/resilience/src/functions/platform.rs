@@ -85,7 +85,7 @@ impl FaasPlatform {
             context.broadcast(context.settings().instance_nodes(), &stop);
         }
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
-        platform.match_desired_instance_count(context);
+        platform.scale_to_desired_count(context);
         platform.dispatch_tasks_and_due_orders(context);
         platform
     }
@@ -108,7 +108,7 @@ impl FaasPlatform {
     }
 
     /// The instance that is processing `order`, if any.
-    pub fn instance_handling(&self, order: OrderId) -> Option<ActorId> {
+    pub fn instance_processing_order(&self, order: OrderId) -> Option<ActorId> {
         let has = |running: &&DispatchedInvocation| running.task.orders().iter().any(|one| one.id == order);
         self.invocations_by_id.values().find(has).map(|running| instance_node(running.slot_index))
     }
@@ -249,7 +249,7 @@ impl FaasPlatform {
 
     /// Starts instances, or stops idle ones, to match the autoscaler's desired count. Does nothing without an
     /// autoscaler.
-    fn match_desired_instance_count(&mut self, context: &mut Context<'_>) {
+    fn scale_to_desired_count(&mut self, context: &mut Context<'_>) {
         if !context.settings().uses_autoscaler() {
             return;
         }
@@ -283,7 +283,7 @@ impl FaasPlatform {
                 format!("computes a need for {need} from {metric} at {target} % utilisation ({ready} ready, {counts} {starting} starting), and scales to {}, the recent maximum", self.autoscaler.wanted)
             });
             context.report_fact(scales);
-            self.match_desired_instance_count(context);
+            self.scale_to_desired_count(context);
         }
     }
 
@@ -320,7 +320,7 @@ impl FaasPlatform {
                 }
             }
         }
-        self.match_desired_instance_count(context);
+        self.scale_to_desired_count(context);
     }
 
     /// Handles an invocation that has had no result for longer than a function may run: marks its instance as unresponsive.
@@ -343,7 +343,7 @@ impl FaasPlatform {
             }
             Orders(orders) => orders.iter().for_each(|it| self.postpone_order(it.id, 0, context)),
         }
-        self.match_desired_instance_count(context);
+        self.scale_to_desired_count(context);
     }
 
     // --- orders ---

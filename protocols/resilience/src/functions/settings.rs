@@ -185,7 +185,7 @@ impl Settings {
     }
 
     /// Whether an invocation that times out counts as a failed attempt for its orders.
-    pub fn timeout_uses_attempt(&self) -> bool {
+    pub fn timeout_counts_as_failure(&self) -> bool {
         self.count_timeouts || self.uses_sqs()
     }
 

@@ -146,7 +146,7 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 /// A table of the latest queued and dead-lettered orders, and whether the database has stored each of them anyway.
 fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
-        let holder = platform_if_up(cluster).and_then(|platform| platform.instance_handling(*order));
+        let holder = platform_if_up(cluster).and_then(|platform| platform.instance_processing_order(*order));
         let place = match holder {
             _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
             Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),

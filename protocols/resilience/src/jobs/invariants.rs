@@ -27,28 +27,28 @@ pub enum Invariant {
     /// A payment is retried after it has already succeeded, and the payment service deduplicates it by its idempotency
     /// key.
     #[sometimes("a payment is tried again", when = Fact::Knows { .. })]
-    PaymentDedupObserved,
+    SometimesPaymentDedup,
     /// A task is redelivered to a second worker while the first worker is still alive.
     #[sometimes("two workers do the same step")]
-    TaskOnTwoWorkersObserved,
+    SometimesTaskOnTwoWorkers,
     /// The workflow service ignores a result because it is no longer waiting for that task.
     #[sometimes("an answer comes too late", when = Fact::Late { .. })]
-    IgnoredLateResultObserved,
+    SometimesLateResultIgnored,
     /// An email is sent twice, because the email service has no idempotency keys.
     #[sometimes("a mail is sent twice", when = Fact::Mails { times: 2.., .. })]
-    DuplicateEmailObserved,
+    SometimesDuplicateEmail,
     /// A workflow's timer expires while the workflow service is down.
     #[sometimes("a timer is overdue", when = Fact::Overdue { .. })]
-    OverdueTimerObserved,
+    SometimesOverdueTimer,
     /// An order with a blank address crashes the worker that runs it.
     #[sometimes("a job kills a worker", when = Fact::Dies { .. })]
-    PoisonJobCrashObserved,
+    SometimesPoisonJobCrash,
     /// A workflow is moved to the dead-letter queue.
     #[sometimes("a job is set aside", when = Fact::Ends { end: WorkflowOutcome::TaskTimedOut | WorkflowOutcome::ReplayMismatch, .. })]
-    DeadLetterObserved,
+    SometimesDeadLetter,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GivesUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(jobs::invariants);

@@ -9,7 +9,7 @@ use sim::prelude::*;
 
 /// The monitor remembers a finished workflow's payment and emails until at least this many other workflows have ended. By then
 /// its own end is durable, so a crash cannot reopen it.
-const EFFECT_RETENTION_JOBS: u64 = 512;
+const SIDE_EFFECT_RETENTION_JOBS: u64 = 512;
 /// The interval for checking for stuck workflows when no facts arrive.
 const STUCK_CHECK_INTERVAL: Span = Span::millis(250);
 
@@ -28,11 +28,11 @@ struct OpenJob {
 struct JobSideEffects {
     is_paid: bool,
     /// One bit for each recipient that has been emailed.
-    emailed_bitmap: u8,
+    emailed_recipient_mask: u8,
     is_dead_lettered: bool,
     /// The monitor's count of ended workflows when this record was last used. It gives the record's age, so that old records can
     /// be evicted.
-    jobs_ended_at_mention: u64,
+    ended_count_at_last_use: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -52,7 +52,7 @@ pub struct Monitor {
     last_poison_job_at: Time,
 }
 
-/// Returns the bit in [`JobSideEffects::emailed_bitmap`] that stands for this email's recipient, or 0 if `call` is not an email.
+/// Returns the bit in [`JobSideEffects::emailed_recipient_mask`] that stands for this email's recipient, or 0 if `call` is not an email.
 fn email_recipient_bit(call: Activity) -> u8 {
     if let Activity::Mail(whom) = call { 1 << whom.min(7) } else { 0 }
 }
@@ -83,7 +83,7 @@ impl sim::Monitor<JobsLab> for Monitor {
             Fact::Takes { job, at, .. } => self.update_open_job(job, |open| {
                 let before = open.latest_assignment.replace((*at, id));
                 let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
-                report.goal_reached_if(is_shared, Invariant::TaskOnTwoWorkersObserved);
+                report.goal_reached_if(is_shared, Invariant::SometimesTaskOnTwoWorkers);
             }),
             Fact::GivenBack { job, .. } => self.update_open_job(job, |open| open.latest_assignment = None),
             Fact::Ends { job, end, .. } => self.on_job_ended(*job, *end, report),
@@ -99,7 +99,7 @@ impl sim::Monitor<JobsLab> for Monitor {
                 }
             }
             Fact::Mails { job, whom, times } => {
-                self.side_effects_of(*job).emailed_bitmap |= email_recipient_bit(*whom);
+                self.side_effects_of(*job).emailed_recipient_mask |= email_recipient_bit(*whom);
                 if *times > 1 {
                     self.check_duplicate_email(at, *job, *whom, report);
                 }
@@ -138,7 +138,8 @@ impl sim::Monitor<JobsLab> for Monitor {
                     if tool.is_payment_service() {
                         effects.is_paid = calls.next().is_some();
                     } else {
-                        effects.emailed_bitmap = calls.fold(0, |bits, call| bits | email_recipient_bit(call));
+                        effects.emailed_recipient_mask =
+                            calls.fold(0, |bits, call| bits | email_recipient_bit(call));
                     }
                 }
             }
@@ -190,9 +191,9 @@ impl Monitor {
         effects.is_dead_lettered = end != WorkflowOutcome::Completed;
         let paid = effects.is_paid;
         self.ended_job_count += 1;
-        if self.ended_job_count.is_multiple_of(EFFECT_RETENTION_JOBS) {
+        if self.ended_job_count.is_multiple_of(SIDE_EFFECT_RETENTION_JOBS) {
             self.side_effects.retain(|job, effects| {
-                effects.jobs_ended_at_mention + EFFECT_RETENTION_JOBS >= self.ended_job_count
+                effects.ended_count_at_last_use + SIDE_EFFECT_RETENTION_JOBS >= self.ended_job_count
                     || self.open_jobs.contains_key(job)
             });
         }
@@ -207,7 +208,7 @@ impl Monitor {
     /// which postpones its eviction.
     fn side_effects_of(&mut self, job: JobId) -> &mut JobSideEffects {
         let effects = self.side_effects.entry(job).or_default();
-        effects.jobs_ended_at_mention = self.ended_job_count;
+        effects.ended_count_at_last_use = self.ended_job_count;
         effects
     }
 
@@ -221,7 +222,7 @@ impl Monitor {
     /// Reports a violation if the workflow has not sent all its emails, naming the first missing one. `status` is a phrase for
     /// the message that says why the emails were due, such as "completed".
     fn report_missing_email(&self, job: JobId, status: &str, report: &mut MonitorReport) {
-        let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_bitmap);
+        let mailed = self.side_effects.get(&job).map_or(0, |effects| effects.emailed_recipient_mask);
         let mut emails = (0..self.emails_per_job).map(Activity::Mail);
         if let Some(missing) = emails.find(|call| mailed & email_recipient_bit(*call) == 0) {
             let sentence = format!("workflow “{job}” {status}, and its activity “{missing}” never ran");

@@ -16,24 +16,24 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("mails", "Emails per workflow").with_alias("emails"),
     Name::setting("hands", "Worker concurrency")
         .with_alias("worker_slots")
-        .with_equivalent("Temporal: MaxConcurrentActivityExecutionSize"),
+        .with_real_system_setting("Temporal: MaxConcurrentActivityExecutionSize"),
     Name::setting("thinking", "AI model latency").with_alias("model_latency"),
     Name::setting("later", "Share of postponed orders").with_alias("postponed_share"),
     Name::setting("pause", "Delay for postponed orders").with_alias("postpone_time"),
     Name::setting("hide", "Visibility timeout")
         .with_alias("visibility_timeout")
-        .with_equivalent("SQS: VisibilityTimeout"),
+        .with_real_system_setting("SQS: VisibilityTimeout"),
     Name::setting("rest", "Initial backoff")
         .with_alias("backoff")
-        .with_equivalent("Temporal: Initial Interval"),
+        .with_real_system_setting("Temporal: Initial Interval"),
     Name::setting("rest_most", "Maximum backoff")
         .with_alias("backoff_max")
-        .with_equivalent("Temporal: Maximum Interval"),
-    Name::setting("retries", "Retry policy").with_equivalent("Temporal: Maximum Attempts"),
+        .with_real_system_setting("Temporal: Maximum Interval"),
+    Name::setting("retries", "Retry policy").with_real_system_setting("Temporal: Maximum Attempts"),
     Name::setting("on_mismatch", "On replay mismatch"),
     Name::setting("deliveries", "Maximum deliveries")
         .with_alias("max_deliveries")
-        .with_equivalent("SQS: maxReceiveCount"),
+        .with_real_system_setting("SQS: maxReceiveCount"),
     Name::setting("resend", "External call timeout").with_alias("call_timeout"),
     Name::setting("restart", "Worker restart time").with_alias("restart_time"),
     Name::choice("retries=unlimited", "Unlimited retries"),

@@ -84,13 +84,13 @@ impl WorkflowService {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
                 }
-                self.set_task_state_for(id, Sleeping, left, context);
+                self.set_timed_task_state(id, Sleeping, left, context);
             }
             // An acknowledged task is no longer in any queue, so it cannot be redelivered.
             (_, Some(worker)) if job.acknowledged => _ = self.task_states.insert(id, Acknowledged(worker)),
             (_, Some(worker)) => {
                 let timeout = context.settings().effective_visibility_timeout();
-                self.set_task_state_for(id, With(worker), timeout, context);
+                self.set_timed_task_state(id, With(worker), timeout, context);
             }
             (_, None) => self.enqueue_task(id, context),
         }
@@ -103,7 +103,7 @@ impl WorkflowService {
 
     /// Sets the state of the workflow's pending task, and sets a timer that ends that state after `span`. The timer serves as a
     /// visibility timeout, a backoff or a sleep, depending on `state`.
-    fn set_task_state_for(&mut self, job: JobId, state: TaskState, span: Span, context: &mut Context<'_>) {
+    fn set_timed_task_state(&mut self, job: JobId, state: TaskState, span: Span, context: &mut Context<'_>) {
         self.task_states.insert(job, state);
         context.set_timer(Timer::Job(job.0), span);
     }
@@ -163,7 +163,7 @@ impl WorkflowService {
                 }
             }
             Message::Acknowledge { job, at }
-                if self.task_at(job, at).is_some_and(|task| task != PendingTask::WaitForTimer) =>
+                if self.task_if_current(job, at).is_some_and(|task| task != PendingTask::WaitForTimer) =>
             {
                 context.cancel_timer(Timer::Job(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
@@ -175,12 +175,12 @@ impl WorkflowService {
                     context.report_fact(Fact::GivenBack { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
-                    self.set_task_state_for(job, BackingOff, backoff, context);
+                    self.set_timed_task_state(job, BackingOff, backoff, context);
                 }
             }
             Message::Next { job, at, next, free } => {
-                self.prefer_freed_worker(from, free, context);
-                if self.task_at(job, at) != Some(PendingTask::ReplayWorkflow) {
+                self.record_freed_worker(from, free, context);
+                if self.task_if_current(job, at) != Some(PendingTask::ReplayWorkflow) {
                     context.rule("decide", || {
                         format!("ignores {from}'s replay of “{job}” because that task is no longer pending")
                     });
@@ -189,8 +189,8 @@ impl WorkflowService {
                 self.on_replay_result(job, next, context);
             }
             Message::Report { job, at, answer, free } => {
-                self.prefer_freed_worker(from, free, context);
-                let Some(PendingTask::Step(call)) = self.task_at(job, at) else {
+                self.record_freed_worker(from, free, context);
+                let Some(PendingTask::Step(call)) = self.task_if_current(job, at) else {
                     context.rule("record", || {
                         let step = at + 1;
                         format!(
@@ -211,7 +211,7 @@ impl WorkflowService {
 
     /// Returns the workflow's pending task if the workflow is still open and has completed exactly `completed_count` activities,
     /// and otherwise `None`. This filters out workers' messages about earlier tasks.
-    fn task_at(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
+    fn task_if_current(&self, job: JobId, completed_count: u32) -> Option<PendingTask> {
         let job = self.store.job(job).filter(|job| job.outcome().is_none())?;
         (job.completed_activity_count() == completed_count).then(|| job.pending_task())
     }
@@ -220,7 +220,7 @@ impl WorkflowService {
     /// `activity_index`.
     fn holds_activity(&self, worker: ActorId, job: JobId, activity_index: u32) -> bool {
         self.task_state(job) == Some(With(worker))
-            && matches!(self.task_at(job, activity_index), Some(PendingTask::Step(_)))
+            && matches!(self.task_if_current(job, activity_index), Some(PendingTask::Step(_)))
     }
 
     fn record_worker_capacity(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
@@ -236,7 +236,7 @@ impl WorkflowService {
 
     /// Records the free slots of a worker that has just finished a task, and moves it to the front of the list, so that it wins
     /// ties when the next task is assigned.
-    fn prefer_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
+    fn record_freed_worker(&mut self, worker: ActorId, free_slots: u32, context: &Context<'_>) {
         self.record_worker_capacity(worker, free_slots, context);
         self.worker_capacities.sort_by_key(|free| free.worker != worker);
     }
@@ -260,7 +260,7 @@ impl WorkflowService {
             ReplayOutcome::Do(Activity::Sleep) => {
                 let pause = context.settings().pause;
                 self.apply_and_persist(DiskWrite::Wait(job, context.wall_time() + pause), context);
-                self.set_task_state_for(job, Sleeping, pause, context);
+                self.set_timed_task_state(job, Sleeping, pause, context);
             }
             ReplayOutcome::Do(call) => {
                 self.apply_and_persist(DiskWrite::Ask(job, call), context);
@@ -276,7 +276,7 @@ impl WorkflowService {
                 });
                 self.apply_and_persist(DiskWrite::GiveBack(job), context);
                 let backoff = context.settings().rest_most.max(context.settings().hide);
-                self.set_task_state_for(job, BackingOff, backoff, context);
+                self.set_timed_task_state(job, BackingOff, backoff, context);
             }
         }
     }
@@ -329,7 +329,7 @@ impl WorkflowService {
     /// that limit applies only to a workflow's first task.
     fn on_visibility_timeout(&mut self, job: JobId, from: ActorId, context: &mut Context<'_>) {
         let given = self.store.job(job).map_or(0, |job| job.given);
-        let is_first_task = self.task_at(job, 0) == Some(PendingTask::ReplayWorkflow);
+        let is_first_task = self.task_if_current(job, 0) == Some(PendingTask::ReplayWorkflow);
         let is_limited = is_first_task || context.settings().retries == RetryPolicy::Limited;
         let limit = context.settings().deliveries;
         context.report_fact(Fact::Silent { job, from });
@@ -348,7 +348,7 @@ impl WorkflowService {
                 let workflow = job.describe();
                 format!("will redeliver the task of {workflow} in {backoff}, because delivery {given}, to {from}, timed out")
             });
-            self.set_task_state_for(job, BackingOff, backoff, context);
+            self.set_timed_task_state(job, BackingOff, backoff, context);
         }
     }
 
@@ -380,7 +380,7 @@ impl WorkflowService {
             self.store.apply(&write);
             context.write(write);
             self.unsynced_writes.send_after_sync(worker, message, context);
-            self.set_task_state_for(id, With(worker), timeout, context);
+            self.set_timed_task_state(id, With(worker), timeout, context);
         }
     }
 

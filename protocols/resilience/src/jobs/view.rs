@@ -93,7 +93,8 @@ fn ledger_store<'a>(cluster: &Cluster<'a, JobsLab>, is_payment: bool) -> Option<
 
 /// How often an activity has really taken effect, according to the external service's ledger.
 pub(super) fn execution_count(cluster: &Cluster<'_, JobsLab>, job: JobId, call: Activity) -> u32 {
-    ledger_store(cluster, call == Activity::Pay).map_or(0, |ledger| ledger.activity_execution_count(job, call))
+    ledger_store(cluster, call == Activity::Pay)
+        .map_or(0, |ledger| ledger.activity_execution_count(job, call))
 }
 
 fn pending_entry(text: impl Into<Arc<str>>, tooltip: impl Into<Arc<str>>) -> TableEntry {

@@ -45,15 +45,15 @@ struct WorkflowWhiteboard<'a> {
     problem: Option<WorkflowProblem>,
     /// When the focused workflow's problem occurred. It is the current time if there is no problem, or if no single event marks
     /// it, as with a stuck workflow.
-    problem_at: Time,
+    problem_time: Time,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts = &ChartTimeWindow::new(past, Span::secs(12)).facts::<Fact>();
     let empty = DurableJobStore::default();
     let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
-    let (focused_job, problem_at) = (JobId(0), past.now());
-    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, problem: None, problem_at };
+    let (focused_job, problem_time) = (JobId(0), past.now());
+    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, problem: None, problem_time };
     let is_empty = scene.choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
     panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
@@ -107,7 +107,7 @@ impl WorkflowWhiteboard<'_> {
         let now = |problem| move |(id, _): (JobId, &Job)| (id, problem, past.now());
         let usual = self.store.open_jobs().next().or_else(|| self.store.jobs().next_back());
         let fallback = poison.map(now(Some(PoisonJob))).or(stuck.map(now(Some(NeverFinishes))));
-        (self.focused_job, self.problem, self.problem_at) = event.or(fallback).or(usual.map(now(None)))?;
+        (self.focused_job, self.problem, self.problem_time) = event.or(fallback).or(usual.map(now(None)))?;
         Some(())
     }
 
@@ -172,7 +172,7 @@ impl WorkflowWhiteboard<'_> {
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
             Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
-                (job == self.focused_job && at <= self.problem_at).then_some(to)
+                (job == self.focused_job && at <= self.problem_time).then_some(to)
             }
             _ => None,
         });
@@ -295,8 +295,8 @@ impl WorkflowWhiteboard<'_> {
         let settings = self.cluster.settings;
         let point = |&(at, node, fact)| Some((at, node, self.timeline_label_for_fact(fact)?));
         let points: Vec<(Time, ActorId, DiagramItem)> = self.facts.iter().filter_map(point).collect();
-        let [first, last] = [points.first(), points.last()].map(|it| it.map_or(self.problem_at, |it| it.0));
-        let to = last.min(self.problem_at) + Span::millis(300);
+        let [first, last] = [points.first(), points.last()].map(|it| it.map_or(self.problem_time, |it| it.0));
+        let to = last.min(self.problem_time) + Span::millis(300);
         let earliest = to.0.saturating_sub(TIMELINE_SPAN_BOUNDS[1].0);
         let from = Time(first.min(to).0.saturating_sub(Span::millis(50).0).max(earliest));
         let period = (from, to.max(from + TIMELINE_SPAN_BOUNDS[0]));

@@ -45,7 +45,11 @@ pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: 
 /// The workflow code for one order. It asks an AI model whether the purchase can wait, sleeps if so, pays, and emails each
 /// recipient. Even-numbered versions send the first email before they pay. Returns `Err` where the replay stops early, at a new
 /// call or a mismatch.
-fn purchase_workflow(cursor: &mut ReplayCursor<'_>, version: u32, recipients: &[u8]) -> Result<(), ReplayOutcome> {
+fn purchase_workflow(
+    cursor: &mut ReplayCursor<'_>,
+    version: u32,
+    recipients: &[u8],
+) -> Result<(), ReplayOutcome> {
     if cursor.replay_activity(Activity::AskAiModel)? == ActivityResult::BuyLater {
         cursor.replay_activity(Activity::Sleep)?;
     }

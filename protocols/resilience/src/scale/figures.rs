@@ -82,7 +82,7 @@ sim::figures! {
         provenance: Published,
         x: Axis::linear("concurrency", ""),
         y: Axis::linear("throughput", "1/s"),
-        published: &[ReferenceCurve { name: MEASURED_CURVE_NAME, points: CISCO_THROUGHPUT_POINTS }],
+        published: &[ReferenceCurve { name: MEASURED_CURVE_NAME, points: CISCO_BENCHMARK_POINTS }],
         ours: FigureMethod::Computed { names: &[MEASURED_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
         tolerance: "within 6 %",
     }
@@ -105,7 +105,7 @@ sim::figures! {
 
 /// Published measurements from a benchmark at Cisco (Schwartz 2015), as (concurrency, operations per second). The universal
 /// scalability law is fitted to them.
-const CISCO_THROUGHPUT_POINTS: &[(f64, f64)] = &[
+const CISCO_BENCHMARK_POINTS: &[(f64, f64)] = &[
     (1.0, 955.16),
     (2.0, 1_878.91),
     (3.0, 2_688.01),
@@ -190,7 +190,7 @@ fn solve_linear_system(mut rows: [[f64; 4]; 3]) -> [f64; 3] {
 }
 
 fn scalability_law_points(_: u32) -> Vec<CurvePoint> {
-    let law = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
+    let law = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
     let amdahl = UniversalScalabilityLaw { coherency_cost: 0.0, ..law };
     let points = |n| [(0, n, law.throughput_at(n)), (1, n, amdahl.throughput_at(n))];
     (1..=60).map(f64::from).flat_map(points).collect()
@@ -222,7 +222,7 @@ mod tests {
     /// The expected values come from other fits (github.com/codahale/usl; the package “usl” for R, SPEC SDM91 in Gunther 2007).
     #[test]
     fn the_fit_matches_other_implementations() {
-        let cisco = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
+        let cisco = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
         assert_near(cisco.base_throughput, 995.6486, 0.01);
         assert_near(cisco.contention, 0.026_715_91, 0.02);
         assert_near(cisco.coherency_cost, 7.690_945e-4, 0.02);
@@ -239,8 +239,8 @@ mod tests {
 
     #[test]
     fn the_fit_is_close_to_the_measurements() {
-        let law = UniversalScalabilityLaw::fit(CISCO_THROUGHPUT_POINTS);
-        CISCO_THROUGHPUT_POINTS
+        let law = UniversalScalabilityLaw::fit(CISCO_BENCHMARK_POINTS);
+        CISCO_BENCHMARK_POINTS
             .iter()
             .for_each(|(n, measured)| assert_near(law.throughput_at(*n), *measured, 0.06));
     }

@@ -116,7 +116,7 @@ impl FrontEnd {
         let is_undoing = record.stage == OrderStage::RollingBack;
         let step = if is_undoing { OrderStep::ChargeClient } else { OrderStep::LookUpPrice };
         let deadline = context.monotonic_time() + context.settings().deadline;
-        let item_count = context.settings().next_call_item_total(0, record.order.pieces);
+        let item_count = context.settings().items_after_next_call(0, record.order.pieces);
         let call = PendingServiceCall { step, item_count, unit_price: 0, deadline, can_roll_back };
         self.pending_call_by_client.insert(client, call);
         self.send_service_call(client, context);
@@ -189,9 +189,9 @@ impl FrontEnd {
         let Some(call) = self.pending_call_by_client.get_mut(&id.client) else { return };
         let pieces = record.order.pieces;
         if item_count < pieces {
-            call.item_count = context.settings().next_call_item_total(item_count, pieces);
+            call.item_count = context.settings().items_after_next_call(item_count, pieces);
         } else if let Some(next) = step.next() {
-            (call.step, call.item_count) = (next, context.settings().next_call_item_total(0, pieces));
+            (call.step, call.item_count) = (next, context.settings().items_after_next_call(0, pieces));
         } else {
             return self.finish_order(id.client, OrderStage::Completed, context);
         }

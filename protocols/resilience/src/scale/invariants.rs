@@ -25,22 +25,22 @@ pub enum Invariant {
     ScaleOutDropsNoOrders,
     /// Order throughput falls after a server is added, because the leader has one more follower to replicate to.
     #[sometimes("one server more, and fewer orders")]
-    ScaleOutSlowdownObserved,
+    SometimesScaleOutSlowdown,
     /// Writes that arrive while the disk is busy share the next fsync (group commit).
     #[sometimes("several orders share a sync", when = Fact::Shares { .. })]
-    GroupCommitObserved,
+    SometimesGroupCommit,
     /// A server delays a read because it is behind what the client has already seen.
     #[sometimes("a read waits for its server", when = Fact::Parks { .. })]
-    ReadAwaitingCatchUpObserved,
+    SometimesReadWaitsForCatchUp,
     /// The leader restarts and recovers its log from disk.
     #[sometimes("the leader goes on from its log", when = Fact::Returns { .. })]
-    LeaderLogRecoveryObserved,
+    SometimesLeaderLogRecovery,
     /// A follower discards uncommitted entries that the leader lost in a crash.
     #[sometimes("what the leader has lost is dropped", when = Fact::Drops { .. })]
-    LogTruncationObserved,
+    SometimesLogTruncation,
     /// A client gives up on a request without knowing its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(scale::invariants);

@@ -32,7 +32,7 @@ pub struct Monitor {
     order_completion_times: VecDeque<Time>,
     /// How long the last `THROUGHPUT_WINDOW_ORDERS` orders before the latest server joined took to complete, from first to last.
     /// It is `None` if there were too few orders, or once it has been compared with the time after the join.
-    pre_join_window_span: Option<Span>,
+    window_duration_before_join: Option<Span>,
     /// How far each step of each client's latest order has got. Maps (client, step) to (the order's request number, the number of
     /// items that the step has been applied to).
     applied_item_counts: SortedMap<(ActorId, OrderStep), (u64, u32)>,
@@ -61,7 +61,7 @@ impl sim::Monitor<ScalingLab> for Monitor {
         if self.health.observe(at, happening, report) {
             self.latency_target_outcomes = SuccessRateWindow::default();
             self.order_completion_times.clear();
-            self.pre_join_window_span = None;
+            self.window_duration_before_join = None;
         }
         let MonitorEvent::Fact(fact) = happening else { return };
         self.check_fact(at, actor, fact, report);
@@ -117,7 +117,7 @@ impl Monitor {
                 self.was_server_added = true;
                 let times = &self.order_completion_times;
                 let window = times.front().zip(times.get(THROUGHPUT_WINDOW_ORDERS - 1));
-                self.pre_join_window_span = window.map(|(first, last)| last.since(*first));
+                self.window_duration_before_join = window.map(|(first, last)| last.since(*first));
                 self.order_completion_times.clear();
             }
             _ => {}
@@ -182,10 +182,10 @@ impl Monitor {
     fn track_throughput(&mut self, at: Time, report: &mut MonitorReport) {
         push_bounded(&mut self.order_completion_times, at, THROUGHPUT_WINDOW_ORDERS);
         if self.order_completion_times.len() == THROUGHPUT_WINDOW_ORDERS
-            && let Some(before) = self.pre_join_window_span.take()
+            && let Some(before) = self.window_duration_before_join.take()
             && self.order_completion_times.front().is_some_and(|first| at.since(*first) > before)
         {
-            report.goal_reached(Invariant::ScaleOutSlowdownObserved);
+            report.goal_reached(Invariant::SometimesScaleOutSlowdown);
         }
     }
 }

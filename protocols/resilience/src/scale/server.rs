@@ -361,9 +361,18 @@ impl Server {
 
     /// Handles a follower's response to an append that this leader sent in its incarnation `incarnation`. If `accepted`, the
     /// follower's durable log matches the leader's up to `index`. Otherwise the leader must resend the entries after `index`.
-    fn on_ack(&mut self, server: ActorId, incarnation: u32, index: u64, accepted: bool, context: &mut Context<'_>) {
+    fn on_ack(
+        &mut self,
+        server: ActorId,
+        incarnation: u32,
+        index: u64,
+        accepted: bool,
+        context: &mut Context<'_>,
+    ) {
         let committed = self.commit_index;
-        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == incarnation) else { return };
+        let Some(leader) = self.leader_state.as_mut().filter(|it| it.incarnation == incarnation) else {
+            return;
+        };
         let Some(peer) = leader.followers.get_mut(&server) else { return };
         self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
         peer.appends_in_flight = peer.appends_in_flight.saturating_sub(1);

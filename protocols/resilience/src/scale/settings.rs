@@ -171,7 +171,7 @@ impl Settings {
 
     /// Returns how many of an order's items a service should have handled after the next call, given that it has handled
     /// `handled_items` so far. This is normally `total_items`, but the `call_per_item` pothole advances one item at a time.
-    pub fn next_call_item_total(&self, handled_items: u32, total_items: u32) -> u32 {
+    pub fn items_after_next_call(&self, handled_items: u32, total_items: u32) -> u32 {
         if self.potholes.call_per_item { handled_items + 1 } else { total_items }
     }
 

@@ -39,7 +39,7 @@ fn cluster_members(cluster: &Cluster<'_>) -> ServerSet {
 }
 
 /// Returns the node's processing time and request counts for the last complete second, or `None` if it is down.
-fn last_second_of(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
+fn last_second_totals_of(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTimeTotals> {
     Some(cluster.actor_state(node)?.utilisation_meter()?.last_second_totals())
 }
 
@@ -147,7 +147,7 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     let front_node = Settings::ORDER_ENTRY_NODE;
     let card = |node: ActorId, name: String| {
-        let rate = last_second_of(cluster, node).map(|done| u64::from(done.orders));
+        let rate = last_second_totals_of(cluster, node).map(|done| u64::from(done.orders));
         let style = if rate.is_some() { ItemStyle::Plain } else { ItemStyle::Down };
         let mut card = GraphCard::new(DiagramItem::new(&name, style).selecting(node));
         let is_front = node == front_node;
@@ -177,7 +177,7 @@ fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
     let (settings, is_out) = (cluster.settings, is_over_thread_limit(cluster.settings, members));
     let (needed, limit) = (members.count(), settings.threads);
     let meter = |node: ActorId| {
-        let busy = last_second_of(cluster, node).map(|done| done.utilisation_percents());
+        let busy = last_second_totals_of(cluster, node).map(|done| done.utilisation_percents());
         let (own, others) = busy.unwrap_or_default();
         let (text, style) = match busy {
             None => ("down".to_owned(), ItemStyle::Down),
@@ -237,7 +237,7 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
         timeouts.extend(timeout.map(|took: Span| (end.seconds(), took.seconds() * 1e3)));
     }
     let (target, is_slow) =
-        (settings.latency_target(), recent.is_first_violated_guarantee(Invariant::LatencyTargetMet.name()));
+        (settings.latency_target(), recent.first_violation_is(Invariant::LatencyTargetMet.name()));
     let worst = medians.iter().chain(&timeouts).fold(0.0, |worst, point| point.1.max(worst));
     let mut chart = recent.empty_chart("ms");
     let style = error_style_if(is_slow, ItemStyle::SeriesColour(0));

@@ -34,10 +34,10 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
     let lanes = part.selected_lanes(trace);
     let mut lines: Vec<DiagramLine> = Vec::new();
     add_messages(source, part, &mut lines)?;
-    add_diagram_notes_for_facts(source, part, &mut lines);
+    add_fact_notes(source, part, &mut lines);
     add_result_notes(source, part, &mut lines);
     if let (Some(first), Some(last)) = (lanes.first(), lanes.last()) {
-        for mark in part.included_command_marks(trace).filter(|mark| part.includes_event(mark.event)) {
+        for mark in part.included_commands(trace).filter(|mark| part.includes_event(mark.event)) {
             let text = format!(
                 "Note over {},{}: {}",
                 first.actor,
@@ -115,11 +115,7 @@ fn add_messages(
     Ok(())
 }
 
-fn add_diagram_notes_for_facts(
-    source: &ExportSource<'_>,
-    part: &ExportSelection,
-    lines: &mut Vec<DiagramLine>,
-) {
+fn add_fact_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &mut Vec<DiagramLine>) {
     let trace = source.trace;
     let range = part.event_indices(trace);
     let (first, last) = (EventId(range.start as u64), EventId(range.end as u64));

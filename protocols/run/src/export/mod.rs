@@ -194,7 +194,7 @@ impl ExportSelection {
     }
 
     /// The commands in the time range, except client requests, which are drawn on the clients' lanes.
-    fn included_command_marks<'t>(&'t self, trace: &'t Trace) -> impl Iterator<Item = &'t ExecutedCommand> {
+    fn included_commands<'t>(&'t self, trace: &'t Trace) -> impl Iterator<Item = &'t ExecutedCommand> {
         let within =
             |mark: &&ExecutedCommand| mark.at >= self.from && mark.at <= self.to && !mark.is_client_request();
         trace.story.marks.iter().filter(within)

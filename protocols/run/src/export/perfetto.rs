@@ -22,9 +22,9 @@ pub const MAX_SLICE_DURATION_NANOS: u64 = 20_000;
 /// The maximum number of events exported. At about 300 bytes each, a larger file would not open in a browser.
 pub const MAX_EXPORTED_EVENTS: u64 = 500_000;
 /// The Perfetto process ID of the top-level track, which shows the run's commands.
-const COMMAND_TRACK_PERFETTO_PID: u64 = 0;
+const COMMANDS_PROCESS_ID: u64 = 0;
 /// The Perfetto thread ID of the track that shows an actor's state over time.
-const ACTOR_STATE_TRACK_ID: u64 = 1;
+const STATE_THREAD_ID: u64 = 1;
 /// The Perfetto thread ID of the track that shows an actor's events.
 const EVENTS_THREAD_ID: u64 = 2;
 
@@ -36,7 +36,7 @@ impl ChromeTraceWriter {
     /// Starts a file whose top-level process is named `title`.
     pub fn new(title: &str) -> Self {
         let mut records = ChromeTraceWriter("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[".to_owned());
-        records.name_process(COMMAND_TRACK_PERFETTO_PID, title);
+        records.name_process(COMMANDS_PROCESS_ID, title);
         records
     }
 
@@ -113,20 +113,20 @@ pub fn export_perfetto(source: &ExportSource<'_>, part: &ExportSelection) -> Res
     let mut records = ChromeTraceWriter::new(source.title);
     for (lane, process) in lanes.iter().zip(1..) {
         records.name_process(process, &lane.name);
-        records.name_thread(process, ACTOR_STATE_TRACK_ID, "state");
+        records.name_thread(process, STATE_THREAD_ID, "state");
         records.name_thread(process, EVENTS_THREAD_ID, "events");
     }
     write_state_slices(source, part, &process_ids, &mut records);
     let slice_starts = write_event_slices(source, part, &process_ids, &mut records);
     write_message_flows(source, part, &process_ids, &slice_starts, &mut records);
     write_operation_slices(source, part, &process_ids, &mut records);
-    for mark in part.included_command_marks(trace).filter(|mark| part.includes_event(mark.event)) {
+    for mark in part.included_commands(trace).filter(|mark| part.includes_event(mark.event)) {
         let (name, ts) =
             (to_json_string(&trace.names().reformat_with_aliases(&mark.text)), format_as_micros(mark.at.0));
         records.add_record(
             "i",
             format_args!(
-                "\"name\":{name},\"cat\":\"command\",\"s\":\"g\",\"pid\":{COMMAND_TRACK_PERFETTO_PID},\"tid\":0,\"ts\":{ts}"
+                "\"name\":{name},\"cat\":\"command\",\"s\":\"g\",\"pid\":{COMMANDS_PROCESS_ID},\"tid\":0,\"ts\":{ts}"
             ),
         );
     }
@@ -136,7 +136,7 @@ pub fn export_perfetto(source: &ExportSource<'_>, part: &ExportSelection) -> Res
         records.add_record(
             "i",
             format_args!(
-                "\"name\":{name},\"cat\":\"broken\",\"s\":\"g\",\"pid\":{COMMAND_TRACK_PERFETTO_PID},\"tid\":0,\"ts\":{ts}"
+                "\"name\":{name},\"cat\":\"broken\",\"s\":\"g\",\"pid\":{COMMANDS_PROCESS_ID},\"tid\":0,\"ts\":{ts}"
             ),
         );
     }
@@ -172,7 +172,7 @@ fn write_state_slices(
             let (ts, dur) = (format_as_micros(from.0), format_as_micros(until.0 - from.0));
             records.add_record(
                 "X",
-                format_args!("\"name\":{name},\"cat\":\"state\",\"pid\":{process},\"tid\":{ACTOR_STATE_TRACK_ID},\"ts\":{ts},\"dur\":{dur}"),
+                format_args!("\"name\":{name},\"cat\":\"state\",\"pid\":{process},\"tid\":{STATE_THREAD_ID},\"ts\":{ts},\"dur\":{dur}"),
             );
         }
     }
@@ -194,8 +194,7 @@ fn write_event_slices(
     };
     let mut placed: Vec<(u64, u64, u64)> =
         range.clone().zip(trace.events.range(range)).filter_map(happened).collect();
-    let lengths =
-        separate_slices_and_compute_durations(placed.iter_mut().map(|(_, process, at)| (*process, at)));
+    let lengths = lay_out_slices(placed.iter_mut().map(|(_, process, at)| (*process, at)));
     for ((event, process, start), length) in placed.iter().zip(&lengths) {
         let id = sim::EventId(*event);
         let Some(record) = trace.event(id) else { continue };
@@ -215,9 +214,7 @@ fn write_event_slices(
 /// Makes the slices of each Perfetto process non-overlapping. `events` yields `(process ID, start in nanoseconds)` in time order,
 /// and a start is moved later, in place, if it is not after the process's previous one. Returns each slice's duration:
 /// [`MAX_SLICE_DURATION_NANOS`], or the time until the process's next event if that is shorter.
-pub fn separate_slices_and_compute_durations<'a>(
-    events: impl Iterator<Item = (u64, &'a mut u64)>,
-) -> Vec<u64> {
+pub fn lay_out_slices<'a>(events: impl Iterator<Item = (u64, &'a mut u64)>) -> Vec<u64> {
     let mut last: SortedMap<u64, (usize, u64)> = SortedMap::new();
     let mut lengths = Vec::new();
     for (index, (process, at)) in events.enumerate() {

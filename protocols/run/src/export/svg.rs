@@ -567,7 +567,7 @@ impl SvgWriter<'_> {
         let nodes = self.lane_y_by_actor.iter().filter(|(actor, _)| actor.is_node()).map(|(_, y)| *y);
         let bottom = nodes.fold(HEADER_HEIGHT, f64::max) + NODE_LANE_HEIGHT / 2.0;
         let mut taken = f64::MIN;
-        for mark in part.included_command_marks(source.trace).filter(|mark| part.includes_event(mark.event)) {
+        for mark in part.included_commands(source.trace).filter(|mark| part.includes_event(mark.event)) {
             let x = self.time_to_x(mark.at);
             let faint = mark.by_chaos || mark.nothing_to_do;
             let colour =

@@ -82,11 +82,11 @@ pub(super) struct Adversary {
     rng: KeyedRng,
     /// The moves that this policy uses, repeated according to their weight.
     weighted_moves: Vec<AdversaryMove>,
-    can_delay: bool,
+    is_delay_allowed: bool,
     node_count: u16,
     client_count: u16,
     /// The probability, in basis points, that a fault is accompanied by an immediate client request.
-    request_with_fault_basis_points: u32,
+    client_request_basis_points: u32,
     /// The command that would end the current partition, if there is one.
     reconnect_command: Option<Command>,
     /// The adversary injects no faults before this time, so that the cluster can make progress after the previous fault.
@@ -125,10 +125,10 @@ impl Adversary {
         Self {
             policy_seed,
             weighted_moves,
-            can_delay: faults.contains(&FaultClass::Delay),
+            is_delay_allowed: faults.contains(&FaultClass::Delay),
             node_count: run.lab().population(&run.parameters).nodes,
             client_count: run.lab().population(&run.parameters).clients,
-            request_with_fault_basis_points: if can_prompt {
+            client_request_basis_points: if can_prompt {
                 pick_random(&[0, 5_000, 10_000], &mut swarm)
             } else {
                 0
@@ -173,7 +173,7 @@ impl Adversary {
         self.ignore_triggers_until = now + Span::millis(self.rng.random_below(rest));
         self.fallback_random_move_at =
             self.ignore_triggers_until + Span::millis(self.rng.random_between(idle / 4, idle));
-        if self.rng.random_bool_basis_points(self.request_with_fault_basis_points) {
+        if self.rng.random_bool_basis_points(self.client_request_basis_points) {
             commands.extend(self.force_new_request_from_client(target, execution, at));
         }
         execution.add_commands(commands);
@@ -210,7 +210,7 @@ impl Adversary {
     ) -> Option<(AdversaryMove, ActorId, Option<FaultTrigger>)> {
         let mut rule =
             KeyedRng::new(self.policy_seed, RandomPurpose::RandomFaultInjection, 2, trigger.activity_hash, 0);
-        let odds: &[u32] = match trigger.is_recently_repeated_activity {
+        let odds: &[u32] = match trigger.is_routine {
             true => &[0, 0, 0, 0, 0, 0, 200, 1_000],
             false => &[0, 0, 0, 0, 2_000, 5_000, 8_000, 10_000],
         };
@@ -223,7 +223,7 @@ impl Adversary {
         } else {
             pick_random(&self.weighted_moves, &mut self.rng)
         };
-        let peer = trigger.triggering_sent_message.map(|message| message.to).filter(|peer| peer.is_node());
+        let peer = trigger.sent_message.map(|message| message.to).filter(|peer| peer.is_node());
         let target = match (aim, peer) {
             (0..5, _) if trigger.actor.is_node() => trigger.actor,
             (5..7, Some(peer)) => peer,
@@ -263,13 +263,12 @@ impl Adversary {
         at: RunPosition,
     ) -> Vec<TimedCommand> {
         let (who, mut peers) = (ActorSelector::Actor(target), self.shuffled_peers(target));
-        let message =
-            trigger.and_then(|trigger| trigger.triggering_sent_message).map(|message| MessageSelector {
-                from: Some(ActorSelector::Actor(message.from)),
-                to: Some(ActorSelector::Actor(message.to)),
-                kind: Some(message.kind.into()),
-                number: 1,
-            });
+        let message = trigger.and_then(|trigger| trigger.sent_message).map(|message| MessageSelector {
+            from: Some(ActorSelector::Actor(message.from)),
+            to: Some(ActorSelector::Actor(message.to)),
+            kind: Some(message.kind.into()),
+            number: 1,
+        });
         let late = Span::millis(self.rng.random_between(50, 1_500));
         let commands = match (kind, message) {
             (
@@ -299,7 +298,7 @@ impl Adversary {
             (AdversaryMove::DropMessage, Some(which)) => vec![Command::Drop(which)],
             (AdversaryMove::DelayMessage, Some(which)) => vec![Command::Delay { which, by: late }],
             (AdversaryMove::ReplayMessage, Some(which)) => {
-                let delay = self.can_delay.then(|| Command::Delay { which: which.clone(), by: late });
+                let delay = self.is_delay_allowed.then(|| Command::Delay { which: which.clone(), by: late });
                 [Command::Duplicate(which)].into_iter().chain(delay).collect()
             }
             (

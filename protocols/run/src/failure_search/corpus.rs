@@ -1,6 +1,6 @@
 //! The states that earlier runs reached first, from which the search continues.
 
-use super::origin::ExplorationBranchPoint;
+use super::origin::BranchPoint;
 use sim::random::KeyedRng;
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ const SELECTION_TOURNAMENT_SIZE: u64 = 32;
 const MAX_RARE_FEATURES_PER_STATE: usize = 64;
 
 #[derive(Clone, Copy, Default)]
-struct RunsReachingFeature {
+struct FeatureCounter {
     /// The number of runs that have reached the feature.
     runs_reaching_feature: u32,
     last_run_number: u32,
@@ -30,7 +30,7 @@ pub(super) struct NovelStateMoment {
 }
 
 struct CorpusEntry {
-    exploration_start_point: Arc<ExplorationBranchPoint>,
+    exploration_start_point: Arc<BranchPoint>,
     /// The seed that determined the fault policy of the adversary that reached this state.
     adversary_policy_seed: u64,
     /// The hashes of the state's rarest features, ranked by how many runs had reached them when the entry was added.
@@ -42,7 +42,7 @@ struct CorpusEntry {
 /// The states from earlier runs that are worth exploring further, as in a coverage-guided fuzzer, and a count of the runs that
 /// have reached each state feature.
 pub(super) struct ExplorationCorpus {
-    feature_counters: Vec<RunsReachingFeature>,
+    feature_counters: Vec<FeatureCounter>,
     run_count: u32,
     entries: Vec<CorpusEntry>,
 }
@@ -50,7 +50,7 @@ pub(super) struct ExplorationCorpus {
 impl ExplorationCorpus {
     pub fn new() -> Self {
         Self {
-            feature_counters: vec![RunsReachingFeature::default(); FEATURE_COUNTER_SLOTS],
+            feature_counters: vec![FeatureCounter::default(); FEATURE_COUNTER_SLOTS],
             run_count: 0,
             entries: Vec::new(),
         }
@@ -78,7 +78,7 @@ impl ExplorationCorpus {
         &mut self,
         visits: Vec<NovelStateMoment>,
         adversary_policy_seed: u64,
-        branch_point_at: impl Fn(sim::RunPosition) -> Arc<ExplorationBranchPoint>,
+        branch_point_at: impl Fn(sim::RunPosition) -> Arc<BranchPoint>,
     ) {
         self.run_count += 1;
         for NovelStateMoment { run_position, mut novelty_feature_hashes } in visits {
@@ -113,10 +113,7 @@ impl ExplorationCorpus {
 
     /// Picks a promising state to continue from. Returns its branch point and the policy seed of the adversary that reached it,
     /// or `None` if the corpus is empty.
-    pub fn choose_start_point_and_policy(
-        &mut self,
-        draw: &mut KeyedRng,
-    ) -> Option<(Arc<ExplorationBranchPoint>, u64)> {
+    pub fn choose_start_point_and_policy(&mut self, draw: &mut KeyedRng) -> Option<(Arc<BranchPoint>, u64)> {
         let count = self.entries.len() as u64;
         let sample = (0..count.min(SELECTION_TOURNAMENT_SIZE)).map(|_| draw.random_below(count) as usize);
         let best = sample.max_by_key(|at| self.rarity_score(&self.entries[*at]))?;

@@ -51,7 +51,7 @@ pub struct FailureSearch {
     first_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// The `(runs, events)` totals at which the search stops trying runs and starts shrinking, whichever is reached first. `None`
     /// until the first failure is found.
-    run_event_caps_after_failure: Option<(u64, u64)>,
+    post_failure_limits: Option<(u64, u64)>,
     /// Whether to favour failures of [generated runs](CandidateRunGenerator::candidate_run), which shrink best because those runs
     /// use every class of fault. True unless the lab's nodes run a program.
     prefers_generated_runs: bool,
@@ -59,7 +59,7 @@ pub struct FailureSearch {
     failures_to_shrink: Vec<(Run, FoundViolation)>,
     current_shrinker: Option<Shrinker>,
     /// The shrinkers that have finished with their run's original seed. Those with the smallest runs go on to try other seeds.
-    shrinkers_using_original_seed: Vec<Shrinker>,
+    shrinkers_awaiting_reseed: Vec<Shrinker>,
     /// How many times a finished shrinker has been picked to continue with other seeds.
     reseeded_shrinker_count: usize,
     /// The total number of events that all shrinkers have simulated.
@@ -91,7 +91,7 @@ const MAX_FAILURES_TO_RESEED: usize = 2;
 /// labs that run programs, which are slower to simulate.
 const SHRINK_EVENT_BUDGET: u64 = 3_000_000;
 /// An event of a learner's program takes about this many times as long to simulate as one of a built-in protocol.
-const USER_PROGRAM_EVENT_COST_RATIO: u64 = 15;
+const USER_PROGRAM_SLOWDOWN_FACTOR: u64 = 15;
 /// An event of an external program takes about this many times as long to simulate as one of a built-in protocol, because each is
 /// a step of a real process.
 const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
@@ -108,7 +108,7 @@ impl FailureSearch {
         let slowdown = if base.has_external_program() {
             EXTERNAL_PROGRAM_SLOWDOWN_FACTOR
         } else if runs_program {
-            USER_PROGRAM_EVENT_COST_RATIO
+            USER_PROGRAM_SLOWDOWN_FACTOR
         } else {
             1
         };
@@ -121,11 +121,11 @@ impl FailureSearch {
             simulated_event_count: 0,
             failures: Vec::new(),
             first_failure: None,
-            run_event_caps_after_failure: None,
+            post_failure_limits: None,
             prefers_generated_runs: !runs_program,
             failures_to_shrink: Vec::new(),
             current_shrinker: None,
-            shrinkers_using_original_seed: Vec::new(),
+            shrinkers_awaiting_reseed: Vec::new(),
             reseeded_shrinker_count: 0,
             events_simulated_while_shrinking: 0,
             shrink_event_budget: SHRINK_EVENT_BUDGET / slowdown,
@@ -162,11 +162,11 @@ impl FailureSearch {
         let in_progress = self.next_job_number.saturating_sub(self.recorded_job_count);
         !self.is_shrinking()
             && self
-                .run_event_caps_after_failure
+                .post_failure_limits
                 .is_none_or(|(runs, _)| self.runs_toward_post_failure_limit() + in_progress < runs)
     }
 
-    /// The number of finished runs that count towards the run limit in `run_event_caps_after_failure`: only the generated runs if
+    /// The number of finished runs that count towards the run limit in `post_failure_limits`: only the generated runs if
     /// `prefers_generated_runs` is set, and otherwise all of them.
     fn runs_toward_post_failure_limit(&self) -> u64 {
         if self.prefers_generated_runs { self.generated_run_count() } else { self.recorded_job_count }
@@ -200,7 +200,7 @@ impl FailureSearch {
                     2 * self.runs_toward_post_failure_limit() + EXTRA_RUNS_AFTER_FAILURE,
                     self.simulated_event_count + self.shrink_event_budget / 2,
                 );
-                self.run_event_caps_after_failure.get_or_insert(limit);
+                self.post_failure_limits.get_or_insert(limit);
                 self.failures.push(ViolatingRun {
                     job_number: attempt.number,
                     run,
@@ -208,7 +208,7 @@ impl FailureSearch {
                     is_generated_run,
                 });
             }
-            if self.run_event_caps_after_failure.is_some_and(|(runs, events)| {
+            if self.post_failure_limits.is_some_and(|(runs, events)| {
                 self.runs_toward_post_failure_limit() >= runs || self.simulated_event_count >= events
             }) {
                 self.start_shrinking();
@@ -226,7 +226,7 @@ impl FailureSearch {
     }
 
     fn start_shrinking(&mut self) {
-        self.planner.free_keyframes();
+        self.planner.discard_pending_work();
         let size = |run: &Run| {
             let random_faults = if run.chaos == sim::chaos::ChaosLevel::None { 0 } else { 1_000 };
             random_faults + run.commands.len()
@@ -257,11 +257,11 @@ impl FailureSearch {
             && self.reseeded_shrinker_count < MAX_FAILURES_TO_RESEED
         {
             self.reseeded_shrinker_count += 1;
-            let smallest = (0..self.shrinkers_using_original_seed.len()).min_by_key(|at| {
-                let shrink = &self.shrinkers_using_original_seed[*at];
+            let smallest = (0..self.shrinkers_awaiting_reseed.len()).min_by_key(|at| {
+                let shrink = &self.shrinkers_awaiting_reseed[*at];
                 (shrink.stats().after, shrink.smallest_run().end)
             });
-            self.current_shrinker = smallest.map(|at| self.shrinkers_using_original_seed.remove(at));
+            self.current_shrinker = smallest.map(|at| self.shrinkers_awaiting_reseed.remove(at));
             self.current_shrinker.iter_mut().for_each(Shrinker::continue_with_other_seeds);
         }
     }
@@ -300,7 +300,7 @@ impl FailureSearch {
             self.smallest_failure = Some(shrunk_failure(&shrink));
         }
         if !shrink.is_reseeding_enabled() {
-            self.shrinkers_using_original_seed.push(shrink);
+            self.shrinkers_awaiting_reseed.push(shrink);
         }
         self.start_next_shrinker();
         self.is_done()

@@ -2,8 +2,8 @@
 
 use super::adversary::Adversary;
 use super::corpus::NovelStateMoment;
-use super::novelty::NewStateFeatureExtractor;
-use super::origin::ExplorationBranchPoint;
+use super::novelty::FeatureExtractor;
+use super::origin::BranchPoint;
 use super::single_faults::{self, SingleFaultCandidate};
 use super::trigger::TriggerWatcher;
 use super::{CandidateRunGenerator, ExecutionUntilViolation, SearchAttemptResult, SearchGoal};
@@ -23,17 +23,17 @@ const MAX_EXPLORATION_COMMANDS: usize = 400;
 const STATE_SAMPLE_INTERVAL: Span = Span::millis(200);
 
 /// The run that a search job is to execute, according to its strategy.
-pub(super) enum RunToExecute {
+pub(super) enum JobPlan {
     /// The [`CandidateRunGenerator::candidate_run`] with this number.
     GeneratedRun(CandidateRunGenerator, u64),
     SingleFault(SingleFaultCandidate),
-    Exploration(AdversaryRunPlan),
+    Exploration(ExplorationPlan),
 }
 
 /// The plan for an exploration: a run that continues from a branch point while an adversary injects faults, after which all
 /// faults are healed.
-pub(super) struct AdversaryRunPlan {
-    pub start_point: Arc<ExplorationBranchPoint>,
+pub(super) struct ExplorationPlan {
+    pub start_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
     pub rng: KeyedRng,
     /// How long the adversary is active.
@@ -47,7 +47,7 @@ struct ActiveExploration {
     execution: RunExecution,
     trigger_watcher: TriggerWatcher,
     adversary: Adversary,
-    feature_sampler: NewStateFeatureExtractor,
+    feature_extractor: FeatureExtractor,
     /// When the adversary stops.
     faults_end_at: Time,
     next_sample_at: Time,
@@ -69,7 +69,7 @@ enum SearchJobPhase {
 /// hands these out.
 pub struct SearchJob {
     goal: SearchGoal,
-    plan: RunToExecute,
+    plan: JobPlan,
     phase: SearchJobPhase,
     /// The number of events before the branch point, which the job inherits from an earlier run. They are left out of the job's
     /// event count.
@@ -81,15 +81,15 @@ pub struct SearchJob {
 pub struct SearchJobResult {
     pub(super) attempt_result: SearchAttemptResult,
     /// The states that the job visited, if it was an exploration.
-    pub(super) exploration_record: Option<StatesVisitedByExploration>,
+    pub(super) exploration_record: Option<ExplorationRecord>,
     /// The faults to inject into the base run, one per later job. Empty except for job 0, which executes the base run.
     pub(super) base_run_single_faults: Vec<SingleFaultCandidate>,
 }
 
 /// The states that an exploration visited.
-pub(super) struct StatesVisitedByExploration {
+pub(super) struct ExplorationRecord {
     pub run: Run,
-    pub start_point: Arc<ExplorationBranchPoint>,
+    pub start_point: Arc<BranchPoint>,
     pub adversary_policy_seed: u64,
     pub visited_states: Vec<NovelStateMoment>,
 }
@@ -101,7 +101,7 @@ impl From<SearchAttemptResult> for SearchJobResult {
 }
 
 impl SearchJob {
-    pub(super) fn new(number: u64, goal: SearchGoal, plan: RunToExecute) -> Self {
+    pub(super) fn new(number: u64, goal: SearchGoal, plan: JobPlan) -> Self {
         let result = SearchAttemptResult { number, events: 0, found: None }.into();
         Self { goal, plan, phase: SearchJobPhase::NotStarted, events_replayed_to_start_point: 0, result }
     }
@@ -121,11 +121,11 @@ impl SearchJob {
     pub(super) fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         self.phase = match std::mem::replace(&mut self.phase, SearchJobPhase::Done) {
             SearchJobPhase::NotStarted => match &self.plan {
-                RunToExecute::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
+                JobPlan::GeneratedRun(hunt, number) => SearchJobPhase::CheckingGoal(
                     ExecutionUntilViolation::new(hunt.candidate_run(*number), self.goal),
                 ),
-                RunToExecute::SingleFault(SingleFaultCandidate { start_point, .. })
-                | RunToExecute::Exploration(AdversaryRunPlan { start_point, .. }) => {
+                JobPlan::SingleFault(SingleFaultCandidate { start_point, .. })
+                | JobPlan::Exploration(ExplorationPlan { start_point, .. }) => {
                     SearchJobPhase::ReplayingToStartPoint(start_point.resume_from_nearest_keyframe())
                 }
             },
@@ -150,20 +150,20 @@ impl SearchJob {
 
     fn replay_to_start_point(&mut self, mut execution: RunExecution, max_events: u64) -> SearchJobPhase {
         match &self.plan {
-            RunToExecute::SingleFault(fault)
+            JobPlan::SingleFault(fault)
                 if fault.start_point.replay_towards_start_point(&mut execution, max_events) =>
             {
                 self.events_replayed_to_start_point = execution.event_count().0;
                 execution.add_commands(fault.commands.clone());
                 SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
             }
-            RunToExecute::Exploration(plan)
+            JobPlan::Exploration(plan)
                 if plan.start_point.replay_towards_start_point(&mut execution, max_events) =>
             {
                 self.events_replayed_to_start_point = execution.event_count().0;
                 let (start_point, adversary_policy_seed) =
                     (Arc::clone(&plan.start_point), plan.adversary_policy_seed);
-                self.result.exploration_record = Some(StatesVisitedByExploration {
+                self.result.exploration_record = Some(ExplorationRecord {
                     run: start_point.run.clone(),
                     start_point,
                     adversary_policy_seed,
@@ -172,7 +172,7 @@ impl SearchJob {
                 SearchJobPhase::Exploring(Box::new(ActiveExploration {
                     trigger_watcher: TriggerWatcher::new(&execution),
                     adversary: Adversary::new(&execution, adversary_policy_seed, plan.rng),
-                    feature_sampler: NewStateFeatureExtractor::default(),
+                    feature_extractor: FeatureExtractor::default(),
                     faults_end_at: (execution.now() + plan.adversary_active_duration)
                         .min(execution.run().end),
                     next_sample_at: execution.now(),
@@ -188,8 +188,7 @@ impl SearchJob {
         mut explorer: Box<ActiveExploration>,
         max_events: u64,
     ) -> SearchJobPhase {
-        let (RunToExecute::Exploration(plan), Some(explored)) =
-            (&self.plan, &mut self.result.exploration_record)
+        let (JobPlan::Exploration(plan), Some(explored)) = (&self.plan, &mut self.result.exploration_record)
         else {
             return SearchJobPhase::Done;
         };
@@ -197,7 +196,7 @@ impl SearchJob {
             execution,
             trigger_watcher,
             adversary,
-            feature_sampler,
+            feature_extractor,
             faults_end_at,
             next_sample_at,
         } = &mut *explorer;
@@ -218,14 +217,12 @@ impl SearchJob {
             let (run_position, triggers) =
                 (execution.world().moment(), trigger_watcher.poll_triggers(execution));
             if run_position.at >= *next_sample_at
-                || triggers
-                    .iter()
-                    .any(|trigger| !trigger.is_recently_repeated_activity && trigger.actor.is_node())
+                || triggers.iter().any(|trigger| !trigger.is_routine && trigger.actor.is_node())
             {
                 *next_sample_at = run_position.at + STATE_SAMPLE_INTERVAL;
                 explored.visited_states.push(NovelStateMoment {
                     run_position,
-                    novelty_feature_hashes: feature_sampler.sample_novel_features(execution),
+                    novelty_feature_hashes: feature_extractor.sample_novel_features(execution),
                 });
             }
             adversary.react_to_triggers(&triggers, execution);
@@ -235,10 +232,10 @@ impl SearchJob {
 
     fn finish_checking(&mut self, check: ExecutionUntilViolation) -> SearchJobPhase {
         match &self.plan {
-            RunToExecute::GeneratedRun(_, 0) if check.violation().is_none() => {
+            JobPlan::GeneratedRun(_, 0) if check.violation().is_none() => {
                 self.result.base_run_single_faults = single_faults::list_single_faults(&check.execution);
             }
-            RunToExecute::Exploration(_) | RunToExecute::SingleFault(_) if check.violation().is_some() => {
+            JobPlan::Exploration(_) | JobPlan::SingleFault(_) if check.violation().is_some() => {
                 self.result.attempt_result.events +=
                     check.event_count() - std::mem::take(&mut self.events_replayed_to_start_point);
                 return SearchJobPhase::ReplayingToConfirmFailure(ExecutionUntilViolation::new(

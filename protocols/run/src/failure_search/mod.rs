@@ -189,7 +189,7 @@ impl CandidateRunGenerator {
 
     /// Executes the candidate with this number.
     pub fn run_candidate(&self, number: u64) -> SearchAttemptResult {
-        let plan = job::RunToExecute::GeneratedRun(self.clone(), number);
+        let plan = job::JobPlan::GeneratedRun(self.clone(), number);
         SearchJob::new(number, self.goal, plan).run_to_completion().attempt_result
     }
 }

@@ -19,12 +19,12 @@ const MAX_COMPARED_FIELDS: usize = 16;
 /// Summarises the cluster states of one run as features: hashes of how two nodes compare, such as "higher term but shorter log".
 /// It skips comparisons already seen in the run.
 #[derive(Default)]
-pub(super) struct NewStateFeatureExtractor {
+pub(super) struct FeatureExtractor {
     /// A hash of each combination of field relations between two nodes that has occurred in this run.
     seen_node_comparison_hashes: SortedSet<u64>,
 }
 
-impl NewStateFeatureExtractor {
+impl FeatureExtractor {
     /// Compares the current state of each pair of nodes field by field. Returns the feature hashes (combinations of field
     /// comparisons, such as "higher term but shorter log") of the pairs whose result is new to this run.
     pub fn sample_novel_features(&mut self, execution: &RunExecution) -> Vec<u32> {

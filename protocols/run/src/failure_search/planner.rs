@@ -5,8 +5,8 @@
 
 use super::adversary::pick_random;
 use super::corpus::ExplorationCorpus;
-use super::job::{AdversaryRunPlan, RunToExecute, SearchJob, SearchJobResult, StatesVisitedByExploration};
-use super::origin::ExplorationBranchPoint;
+use super::job::{ExplorationPlan, ExplorationRecord, JobPlan, SearchJob, SearchJobResult};
+use super::origin::BranchPoint;
 use super::single_faults::SingleFaultCandidate;
 use super::{CandidateRunGenerator, SearchAttemptResult};
 use sim::command::{Command, TimedCommand};
@@ -22,7 +22,7 @@ const CORPUS_FORK_CHANCE_BASIS_POINTS: u32 = 6_000;
 /// The longest time for which the adversary injects faults in a run that continues from a state in the corpus, in milliseconds.
 const MAX_FORKED_RUN_ADVERSARY_MS: u64 = 3_000;
 /// The longest time for which the adversary injects faults in a run that starts afresh with a new seed, in milliseconds.
-const FRESH_RUN_MAX_ATTACK_MS: u64 = 8_000;
+const MAX_FRESH_RUN_ADVERSARY_MS: u64 = 8_000;
 
 /// The progress of injecting every possible fault into a run, one fault at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,7 +74,7 @@ pub(super) struct SearchJobPlanner {
     next_candidate_number: u64,
     /// Generated runs get the largest share of the simulated events until this many have finished. They are favoured because only
     /// they cover every class of fault, and because a challenge requires a number of them to pass.
-    min_candidates_before_deprioritising: u64,
+    prioritized_candidate_count: u64,
 }
 
 impl SearchJobPlanner {
@@ -83,7 +83,7 @@ impl SearchJobPlanner {
         let runs_program =
             candidate_generator.base_run.lab().code(&candidate_generator.base_run.parameters).is_some();
         let mut planner = Self {
-            min_candidates_before_deprioritising: if runs_program { 100 } else { u64::MAX },
+            prioritized_candidate_count: if runs_program { 100 } else { u64::MAX },
             candidate_generator,
             corpus: ExplorationCorpus::new(),
             untried_single_faults: Vec::new(),
@@ -105,7 +105,7 @@ impl SearchJobPlanner {
     }
 
     /// Drops the corpus and all planned work, to free their simulation snapshots. Call this once no more jobs are needed.
-    pub fn free_keyframes(&mut self) {
+    pub fn discard_pending_work(&mut self) {
         (self.corpus, self.untried_single_faults, self.planned_jobs) =
             (ExplorationCorpus::new(), Vec::new(), VecDeque::new());
     }
@@ -131,12 +131,8 @@ impl SearchJobPlanner {
         self.single_fault_coverage.tried_fault_count += u64::from(strategy == SearchStrategy::SingleFault);
         self.single_fault_coverage.total_fault_count += base_run_single_faults.len() as u64;
         self.untried_single_faults.extend(base_run_single_faults);
-        if let Some(StatesVisitedByExploration {
-            run,
-            start_point,
-            adversary_policy_seed,
-            mut visited_states,
-        }) = exploration_record
+        if let Some(ExplorationRecord { run, start_point, adversary_policy_seed, mut visited_states }) =
+            exploration_record
         {
             let own = &self.candidate_generator.base_run.commands;
             // A branch from the very end of a run would have nothing left to do.
@@ -148,7 +144,7 @@ impl SearchJobPlanner {
                 run.commands.retain(|timed| {
                     is_command_kept_when_branching(timed, at, &mut down) || own.contains(timed)
                 });
-                ExplorationBranchPoint::new(run, at, Some(start_point.clone()))
+                BranchPoint::new(run, at, Some(start_point.clone()))
             });
         }
         self.plan_next_job();
@@ -164,7 +160,7 @@ impl SearchJobPlanner {
                 self.strategies_of_pending_jobs.iter().filter(|other| **other == strategy).count() as u64;
             ((events + pending * (events + 1_000) / (jobs + 1)) * 100 / share, strategy)
         };
-        let is_early = self.generated_run_count() < self.min_candidates_before_deprioritising;
+        let is_early = self.generated_run_count() < self.prioritized_candidate_count;
         let candidates = if is_early { 150 } else { 15 };
         let shares = [
             (SearchStrategy::GeneratedRun, candidates),
@@ -179,13 +175,11 @@ impl SearchJobPlanner {
     fn plan_next_job(&mut self) {
         let strategy = self.next_strategy();
         let plan = match self.untried_single_faults.pop_if(|_| strategy == SearchStrategy::SingleFault) {
-            Some(fault) => RunToExecute::SingleFault(fault),
-            None if strategy == SearchStrategy::Exploration => {
-                RunToExecute::Exploration(self.plan_exploration())
-            }
+            Some(fault) => JobPlan::SingleFault(fault),
+            None if strategy == SearchStrategy::Exploration => JobPlan::Exploration(self.plan_exploration()),
             None => {
                 self.next_candidate_number += 1;
-                RunToExecute::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
+                JobPlan::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)
             }
         };
         self.planned_jobs.push_back(SearchJob::new(
@@ -197,7 +191,7 @@ impl SearchJobPlanner {
         self.planned_job_count += 1;
     }
 
-    fn plan_exploration(&mut self) -> AdversaryRunPlan {
+    fn plan_exploration(&mut self) -> ExplorationPlan {
         let base = &self.candidate_generator.base_run;
         let mut rng = KeyedRng::new(
             base.seed,
@@ -220,16 +214,16 @@ impl SearchJobPlanner {
             None => {
                 let run = base.with_seed((base.seed + self.planned_job_count) % crate::run::SEED_UPPER_BOUND);
                 (
-                    ExplorationBranchPoint::new(run, RunPosition::START, None),
+                    BranchPoint::new(run, RunPosition::START, None),
                     rng.random_u64(),
-                    FRESH_RUN_MAX_ATTACK_MS,
+                    MAX_FRESH_RUN_ADVERSARY_MS,
                 )
             }
         };
         let adversary_active_duration =
             Span::millis(rng.random_between(adversary_active_duration / 3, adversary_active_duration));
         let workload_duration_after_heal = Span::millis(pick_random(&[0, 0, 1_500], &mut rng));
-        AdversaryRunPlan {
+        ExplorationPlan {
             start_point,
             adversary_policy_seed,
             rng,

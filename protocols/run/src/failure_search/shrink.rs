@@ -67,7 +67,7 @@ enum ShrinkStage {
     /// Replace the lossy link command at this index with explicit drops.
     ReplaceLossyLinkWithDrops(usize),
     /// Replace the background load with explicit requests.
-    MakeBackgroundRequestsExplicit,
+    ExpandWorkloadToCommands,
     /// Replace roles in the commands, such as `@leader`, with actor IDs.
     ResolveRoleSelectors,
     /// Shift all commands so that the first is at the time with this index in [`FIRST_COMMAND_TIMES_TO_TRY`].
@@ -96,13 +96,13 @@ const MAX_SHRINK_ROUNDS: u32 = 12;
 /// time to start up.
 const FIRST_COMMAND_TIMES_TO_TRY: [Time; 3] = [Time::millis(200), Time::millis(1_000), Time::millis(3_000)];
 /// How many other seeds to try after removing a chunk of commands. The second, larger number applies to runs within both
-/// [`MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING`] and [`MAX_SHORT_RUN_EVENTS`].
+/// [`MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING`] and [`MAX_EVENTS_FOR_EXTRA_SEEDS`].
 const SEEDS_TRIED_PER_REMOVED_CHUNK: [u64; 2] = [16, 64];
 /// The maximum number of commands in a run for the shrinker to try its costliest steps: removing every pair of commands, and the
 /// larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
 const MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING: usize = 16;
 /// The maximum number of events in a run for the shrinker to try the larger number of seeds in [`SEEDS_TRIED_PER_REMOVED_CHUNK`].
-const MAX_SHORT_RUN_EVENTS: u64 = 5_000;
+const MAX_EVENTS_FOR_EXTRA_SEEDS: u64 = 5_000;
 /// The number of other seeds to try per removed node.
 const SEEDS_TRIED_PER_REMOVED_NODE: u64 = 8;
 /// After this many attempts, no new round starts and no more seeds are tried.
@@ -198,7 +198,7 @@ impl Shrinker {
     pub fn advance_and_check_done(&mut self, events: u64) -> bool {
         let trying = match self.current_attempt.take() {
             Some(trying) => Some(trying),
-            None => self.candidate_run().filter(|run| self.is_new_within_command_limit(run)).map(|run| {
+            None => self.candidate_run().filter(|run| self.is_worth_trying(run)).map(|run| {
                 self.attempt_count += 1;
                 ExecutionUntilViolation::new(run, self.violation.goal)
             }),
@@ -231,7 +231,7 @@ impl Shrinker {
         self.is_done()
     }
 
-    fn is_new_within_command_limit(&self, run: &Run) -> bool {
+    fn is_worth_trying(&self, run: &Run) -> bool {
         *run != self.smallest_run && run.commands.len() <= MAX_COMMANDS
     }
 
@@ -268,7 +268,7 @@ impl Shrinker {
             ShrinkStage::ReplaceLossyLinkWithDrops(command_index) => {
                 replace_random_loss_with_drops(&self.smallest_run, command_index)
             }
-            ShrinkStage::MakeBackgroundRequestsExplicit => convert_workload_to_commands(&self.smallest_run),
+            ShrinkStage::ExpandWorkloadToCommands => convert_workload_to_commands(&self.smallest_run),
             ShrinkStage::ResolveRoleSelectors => resolve_role_selectors(&self.smallest_run),
             ShrinkStage::ShiftCommandsEarlier(which) => shift_commands_earlier(&self.smallest_run, which),
             ShrinkStage::RemoveCommandChunk { chunk_size, start_index } => {
@@ -329,8 +329,8 @@ impl Shrinker {
                     ShrinkStage::ReplaceLossyLinkWithDrops(command_index + 1)
                 }
             }
-            ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::MakeBackgroundRequestsExplicit,
-            ShrinkStage::MakeBackgroundRequestsExplicit => ShrinkStage::ShiftCommandsEarlier(0),
+            ShrinkStage::ReplaceLossyLinkWithDrops(_) => ShrinkStage::ExpandWorkloadToCommands,
+            ShrinkStage::ExpandWorkloadToCommands => ShrinkStage::ShiftCommandsEarlier(0),
             ShrinkStage::ShiftCommandsEarlier(which)
                 if !was_adopted && which + 1 < FIRST_COMMAND_TIMES_TO_TRY.len() =>
             {
@@ -423,7 +423,7 @@ impl Shrinker {
                 }
                 let reseeds = SEEDS_TRIED_PER_REMOVED_CHUNK[usize::from(
                     commands <= MAX_COMMANDS_FOR_EXPENSIVE_SHRINKING
-                        && self.smallest_run_event_count <= MAX_SHORT_RUN_EVENTS,
+                        && self.smallest_run_event_count <= MAX_EVENTS_FOR_EXTRA_SEEDS,
                 )];
                 match (
                     was_adopted,

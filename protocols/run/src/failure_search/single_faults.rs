@@ -2,7 +2,7 @@
 //!
 //! Trying them all is not a proof. It covers one seed, one fault at a time, and one duration for each fault.
 
-use super::origin::ExplorationBranchPoint;
+use super::origin::BranchPoint;
 use crate::report::RunExecution;
 use sim::command::{ActorSelector, Command, MessageSelector, TimedCommand};
 use sim::ids::{ActorId, EventId};
@@ -21,7 +21,7 @@ const DEFAULT_FAULT_DURATION: Span = Span::millis(1_000);
 
 /// One fault to inject into the base run: its commands, and an earlier point of the run to resume from.
 pub(super) struct SingleFaultCandidate {
-    pub start_point: Arc<ExplorationBranchPoint>,
+    pub start_point: Arc<BranchPoint>,
     pub commands: Vec<TimedCommand>,
 }
 
@@ -35,14 +35,14 @@ pub(super) fn list_single_faults(execution: &RunExecution) -> Vec<SingleFaultCan
         return faults;
     }
     let nodes = run.lab().population(&run.parameters).nodes;
-    let mut origin = ExplorationBranchPoint::new(run.clone(), RunPosition::START, None);
+    let mut origin = BranchPoint::new(run.clone(), RunPosition::START, None);
     let mut started = Vec::new();
     for event in (0..execution.event_count().0).map(EventId) {
         let record = trace.event(event).filter(|record| record.kind == EventKind::ActorStarted);
         started.extend(record.and_then(|record| record.actor).map(ActorSelector::Actor));
         let Some(before) = super::moment_before_event(trace, event) else { continue };
         if event.0 % EVENTS_PER_KEYFRAME == EVENTS_PER_KEYFRAME - 1 {
-            origin = ExplorationBranchPoint::new(run.clone(), before, Some(origin));
+            origin = BranchPoint::new(run.clone(), before, Some(origin));
         }
         let after = RunPosition { after: before.after + 1, ..before };
         let span = DEFAULT_FAULT_DURATION.min(Span(run.end.since(after.at).0 / 2)).max(Span::millis(1));

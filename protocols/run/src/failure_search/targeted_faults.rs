@@ -23,7 +23,7 @@ const MAX_TARGETED_FAULTS: u64 = 3;
 const MAX_TIME_BETWEEN_FAULTS: Span = Span::millis(3_000);
 /// One time in this many, the fact to inject a fault after is chosen uniformly from all eligible facts. Otherwise a kind of fact
 /// is chosen first, so that rare kinds are as likely as common ones.
-const INVERSE_UNIFORM_CHOICE_PROBABILITY: u64 = 3;
+const UNIFORM_CHOICE_ONE_IN: u64 = 3;
 
 /// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added, each just after the protocol reports a fact such as a vote. The
 /// result depends only on `run` and `candidate_number`.
@@ -75,7 +75,7 @@ fn pick_random_fact_between(
     let to = trace.facts.partition_point(|fact| fact.at <= until);
     let mut places: Vec<usize> = (from..to).collect();
     let name = |at: &usize| trace.facts.get(*at).map(|fact| fact.name);
-    if draw.random_below(INVERSE_UNIFORM_CHOICE_PROBABILITY) > 0 {
+    if draw.random_below(UNIFORM_CHOICE_ONE_IN) > 0 {
         let names: SortedSet<_> = places.iter().filter_map(name).collect();
         let wanted = random_index(names.len(), draw).and_then(|at| names.iter().nth(at).copied());
         places.retain(|at| name(at) == wanted);

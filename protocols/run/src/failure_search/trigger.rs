@@ -18,9 +18,9 @@ pub(super) struct FaultTrigger {
     pub activity_hash: u64,
     pub actor: ActorId,
     /// Whether the actor performed the same activity within [`ROUTINE_ACTIVITY_MAX_INTERVAL`], as it does with heartbeats.
-    pub is_recently_repeated_activity: bool,
+    pub is_routine: bool,
     /// The message that the actor sent, if that is the activity.
-    pub triggering_sent_message: Option<SentMessage>,
+    pub sent_message: Option<SentMessage>,
 }
 
 /// A message that has just been sent.
@@ -74,19 +74,17 @@ impl TriggerWatcher {
     /// Returns the triggers that have occurred since the previous call.
     pub fn poll_triggers(&mut self, execution: &RunExecution) -> Vec<FaultTrigger> {
         let (trace, now, mut triggers) = (execution.trace(), execution.now(), Vec::new());
-        let mut add =
-            |activity: TriggeringActivityKind, name: &str, actor: ActorId, triggering_sent_message| {
-                let kind = mix_word(activity as u64, sim::digest::hash_of(name));
-                let previous = self.last_trigger_times.insert((actor, kind), now);
-                let is_recently_repeated_activity =
-                    previous.is_some_and(|previous| now < previous + ROUTINE_ACTIVITY_MAX_INTERVAL);
-                triggers.push(FaultTrigger {
-                    activity_hash: mix_word(kind, is_recently_repeated_activity.into()),
-                    actor,
-                    is_recently_repeated_activity,
-                    triggering_sent_message,
-                });
-            };
+        let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {
+            let kind = mix_word(activity as u64, sim::digest::hash_of(name));
+            let previous = self.last_trigger_times.insert((actor, kind), now);
+            let is_routine = previous.is_some_and(|previous| now < previous + ROUTINE_ACTIVITY_MAX_INTERVAL);
+            triggers.push(FaultTrigger {
+                activity_hash: mix_word(kind, is_routine.into()),
+                actor,
+                is_routine,
+                sent_message,
+            });
+        };
         let event = execution.event_count().0.checked_sub(1).map(sim::EventId);
         let node = event.and_then(|event| trace.event(event)?.actor).filter(|actor| actor.is_node());
         if let Some(node) = node {

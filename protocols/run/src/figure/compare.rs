@@ -12,7 +12,7 @@ const X_MATCH_TOLERANCE_FRACTION: f64 = 0.01;
 
 /// A reference value of a figure and the corresponding simulated value.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SimulatedVsReferenceValue {
+pub struct ReferenceComparison {
     /// The name of the curve.
     pub curve: String,
     /// The label of the quantile, category or x value, such as `median`, `R=1, W=2` or `150`.
@@ -23,7 +23,7 @@ pub struct SimulatedVsReferenceValue {
     pub ours: Option<f64>,
 }
 
-impl SimulatedVsReferenceValue {
+impl ReferenceComparison {
     /// The relative difference from the reference value: 0.1 means that the simulated value is 10 % larger.
     pub fn relative_difference(&self) -> Option<f64> {
         let (published, ours) = (self.published?, self.ours?);
@@ -35,7 +35,7 @@ impl SimulatedVsReferenceValue {
 ///
 /// Distributions are compared at the [`COMPARED_QUANTILES`] and tables cell by cell. For other curves every point is listed, and
 /// a simulated point is paired with a reference point that has nearly the same x value.
-pub fn pair_with_reference(figure: &Figure, simulated: &[SimulatedCurve]) -> Vec<SimulatedVsReferenceValue> {
+pub fn pair_with_reference(figure: &Figure, simulated: &[SimulatedCurve]) -> Vec<ReferenceComparison> {
     let names = curve_names(figure, simulated);
     names.iter().flat_map(|name| pair_curve_with_reference(figure, name, simulated)).collect()
 }
@@ -55,10 +55,10 @@ fn pair_curve_with_reference(
     figure: &Figure,
     name: &str,
     ours: &[SimulatedCurve],
-) -> Vec<SimulatedVsReferenceValue> {
+) -> Vec<ReferenceComparison> {
     let published = figure.published.iter().find(|curve| curve.name == name);
     let simulated = ours.iter().find(|curve| curve.name == name);
-    let pair = |what: String, published: Option<f64>, ours: Option<f64>| SimulatedVsReferenceValue {
+    let pair = |what: String, published: Option<f64>, ours: Option<f64>| ReferenceComparison {
         curve: name.to_owned(),
         what,
         published,
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn differences_are_relative_to_the_reference() {
-        let pair = |published, ours| SimulatedVsReferenceValue {
+        let pair = |published, ours| ReferenceComparison {
             curve: String::new(),
             what: String::new(),
             published,

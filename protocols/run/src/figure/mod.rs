@@ -30,7 +30,7 @@ pub const MAX_RUNS_PER_FIGURE: u64 = 100_000;
 /// The maximum number of values in a parameter sweep.
 pub const MAX_SWEPT_VALUES: usize = 64;
 /// How many simulated events a task that needs no simulation is charged as. Such a task takes a few milliseconds.
-const COMPUTATION_COST_IN_EVENTS: u64 = 4_000;
+const COMPUTED_TASK_EVENT_COST: u64 = 4_000;
 
 /// The reason why a plan is invalid.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -55,11 +55,11 @@ pub enum FigurePlanError {
 }
 
 /// A swept parameter value: its position on the x axis and its text.
-pub type SweptAxisValueAndLabel = (f64, String);
+pub type SweptValue = (f64, String);
 
 /// A template for runs that differ only in their seed and in the command times drawn from that seed.
 #[derive(Clone)]
-struct UnseededRun {
+struct RunTemplate {
     run: Run,
     /// Commands to schedule at a random time, each with its earliest and latest time.
     randomly_timed_commands: Vec<(Time, Time, TimedCommand)>,
@@ -69,12 +69,12 @@ struct UnseededRun {
 enum FigurePlanKind {
     /// The distribution of a metric over many seeds, with one run template per curve.
     Distribution {
-        run_templates: Vec<UnseededRun>,
+        run_templates: Vec<RunTemplate>,
     },
     /// A parameter sweep. Each scenario has one run template per swept value, and yields one curve per statistic.
     ParameterSweep {
-        run_templates: Vec<Vec<UnseededRun>>,
-        swept_values: Vec<SweptAxisValueAndLabel>,
+        run_templates: Vec<Vec<RunTemplate>>,
+        swept_values: Vec<SweptValue>,
         x_unit: &'static str,
         plotted_statistics: Vec<Statistic>,
     },
@@ -86,7 +86,7 @@ enum FigurePlanKind {
 impl FigurePlanKind {
     /// The number of scenarios (sets of parameters and commands) that the plan simulates. It is 1 for a figure that needs no
     /// simulation.
-    fn run_template_count(&self) -> u64 {
+    fn scenario_count(&self) -> u64 {
         match self {
             FigurePlanKind::Distribution { run_templates } => run_templates.len() as u64,
             FigurePlanKind::ParameterSweep { run_templates, .. } => run_templates.len() as u64,
@@ -95,7 +95,7 @@ impl FigurePlanKind {
     }
 
     /// The number of x values at which each scenario is simulated: one per swept value in a parameter sweep, and otherwise 1.
-    fn points_per_curve_setup(&self) -> u64 {
+    fn points_per_scenario(&self) -> u64 {
         if let FigurePlanKind::ParameterSweep { swept_values, .. } = self {
             swept_values.len() as u64
         } else {
@@ -143,7 +143,7 @@ impl FigurePlan {
             FigureMethod::Along { parameter, values, measure, summary, settings, seeds, length } => {
                 let (at, x_unit) = axis_positions_and_unit(values);
                 let written = values.iter().map(|value| (*value).to_owned());
-                let swept_values: Vec<SweptAxisValueAndLabel> = at.into_iter().zip(written).collect();
+                let swept_values: Vec<SweptValue> = at.into_iter().zip(written).collect();
                 let of = |setting: &CurveScenario| {
                     let assigned = swept_values.iter().map(|(_, value)| format!("{parameter}={value}"));
                     assigned
@@ -178,7 +178,7 @@ impl FigurePlan {
         measure: &str,
         seeds: u64,
     ) -> Result<Self, FigurePlanError> {
-        let run_templates = vec![UnseededRun { run: run.clone(), randomly_timed_commands: Vec::new() }];
+        let run_templates = vec![RunTemplate { run: run.clone(), randomly_timed_commands: Vec::new() }];
         let kind = FigurePlanKind::Distribution { run_templates };
         Self::from_templates(run.lab(), vec![run.lab().about().title.to_owned()], measure, kind, seeds)
     }
@@ -204,7 +204,7 @@ impl FigurePlan {
             let mut run = run.clone();
             let set = format!("{parameter}={value}");
             run.parameters.assign(&set).map_err(|wrong| invalid_setting_error(&set, wrong.into()))?;
-            templates.push(UnseededRun { run, randomly_timed_commands: Vec::new() });
+            templates.push(RunTemplate { run, randomly_timed_commands: Vec::new() });
         }
         let written: Vec<&str> = values.iter().map(String::as_str).collect();
         let (at, x_unit) = axis_positions_and_unit(&written);
@@ -239,11 +239,11 @@ impl FigurePlan {
                     .collect();
                 FigurePlanError::Measure(measure_id.chars().take(40).collect(), ids.join(", "))
             })?;
-        let runs = seed_count.saturating_mul(kind.points_per_curve_setup());
+        let runs = seed_count.saturating_mul(kind.points_per_scenario());
         if seed_count == 0 || runs > MAX_RUNS_PER_FIGURE {
             return Err(FigurePlanError::Runs(runs));
         }
-        let task_count = runs * kind.run_template_count();
+        let task_count = runs * kind.scenario_count();
         Ok(Self { curve_names, kind, measure_index, seed_count, task_count })
     }
 
@@ -258,7 +258,7 @@ impl FigurePlan {
     }
 
     /// The swept values in order. Empty unless the plan is a parameter sweep.
-    pub fn swept_values(&self) -> &[SweptAxisValueAndLabel] {
+    pub fn swept_values(&self) -> &[SweptValue] {
         if let FigurePlanKind::ParameterSweep { swept_values, .. } = &self.kind { swept_values } else { &[] }
     }
 
@@ -274,8 +274,7 @@ impl FigurePlan {
 
     /// Returns the `(scenario index, swept value index, seed)` that the task at `task_index` simulates.
     fn decode_task_index(&self, task_index: u64) -> (usize, usize, u64) {
-        let (settings, points) =
-            (self.kind.run_template_count().max(1), self.kind.points_per_curve_setup().max(1));
+        let (settings, points) = (self.kind.scenario_count().max(1), self.kind.points_per_scenario().max(1));
         let (seed, rest) = (task_index / (settings * points), task_index % (settings * points));
         ((rest / points) as usize, (rest % points) as usize, seed)
     }
@@ -315,7 +314,7 @@ fn build_run_template(
     scenario: &CurveScenario,
     length: Span,
     extra_assignment: Option<&str>,
-) -> Result<UnseededRun, FigurePlanError> {
+) -> Result<RunTemplate, FigurePlanError> {
     let mut run = Run::new(lab);
     run.end = Time(length.0).min(MAX_RUN_LENGTH);
     for set in scenario.set.iter().copied().chain(extra_assignment) {
@@ -323,7 +322,7 @@ fn build_run_template(
     }
     let mut randomly_timed_commands = Vec::new();
     for at in scenario.at {
-        let (from, to, text) = parse_time_range(at)?;
+        let (from, to, text) = split_time_range(at)?;
         let timed =
             text_format::parse_timed_command(&text).map_err(|wrong| invalid_setting_error(at, wrong))?;
         lab.check(&timed.command, &run.parameters)
@@ -334,19 +333,19 @@ fn build_run_template(
         }
     }
     run.sort_commands();
-    Ok(UnseededRun { run, randomly_timed_commands })
+    Ok(RunTemplate { run, randomly_timed_commands })
 }
 
 /// Splits the optional time range off a command such as `2s..2.075s crash n1`. Returns the range's start, its end, and the
 /// command's text with only the start time (`2s crash n1`). Without a range, returns zero, `None` and the unchanged text.
-fn parse_time_range(at: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
+fn split_time_range(at: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
     let (moment, rest) = at.split_once(' ').unwrap_or((at, ""));
     let Some((from, to)) = moment.split_once("..") else { return Ok((Time::ZERO, None, at.to_owned())) };
     let time = |text: &str| text.parse::<Time>().map_err(|wrong| invalid_setting_error(at, wrong.into()));
     Ok((time(from)?, Some(time(to)?), format!("{from} {rest}")))
 }
 
-impl UnseededRun {
+impl RunTemplate {
     fn with_seed(&self, seed: u64) -> Run {
         let mut run = self.run.with_seed(seed % SEED_UPPER_BOUND);
         for (number, (from, to, timed)) in (0u64..).zip(&self.randomly_timed_commands) {
@@ -483,7 +482,7 @@ impl FigureTask {
     pub fn advance(&mut self, max_events: u64) -> (Option<FigureTaskResult>, u64) {
         match &mut self.kind {
             FigureTaskKind::DirectComputation(part, number) => {
-                (Some(FigureTaskResult::Points(part(*number))), COMPUTATION_COST_IN_EVENTS)
+                (Some(FigureTaskResult::Points(part(*number))), COMPUTED_TASK_EVENT_COST)
             }
             FigureTaskKind::Simulation(metric_run) => {
                 let before = metric_run.world.events().0;
@@ -522,7 +521,7 @@ pub struct FigureComputation {
     task_results: Vec<Option<FigureTaskResult>>,
     finished_task_count: u64,
     next_task_index: u64,
-    current_task_index_and_task: Option<(u64, FigureTask)>,
+    current_task: Option<(u64, FigureTask)>,
 }
 
 impl FigureComputation {
@@ -534,7 +533,7 @@ impl FigureComputation {
             task_results,
             finished_task_count: 0,
             next_task_index: 0,
-            current_task_index_and_task: None,
+            current_task: None,
         }
     }
 
@@ -547,16 +546,16 @@ impl FigureComputation {
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         let mut left = max_events;
         while left > 0 {
-            if self.current_task_index_and_task.is_none() {
+            if self.current_task.is_none() {
                 let Some(next) = self.claim_next_task() else { break };
-                self.current_task_index_and_task = Some((next, self.plan.start_task(next)));
+                self.current_task = Some((next, self.plan.start_task(next)));
             }
-            let Some((number, task)) = &mut self.current_task_index_and_task else { break };
+            let Some((number, task)) = &mut self.current_task else { break };
             let number = *number;
             let (made, took) = task.advance(left);
             left = left.saturating_sub(took);
             if let Some(made) = made {
-                self.current_task_index_and_task = None;
+                self.current_task = None;
                 self.record_task_result(number, made);
             }
         }
@@ -604,7 +603,7 @@ impl FigureComputation {
         match &self.plan.kind {
             FigurePlanKind::Distribution { .. } => {
                 let of = |(curve, name): (usize, &String)| {
-                    let spread = EmpiricalDistribution::new(self.measurements_for_setup_and_point(curve, 0));
+                    let spread = EmpiricalDistribution::new(self.measurements_at(curve, 0));
                     SimulatedCurve { name: name.clone(), points: spread.cdf_points(), spread: Some(spread) }
                 };
                 self.plan.curve_names.iter().enumerate().map(of).collect()
@@ -615,13 +614,10 @@ impl FigureComputation {
                         curve / plotted_statistics.len(),
                         plotted_statistics[curve % plotted_statistics.len()],
                     );
-                    let point = |(point, place): (usize, &SweptAxisValueAndLabel)| {
+                    let point = |(point, place): (usize, &SweptValue)| {
                         Some((
                             place.0,
-                            distribution::summarize(
-                                &self.measurements_for_setup_and_point(setting, point),
-                                summary,
-                            )?,
+                            distribution::summarize(&self.measurements_at(setting, point), summary)?,
                         ))
                     };
                     let mut points: Vec<_> = swept_values.iter().enumerate().filter_map(point).collect();
@@ -636,15 +632,20 @@ impl FigureComputation {
 
     /// Returns the metric values measured so far, in seed order, for one scenario at one swept value. For a distribution,
     /// `point_index` is 0.
-    fn measurements_for_setup_and_point(&self, scenario_index: usize, point_index: usize) -> Vec<f64> {
+    fn measurements_at(&self, scenario_index: usize, point_index: usize) -> Vec<f64> {
         let (settings, points) =
-            (self.plan.kind.run_template_count() as usize, self.plan.kind.points_per_curve_setup() as usize);
+            (self.plan.kind.scenario_count() as usize, self.plan.kind.points_per_scenario() as usize);
         let value = |made: &Option<FigureTaskResult>| match made {
             Some(FigureTaskResult::Value(value)) => Some(*value),
             _ => None,
         };
         let stride = (settings * points).max(1);
-        self.task_results.iter().skip(scenario_index * points + point_index).step_by(stride).filter_map(value).collect()
+        self.task_results
+            .iter()
+            .skip(scenario_index * points + point_index)
+            .step_by(stride)
+            .filter_map(value)
+            .collect()
     }
 
     fn directly_computed_curves(&self) -> Vec<SimulatedCurve> {
@@ -772,7 +773,7 @@ mod tests {
         };
         let mut making = FigureComputation::new(plan);
         assert!(!making.advance_and_check_done(1));
-        while !making.advance_and_check_done(COMPUTATION_COST_IN_EVENTS) {}
+        while !making.advance_and_check_done(COMPUTED_TASK_EVENT_COST) {}
         assert_eq!(making.curves()[0].points, [(8.0, 1.0), (9.0, 1.0), (10.0, 1.0)]);
         assert_eq!(making.fraction_done(), 1.0);
     }

@@ -40,9 +40,9 @@ const LINK_OPTIONS_TAKING_VALUES: &[&str] = &[
 ];
 /// The link options whose value is a sentence. Punctuation at the end of such a value may be part of it rather than of the
 /// surrounding text.
-const LINK_PARAMS_WITH_SENTENCE_VALUES: &[&str] = &["say=", "stop=", "task="];
+const SENTENCE_VALUED_OPTIONS: &[&str] = &["say=", "stop=", "task="];
 /// The link options whose value may contain unescaped spaces, as it can in a hand-written link.
-const LINK_PARAMS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
+const OPTIONS_ALLOWING_SPACES: &[&str] = &["goal=", "say=", "show=", "stop=", "task="];
 /// The minimum length of an encoded run, in characters.
 const MIN_ENCODED_RUN_CHARS: usize = 12;
 /// The maximum number of characters that one call to [`extract_link`] may parse. It bounds the running time for any input.
@@ -104,7 +104,7 @@ pub fn extract_link(text: &str) -> Result<String, ExtractLinkError> {
         ) => Err(ExtractLinkError::Damaged(damage)),
         ([], None) => Err(ExtractLinkError::NoLinkFound),
         ([link], _) | ([link @ FoundLink { kind: PastedLinkKind::DamagedHomeworkAssignment, .. }, ..], _) => {
-            Ok(format!("#{}", link.run_and_options.join("&")))
+            Ok(format!("#{}", link.link_parts.join("&")))
         }
         (several, _) => Err(ExtractLinkError::MultipleLinks(several.len())),
     }
@@ -127,10 +127,10 @@ struct FoundLink {
     kind: PastedLinkKind,
     /// The part of the link that identifies it: the encoded run or, if there is none, the `assignment=` or `lesson=` option. Two
     /// links that agree on it count as copies of one link.
-    subject_for_deduplication: Option<String>,
+    dedup_key: Option<String>,
     /// The link's `&`-separated parts in their original order: the encoded run and options such as `view=…`.
-    run_and_options: Vec<String>,
-    /// How many entries of `run_and_options` were parsed intact. If the text has several copies of a link, the one with the
+    link_parts: Vec<String>,
+    /// How many entries of `link_parts` were parsed intact. If the text has several copies of a link, the one with the
     /// highest count is kept.
     undamaged_part_count: usize,
 }
@@ -172,11 +172,7 @@ impl LinkScanner {
     }
 
     fn add_or_replace_link(&mut self, link: FoundLink) {
-        match self
-            .found_links
-            .iter_mut()
-            .find(|known| known.subject_for_deduplication == link.subject_for_deduplication)
-        {
+        match self.found_links.iter_mut().find(|known| known.dedup_key == link.dedup_key) {
             Some(known) if known.undamaged_part_count < link.undamaged_part_count => *known = link,
             Some(_) => {}
             None => self.found_links.push(link),
@@ -213,7 +209,7 @@ impl LinkScanner {
                 None => next.trim_start_matches(|c: char| is_base64(c) || "=%.~+".contains(c)),
             };
         }
-        link.subject_for_deduplication.is_some().then_some((link, text.len() - rest.len()))
+        link.dedup_key.is_some().then_some((link, text.len() - rest.len()))
     }
 
     /// Parses the encoded run or the option at the start of `text` and adds it to `link`. Returns the remaining text, or `None`
@@ -225,20 +221,19 @@ impl LinkScanner {
         link: &mut FoundLink,
     ) -> Option<&'t str> {
         if link.kind <= PastedLinkKind::HomeworkAssignmentOrLesson
-            && let Some((word, run, rest)) = self.parse_run_across_line_breaks(text)
+            && let Some((word, run, rest)) = self.parse_encoded_run(text)
             && run.contains("potholes")
         {
-            let is_whole = word.starts_with('2') || crate::text_format::has_shown_moment_line(&run);
+            let is_whole = word.starts_with('2') || crate::text_format::has_shown_line(&run);
             link.kind = if is_whole { PastedLinkKind::Run } else { PastedLinkKind::TruncatedRun };
-            link.subject_for_deduplication = Some(word.clone());
-            link.run_and_options.push(word);
+            link.dedup_key = Some(word.clone());
+            link.link_parts.push(word);
             link.undamaged_part_count += 1;
             return Some(rest);
         }
         let (name, rest) = parse_option_name(text)?;
         let may_be_packed = matches!(name, "assignment=" | "text=");
-        let packed =
-            if may_be_packed { self.parse_run_across_line_breaks(skip_line_break(rest)) } else { None };
+        let packed = if may_be_packed { self.parse_encoded_run(skip_line_break(rest)) } else { None };
         let (value, rest, intact) = match packed {
             Some((word, _, rest)) => (word, rest, true),
             None if VALUELESS_LINK_OPTIONS.contains(&name) => (String::new(), rest, true),
@@ -250,22 +245,22 @@ impl LinkScanner {
             }
         };
         let part = format!("{name}{value}");
-        if matches!(name, "assignment=" | "lesson=") && link.subject_for_deduplication.is_none() {
-            link.subject_for_deduplication = Some(part.clone());
+        if matches!(name, "assignment=" | "lesson=") && link.dedup_key.is_none() {
+            link.dedup_key = Some(part.clone());
             link.kind = if intact {
                 PastedLinkKind::HomeworkAssignmentOrLesson
             } else {
                 PastedLinkKind::DamagedHomeworkAssignment
             };
         }
-        link.run_and_options.push(part);
+        link.link_parts.push(part);
         link.undamaged_part_count += usize::from(intact);
         Some(rest)
     }
 
     /// Parses the base64-encoded run or text at the start of `text`, even if it is wrapped over several lines. Returns the
     /// encoded form without line breaks, the decoded text and the rest of `text`.
-    fn parse_run_across_line_breaks<'t>(&mut self, text: &'t str) -> Option<(String, String, &'t str)> {
+    fn parse_encoded_run<'t>(&mut self, text: &'t str) -> Option<(String, String, &'t str)> {
         if !text.starts_with(['1', '2']) {
             return None;
         }
@@ -280,7 +275,7 @@ impl LinkScanner {
         }
         self.remaining_char_budget = self.remaining_char_budget.saturating_sub(letters.len() + 1_000);
         let first_piece = leading_base64_chars(text);
-        let length = leading_packed_run_char_count(&letters).filter(|length| *length <= letters.len());
+        let length = encoded_run_len(&letters).filter(|length| *length <= letters.len());
         // A hand-made undeflated link may have lines after “shown”, or no such line.
         let unwrapped = text.starts_with('1') && length.is_none_or(|length| length < first_piece.len());
         let word =
@@ -293,7 +288,7 @@ impl LinkScanner {
 
 /// Returns how many characters at the start of `base64_text` make up one encoded run, since unrelated text may follow it. Returns
 /// `None` if the end of the run cannot be found.
-fn leading_packed_run_char_count(base64_text: &str) -> Option<usize> {
+fn encoded_run_len(base64_text: &str) -> Option<usize> {
     let (version, body) = base64_text.split_at(1);
     let padding = "A".repeat(body.len().next_multiple_of(4) - body.len());
     let bytes = URL_SAFE_NO_PAD.decode(format!("{body}{padding}")).ok()?;
@@ -337,12 +332,12 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
         next.strip_prefix('&').is_some_and(|next| parse_option_name(skip_line_break(next)).is_some());
     let (value, rest) = if has_next && (is_whole_input || !leaves_link) {
         return (stretch.replace('\n', "").replace('#', "%23"), next);
-    } else if is_whole_input && LINK_PARAMS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
+    } else if is_whole_input && OPTIONS_ALLOWING_SPACES.contains(&name) && !stretch.contains("<http") {
         (stretch.trim_end_matches('#').replace('#', "%23"), next)
     } else {
-        parse_last_link_param_value(text)
+        parse_last_option_value(text)
     };
-    if is_whole_input && LINK_PARAMS_WITH_SENTENCE_VALUES.contains(&name) {
+    if is_whole_input && SENTENCE_VALUED_OPTIONS.contains(&name) {
         return (value, rest);
     }
     (trim_trailing_punctuation(&value).to_owned(), rest)
@@ -350,7 +345,7 @@ fn parse_option_value<'t>(name: &str, text: &'t str, is_whole_input: bool) -> (S
 
 /// Parses the value of a link's last option, which no `&` terminates, and returns it with the remaining text. The value continues
 /// across a line break only if the next line looks like part of a URL.
-fn parse_last_link_param_value(text: &str) -> (String, &str) {
+fn parse_last_option_value(text: &str) -> (String, &str) {
     let piece_length = |text: &str| {
         text.find(|c: char| c.is_whitespace() || "&#<>\"[]{}|`“”«»".contains(c)).unwrap_or(text.len())
     };

@@ -77,8 +77,8 @@ impl TimelineBranch {
 #[derive(Clone, Debug)]
 pub(super) struct UndoEntry {
     label: String,
-    previous_branch_id_and_run: (u64, Run),
-    branch_and_run_after: (u64, Run),
+    before_edit: (u64, Run),
+    after_edit: (u64, Run),
     /// The branch that the edit created, in its initial state.
     created_branch: Option<TimelineBranch>,
     /// The ID of the branch that preserves the edited run while the edit is undone.
@@ -116,7 +116,7 @@ impl Playback {
         let at = self.position_for_new_command();
         let later = self.enabled_commands.iter().any(|timed| timed.at > self.shown_moment);
         let branched = later || self.is_showing_past();
-        let previous_branch_id_and_run = (self.branches[self.current_branch_index].id, self.run.clone());
+        let before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if branched {
             self.save_branch_position();
             self.run.commands.retain(|timed| timed.at <= self.shown_moment);
@@ -126,16 +126,16 @@ impl Playback {
         self.run.commands.insert(index, TimedCommand::new(at, command));
         self.truncate_to_shown_moment();
         let created_branch = branched.then(|| self.branches[self.current_branch_index].clone());
-        let branch_and_run_after = (self.branches[self.current_branch_index].id, self.run.clone());
+        let after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: text.clone(),
-            previous_branch_id_and_run,
-            branch_and_run_after,
+            before_edit,
+            after_edit,
             created_branch,
             redo_branch_id: None,
         });
         // If the command is scheduled at exactly the moment shown, that moment is complete only after this advance.
-        self.advance_latest_world_toward(self.shown_moment.max(at), u64::MAX);
+        self.simulate_one_slice(self.shown_moment.max(at), u64::MAX);
         self.jump_to(self.latest_simulated_moment);
         Ok(IssuedCommand { at, branched, text })
     }
@@ -157,9 +157,9 @@ impl Playback {
     /// moment are discarded.
     fn truncate_to_shown_moment(&mut self) {
         self.enabled_commands = enabled_commands(&self.run.commands).into();
-        if let Some(shown_state) = self.shown_past_simulation.take() {
+        if let Some(shown_state) = self.separate_shown_world.take() {
             self.latest_world = shown_state;
-            self.truncate_trace_to_frontier();
+            self.truncate_trace_to_latest_world();
             self.keyframes.retain_up_to(self.shown_moment, self.latest_world.events().0);
             self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
             self.stop_reason = None;
@@ -170,7 +170,7 @@ impl Playback {
     }
 
     /// Discards the trace records that are later than the state of `latest_world`, after that has been rewound.
-    fn truncate_trace_to_frontier(&mut self) {
+    fn truncate_trace_to_latest_world(&mut self) {
         self.trace_version = self.trace_version.wrapping_add(1);
         let Self { trace, latest_world, .. } = self;
         trace.truncate(latest_world.events(), latest_world.messages(), latest_world.moment().at);
@@ -179,8 +179,8 @@ impl Playback {
     fn cancel_seek(&mut self) {
         self.seek_target = None;
         self.unfinished_seek_world = None;
-        self.previously_simulated_until = RunPosition::START;
-        self.expected_position_and_digest = None;
+        self.resimulation_target = RunPosition::START;
+        self.pending_digest_check = None;
         self.shown_moment_cache = ShownMomentCache::default();
     }
 
@@ -312,18 +312,18 @@ impl Playback {
 
     /// Replaces the run as an undoable edit, on a new branch if `on_new_branch` is true.
     pub(super) fn replace_run(&mut self, run: Run, label: &str, on_new_branch: bool) {
-        let previous_branch_id_and_run = (self.branches[self.current_branch_index].id, self.run.clone());
+        let before_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         if on_new_branch {
             self.save_branch_position();
             self.add_branch(label);
         }
         self.switch_to_run(run);
         let created_branch = on_new_branch.then(|| self.branches[self.current_branch_index].clone());
-        let branch_and_run_after = (self.branches[self.current_branch_index].id, self.run.clone());
+        let after_edit = (self.branches[self.current_branch_index].id, self.run.clone());
         self.push_undo(UndoEntry {
             label: label.to_owned(),
-            previous_branch_id_and_run,
-            branch_and_run_after,
+            before_edit,
+            after_edit,
             created_branch,
             redo_branch_id: None,
         });
@@ -332,9 +332,9 @@ impl Playback {
     /// Undoes the last edit and forgets it, together with any branch that it created.
     pub fn discard_last_edit(&mut self) {
         let Some(edit) = self.undo_stack.pop() else { return };
-        self.restore_branch_and_run(&edit.previous_branch_id_and_run);
+        self.restore_branch_and_run(&edit.before_edit);
         self.branches.retain(|branch| edit.created_branch.as_ref().is_none_or(|new| new.id != branch.id));
-        self.select_branch_by_id(edit.previous_branch_id_and_run.0);
+        self.select_branch_by_id(edit.before_edit.0);
     }
 
     /// Makes `run` the current run and starts seeking to the moment shown, or to the target of a seek in progress. The simulation
@@ -348,8 +348,8 @@ impl Playback {
         self.view();
         self.run = run;
         self.unfinished_seek_world = None;
-        self.previously_simulated_until = RunPosition::START;
-        self.expected_position_and_digest = None;
+        self.resimulation_target = RunPosition::START;
+        self.pending_digest_check = None;
         if same_start {
             self.rewind_and_install_commands(commands);
         } else {
@@ -381,12 +381,12 @@ impl Playback {
     /// Runs whatever is scheduled at the very start of the run, so that `latest_world` never holds a partly simulated moment.
     fn simulate_events_at_time_zero(&mut self) {
         let mut budget = u64::MAX;
-        self.advance_frontier_towards(RunPosition::START, &mut budget);
+        self.simulate_within_budget(RunPosition::START, &mut budget);
     }
 
     fn ensure_shown_world_forked(&mut self) {
-        if self.shown_past_simulation.is_none() {
-            self.shown_past_simulation = Some(self.latest_world.fork());
+        if self.separate_shown_world.is_none() {
+            self.separate_shown_world = Some(self.latest_world.fork());
         }
     }
 
@@ -410,7 +410,7 @@ impl Playback {
         let Some(first) = first else { return };
         if first > self.latest_simulated_moment {
             self.latest_world.set_commands(Arc::clone(&self.enabled_commands));
-            if let Some(shown_state) = &mut self.shown_past_simulation {
+            if let Some(shown_state) = &mut self.separate_shown_world {
                 shown_state.set_commands(Arc::clone(&self.enabled_commands));
             }
             return;
@@ -425,7 +425,7 @@ impl Playback {
             self.reset_trace();
             return;
         };
-        self.truncate_trace_to_frontier();
+        self.truncate_trace_to_latest_world();
         self.checker.rebuild_after_truncation(&self.trace, &self.run.parameters);
         self.stop_reason = None;
         self.latest_simulated_moment = bound;
@@ -468,7 +468,7 @@ impl Playback {
         if edit.created_branch.is_none() && !self.is_prefix_of_another_branch() {
             edit.redo_branch_id = Some(self.save_as_branch(&edit.label));
         }
-        self.restore_branch_and_run(&edit.previous_branch_id_and_run);
+        self.restore_branch_and_run(&edit.before_edit);
         let label = edit.label.clone();
         self.redo_stack.push(edit);
         Some(label)
@@ -483,10 +483,10 @@ impl Playback {
             self.save_branch_position();
             self.branches.push(created_branch.clone());
         }
-        self.restore_branch_and_run(&edit.branch_and_run_after);
+        self.restore_branch_and_run(&edit.after_edit);
         if let Some(saved_branch) = edit.redo_branch_id.take() {
             self.branches.retain(|branch| branch.id != saved_branch);
-            self.select_branch_by_id(edit.branch_and_run_after.0);
+            self.select_branch_by_id(edit.after_edit.0);
         }
         let label = edit.label.clone();
         self.undo_stack.push(edit);
@@ -503,7 +503,7 @@ impl Playback {
         self.select_branch_by_id(*id);
         self.switch_to_run(run.clone());
         if let (true, Some(reached)) = (other, reached) {
-            self.previously_simulated_until = reached;
+            self.resimulation_target = reached;
         }
     }
 
@@ -605,7 +605,7 @@ impl Playback {
         self.current_branch_index = branch_index;
         let TimelineBranch { run, shown, reached, .. } = self.branches[branch_index].clone();
         self.switch_to_run(run);
-        self.previously_simulated_until = reached;
+        self.resimulation_target = reached;
         self.seek(shown);
     }
 

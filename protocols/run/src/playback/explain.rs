@@ -57,7 +57,7 @@ impl Playback {
     /// The rules that fired after `from` and up to `to`. This replays that stretch of the run.
     pub fn rules_fired_between(&self, from: RunPosition, to: RunPosition) -> Vec<RuleFiring> {
         self.replay_to(from)
-            .advance_reading_rules(to.min(self.latest_simulated_moment), MAX_EXPLANATION_REPLAY_EVENTS)
+            .advance_collecting_rules(to.min(self.latest_simulated_moment), MAX_EXPLANATION_REPLAY_EVENTS)
     }
 
     /// Returns one list for each of `steps`, with the protocol rules that fired in that step. For a step that covers several
@@ -70,7 +70,7 @@ impl Playback {
                 responses.len() > 1 && responses.last().is_some_and(|it| it.end_event == step.event);
             let mut events: Vec<EventId> = match names_responses {
                 true => {
-                    responses.iter().rev().flat_map(|arrow| self.send_and_sync_start_events(arrow)).collect()
+                    responses.iter().rev().flat_map(|arrow| self.possible_decision_events(arrow)).collect()
                 }
                 false => vec![step.event],
             };
@@ -86,7 +86,7 @@ impl Playback {
 
     /// Returns the events in which the sender may have decided to send `message`: the event that started the disk sync, if the
     /// message waited for one, and then the event that sent it.
-    fn send_and_sync_start_events(&self, message: &MessageArrow) -> Vec<EventId> {
+    fn possible_decision_events(&self, message: &MessageArrow) -> Vec<EventId> {
         let sync = self.trace.event(message.sent_by).filter(|record| record.kind == EventKind::DiskSynced);
         sync.map(|record| record.trigger).into_iter().chain([message.sent_by]).collect()
     }

@@ -14,7 +14,7 @@ pub const EVENTS_PER_KEYFRAME: u64 = 2_000;
 pub const DEFAULT_MEMORY_BUDGET_BYTES: u64 = 192 << 20;
 /// The number of snapshot bytes that take as long to copy as one event takes to simulate. It is used to space large keyframes
 /// further apart.
-const SNAPSHOT_BYTES_COSTING_ONE_EVENT: u64 = 2_048;
+const BYTES_COPIED_PER_EVENT: u64 = 2_048;
 
 /// A snapshot of the simulation.
 struct Keyframe {
@@ -83,8 +83,7 @@ impl Keyframes {
     /// Returns how many more events may be simulated before the next keyframe is due, when `events` events have been simulated so
     /// far. The result is at least 1.
     pub fn events_until_next_keyframe(&self, events: u64) -> u64 {
-        let distance =
-            self.events_per_keyframe.max(self.last().size_bytes / SNAPSHOT_BYTES_COSTING_ONE_EVENT);
+        let distance = self.events_per_keyframe.max(self.last().size_bytes / BYTES_COPIED_PER_EVENT);
         (self.last().event_count + distance).saturating_sub(events).max(1)
     }
 

@@ -71,7 +71,7 @@ pub struct Playback {
     trace_version: u64,
     keyframes: Keyframes,
     /// The simulation state at the moment shown, or `None` if `latest_world` itself is being shown.
-    shown_past_simulation: Option<Box<dyn Running>>,
+    separate_shown_world: Option<Box<dyn Running>>,
     shown_moment: RunPosition,
     /// Whether the state on display still belongs to the run as it was before an edit. It is true from the edit until the seek in
     /// the edited run finishes.
@@ -82,7 +82,7 @@ pub struct Playback {
     unfinished_seek_world: Option<Box<dyn Running>>,
     /// After a switch back to a branch, how far that branch had been simulated before. [`Playback::advance_pending_work`]
     /// simulates up to this moment again.
-    previously_simulated_until: RunPosition,
+    resimulation_target: RunPosition,
     /// The reason why the simulation cannot continue, if it has stopped.
     stop_reason: Option<Arc<str>>,
     max_events: u64,
@@ -95,11 +95,11 @@ pub struct Playback {
     redo_stack: Vec<UndoEntry>,
     /// For a run opened from a link, the moment saved in the link and the trace digest expected at that moment. Cleared once the
     /// digest has been compared with this replay's.
-    expected_position_and_digest: Option<(RunPosition, u64)>,
+    pending_digest_check: Option<(RunPosition, u64)>,
     replay_warning: Option<String>,
     /// The result of the last search for a failing run, if it found none: the parameters that it used and the number of runs that
     /// it tried.
-    clean_search_parameters_and_count: Option<(Parameters, u64)>,
+    last_clean_search: Option<(Parameters, u64)>,
 }
 
 /// Values derived lazily from the moment shown. Reset whenever that moment changes.
@@ -154,12 +154,12 @@ impl Playback {
             trace: Trace::default(),
             trace_version: sim::digest::hash_of(&run.to_text(None, None)),
             keyframes: Keyframes::new(start),
-            shown_past_simulation: None,
+            separate_shown_world: None,
             shown_moment: RunPosition::START,
             shown_state_predates_edit: false,
             seek_target: None,
             unfinished_seek_world: None,
-            previously_simulated_until: RunPosition::START,
+            resimulation_target: RunPosition::START,
             stop_reason: None,
             max_events: DEFAULT_MAX_EVENTS,
             checker,
@@ -169,9 +169,9 @@ impl Playback {
             current_branch_index: 0,
             undo_stack: Vec::new(),
             redo_stack: Vec::new(),
-            expected_position_and_digest: None,
+            pending_digest_check: None,
             replay_warning: None,
-            clean_search_parameters_and_count: None,
+            last_clean_search: None,
             run,
         };
         playback.jump_to(RunPosition::START);
@@ -184,7 +184,7 @@ impl Playback {
         let ParsedRun { run, shown, digest, warning } = opened;
         let mut playback = Self::new(run);
         playback.replay_warning = warning;
-        playback.expected_position_and_digest = digest.map(|digest| (shown, digest));
+        playback.pending_digest_check = digest.map(|digest| (shown, digest));
         playback.seek(shown);
         playback
     }
@@ -214,11 +214,11 @@ impl Playback {
 
     /// The state of the simulation at the moment that the user is looking at.
     fn shown_world(&self) -> &dyn Running {
-        self.shown_past_simulation.as_deref().unwrap_or(self.latest_world.as_ref())
+        self.separate_shown_world.as_deref().unwrap_or(self.latest_world.as_ref())
     }
 
     fn shown_world_mut(&mut self) -> &mut dyn Running {
-        match &mut self.shown_past_simulation {
+        match &mut self.separate_shown_world {
             Some(shown_state) => shown_state.as_mut(),
             None => self.latest_world.as_mut(),
         }
@@ -276,14 +276,14 @@ impl Playback {
 
     /// Records that `runs` runs were tried with these parameters and none violated a guarantee.
     pub fn record_violation_free_runs(&mut self, parameters: &Parameters, runs: u64) {
-        self.clean_search_parameters_and_count = Some((parameters.clone(), runs));
+        self.last_clean_search = Some((parameters.clone(), runs));
     }
 
     /// The number of other runs that were tried with the current parameters and program and violated no guarantee. It is zero if
     /// this run has a violation at the moment shown.
     pub fn other_runs_without_violation_count(&self) -> u64 {
         let noted = self
-            .clean_search_parameters_and_count
+            .last_clean_search
             .as_ref()
             .filter(|(of, _)| of == self.parameters() && !self.has_violation());
         noted.map_or(0, |(_, runs)| *runs)
@@ -651,7 +651,7 @@ impl Playback {
         self.replay_to(from).advance(
             to,
             MAX_EXPLANATION_REPLAY_EVENTS,
-            &mut TraceRecorder::recording_only_decision_notes(&mut notes),
+            &mut TraceRecorder::for_decision_notes(&mut notes),
         );
         notes
     }
@@ -664,8 +664,7 @@ impl Playback {
     /// When playback reaches the moment saved in the link that it was opened from, compares the trace digest with the link's and
     /// sets `replay_warning` if they differ.
     fn warn_on_digest_mismatch(&mut self) {
-        if let Some((at, digest)) =
-            self.expected_position_and_digest.take_if(|(at, _)| *at == self.shown_moment)
+        if let Some((at, digest)) = self.pending_digest_check.take_if(|(at, _)| *at == self.shown_moment)
             && digest != short_digest(self.trace_digest())
             && self.replay_warning.is_none()
         {

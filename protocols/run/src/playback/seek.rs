@@ -32,7 +32,7 @@ pub enum SignificantEventReached {
 }
 
 /// The maximum number of events simulated in one search for the next significant event.
-const MAX_EVENTS_PER_SIGNIFICANT_SEEK: u64 = 1_000_000;
+const MAX_EVENTS_TO_SEARCH_AHEAD: u64 = 1_000_000;
 /// The budget of search steps that [`Playback::run_until`] gives the consistency checkers after each simulated event.
 const CHECKER_STEPS_PER_EVENT: u64 = 100_000;
 
@@ -54,14 +54,14 @@ impl Playback {
     /// checking the history and finding a counterexample. Call it until it returns [`PlaybackProgress::Done`].
     pub fn advance_pending_work(&mut self, max_events: u64) -> PlaybackProgress {
         let mut budget = max_events;
-        if self.latest_simulated_moment < self.previously_simulated_until && self.stop_reason.is_none() {
-            let to = self.clamp_to_end(self.previously_simulated_until);
-            self.fork_shown_state_from_frontier();
-            if !self.advance_frontier_towards(to, &mut budget) {
+        if self.latest_simulated_moment < self.resimulation_target && self.stop_reason.is_none() {
+            let to = self.clamp_to_end(self.resimulation_target);
+            self.detach_shown_world();
+            if !self.simulate_within_budget(to, &mut budget) {
                 return self.progress_towards(to);
             }
         }
-        self.previously_simulated_until = RunPosition::START;
+        self.resimulation_target = RunPosition::START;
         if let Some(to) = self.seek_target
             && !self.seek_within_budget(to, &mut budget, true)
         {
@@ -129,12 +129,12 @@ impl Playback {
         self.seek_target = Some(to);
         if to >= self.latest_simulated_moment && self.unfinished_seek_world.is_none() {
             if keep_shown_state {
-                self.fork_shown_state_from_frontier();
+                self.detach_shown_world();
             }
-            if !self.advance_frontier_towards(to, budget) {
+            if !self.simulate_within_budget(to, budget) {
                 return false;
             }
-            self.shown_past_simulation = None;
+            self.separate_shown_world = None;
             self.finish_seek(self.latest_simulated_moment);
             return true;
         }
@@ -150,7 +150,7 @@ impl Playback {
             return false;
         }
         *budget = budget.saturating_sub(replaying.events().0 - before);
-        self.shown_past_simulation = Some(replaying);
+        self.separate_shown_world = Some(replaying);
         self.finish_seek(to);
         true
     }
@@ -162,12 +162,12 @@ impl Playback {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
         if !self.shown_state_predates_edit
             && self.shown_moment <= to
-            && self.shown_past_simulation.as_ref().is_some_and(|shown_state| shown_state.events().0 >= events)
+            && self.separate_shown_world.as_ref().is_some_and(|shown_state| shown_state.events().0 >= events)
         {
             let shown_state = if keep_shown_state {
-                self.shown_past_simulation.as_ref().map(|shown_state| shown_state.fork())
+                self.separate_shown_world.as_ref().map(|shown_state| shown_state.fork())
             } else {
-                self.shown_past_simulation.take()
+                self.separate_shown_world.take()
             };
             if let Some(mut shown_state) = shown_state {
                 shown_state.set_commands(self.enabled_commands.clone());
@@ -181,9 +181,9 @@ impl Playback {
 
     /// If the user is looking at the latest simulated state, gives the display its own copy, so that the simulation can advance
     /// without changing what is shown.
-    fn fork_shown_state_from_frontier(&mut self) {
-        if self.shown_past_simulation.is_none() {
-            self.shown_past_simulation = Some(self.latest_world.fork());
+    fn detach_shown_world(&mut self) {
+        if self.separate_shown_world.is_none() {
+            self.separate_shown_world = Some(self.latest_world.fork());
         }
     }
 
@@ -197,7 +197,7 @@ impl Playback {
 
     /// Simulates towards `to`, recording the trace, saving keyframes and subtracting the events from `budget`. Returns true if
     /// the simulation reached `to` or cannot continue, and false if the budget ran out first.
-    pub(super) fn advance_frontier_towards(&mut self, to: RunPosition, budget: &mut u64) -> bool {
+    pub(super) fn simulate_within_budget(&mut self, to: RunPosition, budget: &mut u64) -> bool {
         while to > self.latest_simulated_moment || self.latest_world.events().0 == 0 {
             if self.stop_reason.is_some() {
                 return true;
@@ -215,7 +215,7 @@ impl Playback {
                 return false;
             }
             let slice = self.keyframes.events_until_next_keyframe(events).min(left).min(*budget);
-            let done = self.advance_latest_world_toward(to, slice);
+            let done = self.simulate_one_slice(to, slice);
             // If the slice ran out, charge all of it: slow handlers count as several events.
             let used = if done { self.latest_world.events().0 - events } else { slice };
             *budget = budget.saturating_sub(used);
@@ -228,7 +228,7 @@ impl Playback {
 
     /// Simulates at most `events` events towards `to`, recording the trace, and saves a keyframe if one is due. Returns true if
     /// the simulation reached `to` or cannot continue.
-    pub(super) fn advance_latest_world_toward(&mut self, to: RunPosition, events: u64) -> bool {
+    pub(super) fn simulate_one_slice(&mut self, to: RunPosition, events: u64) -> bool {
         let stop = self.latest_world.advance(to, events, &mut TraceRecorder::for_trace(&mut self.trace));
         let done = match stop {
             StopReason::ReachedTargetTime | StopReason::NoMoreEvents => {
@@ -236,7 +236,7 @@ impl Playback {
                 true
             }
             StopReason::EventLimit => {
-                self.run_commands_due_at_frontier();
+                self.run_remaining_due_commands();
                 false
             }
             StopReason::Stuck(reason) => {
@@ -252,7 +252,7 @@ impl Playback {
 
     /// After the event budget has stopped the simulation, runs any commands that are still due at the moment reached, so that
     /// `latest_world` does not hold a partly simulated moment.
-    fn run_commands_due_at_frontier(&mut self) {
+    fn run_remaining_due_commands(&mut self) {
         let bound = self.moment_after_events(self.latest_world.events().0);
         self.latest_world.advance(bound, u64::MAX, &mut TraceRecorder::for_trace(&mut self.trace));
         self.latest_simulated_moment = self.latest_simulated_moment.max(bound);
@@ -337,9 +337,9 @@ impl Playback {
             Some(next) if next.at <= self.run.end => {}
             _ => return false,
         }
-        self.advance_latest_world_toward(RunPosition::end_of(self.run.end), 1);
+        self.simulate_one_slice(RunPosition::end_of(self.run.end), 1);
         let stepped = self.latest_world.events().0 > events;
-        self.shown_past_simulation = None;
+        self.separate_shown_world = None;
         self.unfinished_seek_world = None;
         self.finish_seek(self.latest_simulated_moment);
         stepped
@@ -424,7 +424,7 @@ impl Playback {
         }
         self.jump_to(self.latest_simulated_moment);
         let mut from = self.shown_event_count();
-        for _ in 0..MAX_EVENTS_PER_SIGNIFICANT_SEEK {
+        for _ in 0..MAX_EVENTS_TO_SEARCH_AHEAD {
             if !self.step_without_checkers() {
                 break;
             }

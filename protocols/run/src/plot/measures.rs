@@ -42,12 +42,7 @@ impl MeasureSampler {
     /// Simulates about `max_events` more events of `run`, no further than the position `frontier`, and takes the samples that
     /// fall due. Returns true if work remains. `run` must be unchanged up to the moment that the sampler has reached, but later
     /// commands may differ.
-    pub fn simulate_and_report_if_unfinished(
-        &mut self,
-        run: &Run,
-        frontier: RunPosition,
-        max_events: u64,
-    ) -> bool {
+    pub fn advance_sampling(&mut self, run: &Run, frontier: RunPosition, max_events: u64) -> bool {
         let commands = enabled_commands(&run.commands);
         if commands != self.commands {
             self.world.set_commands(commands.clone().into());

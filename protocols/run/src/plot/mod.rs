@@ -117,10 +117,10 @@ impl Plot {
 
     /// Creates a plot of the field at index `field_index` of the named fact, with one curve per actor.
     pub fn for_fact_field(name: &'static str, field_index: u8) -> Self {
-        Self::titled_plot_of_fact_field(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
+        Self::for_fact_field_with_names(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, name, field_index)
     }
 
-    fn titled_plot_of_fact_field(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
+    fn for_fact_field_with_names(names: DisplayNames, name: &'static str, field_index: u8) -> Self {
         let event = names.title(NameKind::Fact, name);
         let title = format!("Field {} of “{event}” events", u16::from(field_index) + 1);
         let doc = format!(
@@ -183,7 +183,7 @@ pub fn available_plots(lab: &dyn Lab, trace: &Trace) -> Vec<Plot> {
     let measures = (0..lab.measures().len()).filter_map(|at| Plot::for_measure(lab, at));
     let facts = numeric_fact_fields(trace)
         .into_iter()
-        .map(|(name, value)| Plot::titled_plot_of_fact_field(lab.names(), name, value));
+        .map(|(name, value)| Plot::for_fact_field_with_names(lab.names(), name, value));
     default_plots(lab).into_iter().chain(measures).chain(facts).collect()
 }
 
@@ -197,7 +197,7 @@ pub fn find_plot_by_id(lab: &dyn Lab, trace: &Trace, id: &str) -> Option<Plot> {
     }
     let (name, value) = id.strip_prefix("fact ")?.rsplit_once(' ')?;
     let fact = trace.facts.iter().rev().find(|fact| fact.name == name)?;
-    Some(Plot::titled_plot_of_fact_field(lab.names(), fact.name, value.parse().ok()?))
+    Some(Plot::for_fact_field_with_names(lab.names(), fact.name, value.parse().ok()?))
 }
 
 /// Returns `(fact name, field index)` for each integer field of the facts that actors have recorded. Only the most recent facts
@@ -267,7 +267,7 @@ impl PlotDataCache {
             return false;
         }
         let measures = self.measure_sampler.get_or_insert_with(|| MeasureSampler::new(run));
-        measures.simulate_and_report_if_unfinished(run, frontier, max_events)
+        measures.advance_sampling(run, frontier, max_events)
     }
 
     /// Returns the curves of a plot. Per-actor curves are ordered by actor.

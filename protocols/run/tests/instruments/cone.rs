@@ -64,7 +64,7 @@ fn a_grown_cone_equals_one_from_the_whole_trace() {
     let messages = sim::MessageId(whole.story.arrows.len() as u64);
     short.truncate(EventId(whole.events.len() as u64 / 2), messages, whole.story.end);
     let mut cone = CausalCone::of_event(&short, event);
-    cone.add_new_events_to_future(whole);
+    cone.extend_causal_future(whole);
     assert_eq!(cone, CausalCone::of_event(whole, event));
 }
 

@@ -2,9 +2,7 @@
 
 use super::played;
 use run::compare::RunComparison;
-use run::failure_forecast::{
-    self, FailureProbabilityEstimate, ForkedFuturesEstimator, PointOfNoReturn, ReseededContinuationsPlan,
-};
+use run::failure_forecast::{self, FailureForecaster, FailureProbabilityEstimate, ForkPlan, PointOfNoReturn};
 use run::failure_search::{CandidateRunGenerator, SearchGoal};
 use run::{Playback, Run};
 use sim::command::parse_command;
@@ -83,14 +81,14 @@ fn failure_probability_rises_towards_the_violation() {
     }
     let playback = lost_write();
     let (goal, broken, _) = failure_forecast::first_violation(&playback).unwrap();
-    let plan = ReseededContinuationsPlan::new(&playback, 24).unwrap();
+    let plan = ForkPlan::new(&playback, 24).unwrap();
     assert!(
         plan.fork_points().len() >= 4 && plan.fork_points().len() <= failure_forecast::MAX_FORK_POINTS,
         "{}",
         plan.fork_points().len()
     );
     assert!(plan.fork_points().iter().all(|step| step.at.at <= broken));
-    let mut fate = ForkedFuturesEstimator::new(plan.clone());
+    let mut fate = FailureForecaster::new(plan.clone());
     while !fate.advance_and_check_done(50_000) {}
     assert_eq!(fate.finished_future_count(), plan.future_count());
     let points = fate.estimates();
@@ -99,9 +97,9 @@ fn failure_probability_rises_towards_the_violation() {
     let last = points.len() - 1;
     assert!(share(last) > share(0) || share(0) == 1.0, "{points:?}");
     // The results do not depend on how or in which order the futures are run.
-    let mut alone = ForkedFuturesEstimator::new(plan.clone());
+    let mut alone = FailureForecaster::new(plan.clone());
     for number in (0..plan.future_count()).rev().step_by(7) {
-        alone.record_result(number, plan.simulate_future_for_violation(number));
+        alone.record_result(number, plan.simulate_future(number));
     }
     let told: u32 = alone.estimates().iter().map(|point| point.broken).sum();
     assert!(told <= points.iter().map(|point| point.broken).sum());
@@ -120,10 +118,7 @@ fn failure_probability_rises_towards_the_violation() {
 #[test]
 fn a_run_without_a_violation_has_no_plan() {
     let playback = played("raft", 1, 1_000, &[]);
-    assert!(
-        failure_forecast::first_violation(&playback).is_none()
-            && ReseededContinuationsPlan::new(&playback, 10).is_none()
-    );
+    assert!(failure_forecast::first_violation(&playback).is_none() && ForkPlan::new(&playback, 10).is_none());
 }
 
 #[test]
@@ -141,10 +136,10 @@ fn confidence_intervals_match_the_wilson_formula() {
 #[test]
 fn only_significant_jumps_are_reported() {
     let playback = lost_write();
-    let plan = ReseededContinuationsPlan::new(&playback, 40).unwrap();
+    let plan = ForkPlan::new(&playback, 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |share: &dyn Fn(u64) -> u64| {
-        let mut fate = ForkedFuturesEstimator::new(plan.clone());
+        let mut fate = FailureForecaster::new(plan.clone());
         for number in 0..plan.future_count() {
             let (step, which) = (number % steps, number / steps);
             fate.record_result(number, Some(which < share(step)));
@@ -159,10 +154,10 @@ fn only_significant_jumps_are_reported() {
 
 #[test]
 fn conclusions_need_enough_samples() {
-    let plan = ReseededContinuationsPlan::new(&lost_write(), 40).unwrap();
+    let plan = ForkPlan::new(&lost_write(), 40).unwrap();
     let steps = plan.fork_points().len() as u64;
     let told = |rounds: u64, share: &dyn Fn(u64) -> Option<u64>| {
-        let mut fate = ForkedFuturesEstimator::new(plan.clone());
+        let mut fate = FailureForecaster::new(plan.clone());
         for number in 0..rounds * steps {
             let (step, which) = (number % steps, number / steps);
             fate.record_result(number, share(step).map(|share| which < share));

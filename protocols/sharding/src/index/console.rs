@@ -48,7 +48,7 @@ impl OperatorConsole {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Report { serving, order } } => {
-                self.on_status(from, serving, order, context)
+                self.on_status_report(from, serving, order, context)
             }
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -78,7 +78,7 @@ impl OperatorConsole {
                 self.restart_queue.push_back(index);
             }
         }
-        self.try_next_restart(context);
+        self.try_start_next_restart(context);
         if let Some(node) = self.restart_queue.front() {
             context.report_fact(Fact::Waits { node: *node, waiting: self.restart_queue.len() as u64 });
         }
@@ -86,7 +86,7 @@ impl OperatorConsole {
 
     /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe. `order`
     /// is the sequence number of the last restart command that the server executed.
-    fn on_status(&mut self, from: ActorId, serving: bool, order: u64, context: &mut Context<'_>) {
+    fn on_status_report(&mut self, from: ActorId, serving: bool, order: u64, context: &mut Context<'_>) {
         if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
             // The report predates the restart command.
             if order < command.command_number {
@@ -99,7 +99,7 @@ impl OperatorConsole {
         } else {
             self.last_serving_report_at.remove(&from);
         }
-        self.try_next_restart(context);
+        self.try_start_next_restart(context);
     }
 
     /// Resends the last restart command if it has not completed, and tries to start the next restart.
@@ -107,12 +107,12 @@ impl OperatorConsole {
         if let Some(command) = self.last_command.filter(|_| !self.is_last_restart_done) {
             self.send_restart_command(command, context);
         }
-        self.try_next_restart(context);
+        self.try_start_next_restart(context);
         context.set_timer(Timer::StatusTick, STATUS_REPORT_INTERVAL);
     }
 
     /// Starts the next queued restart if the previous one has completed and all other index servers are serving.
-    fn try_next_restart(&mut self, context: &mut Context<'_>) {
+    fn try_start_next_restart(&mut self, context: &mut Context<'_>) {
         let Some(&next) = self.restart_queue.front().filter(|_| self.is_last_restart_done) else { return };
         // A server that has not reported recently may be down.
         let max_age = STATUS_REPORT_INTERVAL * 4 + context.settings().latency_max;

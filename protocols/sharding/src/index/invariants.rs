@@ -12,29 +12,29 @@ pub enum Invariant {
     ServesOnlyWithValidLease,
     /// An index server restarts at the operator console's command and reloads its index.
     #[sometimes("an index server restarts by order")]
-    PlannedRestartObserved,
+    SometimesPlannedRestart,
     /// The operator console delays a restart because another index server is not known to be serving.
     #[sometimes("an order waits", when = Fact::Waits { .. })]
-    DelayedRestartObserved,
+    SometimesDelayedRestart,
     /// The operator console restarts and finds its last restart command on its disk.
     #[sometimes("an order survives a crash", when = Fact::Watches { unsure: true })]
-    RestartRecoveryObserved,
+    SometimesConsoleRecoversRestartCommand,
     /// A storage server has no valid lease and stops serving clients.
     #[sometimes("a storage server is out of service")]
-    StorageOutageObserved,
+    SometimesStorageOutage,
     /// A storage server that was out of service renews its lease and serves clients again.
     #[sometimes("a storage server is back")]
-    StorageRecoveryObserved,
+    SometimesStorageRecovery,
     /// Every storage server is out of service or down at the same time.
     #[sometimes("nobody is in service")]
-    TotalStorageOutageObserved,
+    SometimesTotalStorageOutage,
     /// An index server's response arrives after the storage server has stopped waiting for it.
     #[sometimes("an answer comes too late", when = Fact::Late { .. })]
-    LateLookupResponseObserved,
+    SometimesLateLookupResponse,
     /// An index server drops a lookup because its queue is full.
     #[sometimes("a line is full", when = Fact::Full { .. })]
-    FullLookupQueueObserved,
+    SometimesFullLookupQueue,
     /// A client gives up because no storage server served its request in time.
     #[sometimes("a client fails", when = Fact::ClientGaveUp)]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }

@@ -10,7 +10,7 @@ pub struct Monitor {
     /// The index servers that are in a planned restart.
     in_planned_restart: SmallVec<[ActorId; 4]>,
     /// The storage servers that are in service.
-    in_service: SmallVec<[ActorId; 16]>,
+    in_service_storage_servers: SmallVec<[ActorId; 16]>,
     /// The lease duration, or `None` if storage servers hold no leases.
     lease_duration: Option<Span>,
     /// Each storage server's lease, as reconstructed from the facts that it reports. All times are on that server's own clock.
@@ -37,7 +37,7 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
         }
         match fact {
             Fact::Loads { ordered: true } => {
-                report.goal_reached(PlannedRestartObserved);
+                report.goal_reached(SometimesPlannedRestart);
                 if let Some(other) = self.in_planned_restart.first() {
                     let sentence = format!(
                         "index server {id} began a planned restart while index server {other} was still restarting"
@@ -47,15 +47,16 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
                 self.in_planned_restart.push(id);
             }
 
-            Fact::InService => self.in_service.push(id),
+            Fact::InService => self.in_service_storage_servers.push(id),
             Fact::Leased { back: true, .. } => {
-                report.goal_reached(StorageRecoveryObserved);
-                self.in_service.push(id);
+                report.goal_reached(SometimesStorageRecovery);
+                self.in_service_storage_servers.push(id);
             }
             Fact::OutOfService => {
-                report.goal_reached(StorageOutageObserved);
-                self.in_service.retain(|serving| *serving != id);
-                report.goal_reached_if(self.in_service.is_empty(), TotalStorageOutageObserved);
+                report.goal_reached(SometimesStorageOutage);
+                self.in_service_storage_servers.retain(|serving| *serving != id);
+                report
+                    .goal_reached_if(self.in_service_storage_servers.is_empty(), SometimesTotalStorageOutage);
             }
             _ => {}
         }
@@ -63,7 +64,7 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
 
     fn on_crash(&mut self, actor: ActorId) {
         self.in_planned_restart.retain(|server| *server != actor);
-        self.in_service.retain(|serving| *serving != actor);
+        self.in_service_storage_servers.retain(|serving| *serving != actor);
         self.leases.remove(&actor);
     }
 }

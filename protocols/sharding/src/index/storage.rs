@@ -88,7 +88,9 @@ impl StorageServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Answer { number } } => self.on_answer(from, number, context),
+            Event::Message { from, message: Answer { number } } => {
+                self.on_lookup_response(from, number, context)
+            }
             Event::Message { from, message: Get { number } } => self.on_get(from, number, context),
             Event::Timer(Timer::RenewLease) => self.request_lease(context),
             Event::Timer(Timer::LookupTimeout) => self.on_lookup_timeout(context),
@@ -146,7 +148,7 @@ impl StorageServer {
 
     /// Handles index server `from`'s response to lookup `number`: renews the lease if that lookup is still outstanding, and
     /// otherwise discards the response. A server that does a lookup per request serves the waiting client instead.
-    fn on_answer(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
+    fn on_lookup_response(&mut self, from: ActorId, number: u64, context: &mut Context<'_>) {
         if self.looks_up_per_request {
             return self.serve_held_request(from, number, context);
         }

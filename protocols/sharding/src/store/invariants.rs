@@ -25,32 +25,32 @@ pub enum Invariant {
     HotRangeEventuallySplit,
     /// A server rejects a request because the client's shard map is stale.
     #[sometimes("a stale map is found out")]
-    StaleMapRejectionObserved,
+    SometimesStaleMapRejection,
     /// The metadata service adds a server to the cluster.
     #[sometimes("a server joins")]
-    ServerJoinObserved,
+    SometimesServerJoin,
     /// The metadata service removes a server from the cluster.
     #[sometimes("a server leaves")]
-    ServerLeaveObserved,
+    SometimesServerLeave,
     /// A shard finishes moving to its new owner.
     #[sometimes("a shard moves", when = Fact::Moved { .. })]
-    ShardMoveObserved,
+    SometimesShardMove,
     /// A range is split into two shards.
     #[sometimes("a range is split", when = Fact::Split { .. })]
-    RangeSplitObserved,
+    SometimesRangeSplit,
     /// A server receives a duplicate or outdated handoff of a shard.
     #[sometimes("a hand-over comes twice", when = Fact::Late { .. })]
-    DuplicateHandoffObserved,
+    SometimesDuplicateHandoff,
     /// A server restarts and finds an unfinished handoff on its disk.
     #[sometimes("a hand-over survives a crash", when = Fact::Serves { handing: true, .. })]
-    HandoffRecoveryObserved,
+    SometimesHandoffRecovery,
     /// The metadata service restarts and finds unfinished shard moves on its disk.
     #[sometimes("the plan survives a crash")]
-    ShardMoveCrashRecoveryObserved,
+    SometimesShardMoveCrashRecovery,
     /// A server recognises a retried write and does not apply it again.
     #[sometimes("a retry is recognised")]
-    WriteDeduplicationObserved,
+    SometimesWriteDeduplication,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up")]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }

@@ -61,7 +61,7 @@ impl MetadataService {
         match event {
             Event::Message { from, message } => match message {
                 Message::Fetch => self.send_map(from, context),
-                Message::Done { shard, epoch } => self.on_confirmation(from, shard, epoch, context),
+                Message::Done { shard, epoch } => self.on_move_or_split_done(from, shard, epoch, context),
                 Message::Report { counts } => _ = self.load_reports.insert(from, counts),
                 _ => {}
             },
@@ -151,7 +151,7 @@ impl MetadataService {
         self.shard_map.shards.iter().for_each(|shard| self.send_shard_command(shard, context));
     }
 
-    fn on_confirmation(&mut self, from: ActorId, id: ShardId, epoch: u64, context: &mut Context<'_>) {
+    fn on_move_or_split_done(&mut self, from: ActorId, id: ShardId, epoch: u64, context: &mut Context<'_>) {
         let Some(shard) = self.shard_map.shard(id).copied() else { return };
         let mut map = ShardMap::clone(&self.shard_map);
         match shard.task {
@@ -266,13 +266,13 @@ impl MetadataService {
         if context.settings().potholes.no_split || !has_room {
             return context.rule("hot", || format!("does not split shard {}, although it receives {share} % of all requests (the threshold is {threshold} %)", hottest.id));
         }
-        let split_position = self.best_split_point(&hottest);
+        let split_position = self.best_split_position(&hottest);
         context.rule("hot", || format!("decides to split shard {} at key k{split_position}, because it receives {share} % of all requests (the threshold is {threshold} %)", hottest.id));
         self.try_begin_split(hottest.id, split_position, context);
     }
 
     /// The key at which to split `shard` so that its load is divided as evenly as possible. The upper half starts at that key.
-    fn best_split_point(&self, shard: &Shard) -> u16 {
+    fn best_split_position(&self, shard: &Shard) -> u16 {
         let all = self.shard_load(shard);
         let loads =
             (shard.low + 1..shard.high).map(|position| (position, self.range_load(shard.low, position)));

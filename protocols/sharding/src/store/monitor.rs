@@ -34,9 +34,9 @@ pub struct Monitor {
     /// Whether shards are ranges of keys. If so, a key-space position is the key itself; otherwise it is the key's hash bucket.
     is_range_partitioned: bool,
     /// Whether the placement scheme guarantees that a join moves shards only to the new server.
-    expects_minimal_join: bool,
+    expects_minimal_moves_on_join: bool,
     /// Whether the placement scheme guarantees that a leave moves only the departing server's shards.
-    expects_minimal_leave: bool,
+    expects_minimal_moves_on_leave: bool,
     /// The limits for checking that hot shards get split, or `None` if the settings do not guarantee that. The first is how long
     /// a shard may stay hot. The second is the longest gap between two reports of it being hot that still counts as continuous.
     hot_range_time_limits: Option<(Span, Span)>,
@@ -50,8 +50,8 @@ impl sim::Monitor<ShardingLab> for Monitor {
         Self {
             key_position_count: settings.key_position_count(),
             is_range_partitioned: settings.is_range_partitioned(),
-            expects_minimal_join: settings.placement.has_minimal_join_movement(),
-            expects_minimal_leave: settings.placement.has_minimal_leave_movement(),
+            expects_minimal_moves_on_join: settings.placement.has_minimal_join_movement(),
+            expects_minimal_moves_on_leave: settings.placement.has_minimal_leave_movement(),
             hot_range_time_limits: settings.can_guarantee_splits().then(split_limits),
             ..Self::default()
         }
@@ -75,7 +75,9 @@ impl sim::Monitor<ShardingLab> for Monitor {
                     self.update_ownership(actor, server, report);
                 }
             }
-            _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(Invariant::ClientGiveUpObserved),
+            _ if matches!(fact, Fact::GaveUp { .. }) => {
+                report.goal_reached(Invariant::SometimesClientGivesUp)
+            }
             _ => {}
         }
     }
@@ -88,7 +90,7 @@ impl sim::Monitor<ShardingLab> for Monitor {
                 self.hot_range = None;
                 let moving = |shard: &Shard| matches!(shard.task, Reconfiguration::Moving { .. });
                 let has_moves = keeper.shard_map().shards.iter().any(moving);
-                report.goal_reached_if(has_moves, Invariant::ShardMoveCrashRecoveryObserved);
+                report.goal_reached_if(has_moves, Invariant::SometimesShardMoveCrashRecovery);
             }
             _ => {}
         }
@@ -137,7 +139,7 @@ impl Monitor {
     fn on_server_fact(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Serving { client, text, position, again } => {
-                report.goal_reached_if(*again, Invariant::WriteDeduplicationObserved);
+                report.goal_reached_if(*again, Invariant::SometimesWriteDeduplication);
                 let mut owned = self.owned_ranges_by_server.get(&actor).into_iter().flatten();
                 let owns = owned.any(|(low, high)| (low..high).contains(&position));
                 report.violation_if(!owns, Invariant::ServesOnlyOwnedShards, || {
@@ -148,7 +150,7 @@ impl Monitor {
                 });
             }
             Fact::NotHere { asked, mine, .. } if asked < mine => {
-                report.goal_reached(Invariant::StaleMapRejectionObserved)
+                report.goal_reached(Invariant::SometimesStaleMapRejection)
             }
             _ => {}
         }
@@ -158,17 +160,17 @@ impl Monitor {
         use Invariant::{MinimalMovementOnJoin, MinimalMovementOnLeave};
         match fact {
             Fact::Joined { node, .. } => {
-                report.goal_reached(Invariant::ServerJoinObserved);
+                report.goal_reached(Invariant::SometimesServerJoin);
                 let needless = self.count_planned_moves(map, |_, new| new != *node);
-                report.violation_if(self.expects_minimal_join && needless > 0, MinimalMovementOnJoin, || {
+                report.violation_if(self.expects_minimal_moves_on_join && needless > 0, MinimalMovementOnJoin, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} joined, rebalancing needlessly moved {shards} between existing servers")
                 });
             }
             Fact::Left { node, .. } => {
-                report.goal_reached(Invariant::ServerLeaveObserved);
+                report.goal_reached(Invariant::SometimesServerLeave);
                 let needless = self.count_planned_moves(map, |old, _| old != *node);
-                report.violation_if(self.expects_minimal_leave && needless > 0, MinimalMovementOnLeave, || {
+                report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, MinimalMovementOnLeave, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} left, rebalancing needlessly moved {shards} between the remaining servers")
                 });

@@ -13,7 +13,7 @@ pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, se
         map.shards.iter_mut().zip(owners).for_each(|(shard, owner)| shard.wanted = owner);
     } else if is_join {
         let share = map.shards.len() / map.members.len().max(1);
-        (0..share).for_each(|_| steal_shard_for(map, node));
+        (0..share).for_each(|_| steal_one_shard_for(map, node));
     } else {
         reassign_shards_of(map, node);
     }
@@ -21,7 +21,7 @@ pub(super) fn replan_owners(map: &mut ShardMap, node: ActorId, is_join: bool, se
 
 /// Plans to move one shard to `node`, taking it from the other server with the most planned shards. It picks that server's last
 /// shard in the map.
-fn steal_shard_for(map: &mut ShardMap, node: ActorId) {
+fn steal_one_shard_for(map: &mut ShardMap, node: ActorId) {
     let others = map.members.iter().copied().filter(|member| *member != node);
     let fullest = others.max_by_key(|&member| (map.planned_shard_count(member), std::cmp::Reverse(member)));
     if let Some(shard) = map.shards.iter_mut().rev().find(|shard| Some(shard.wanted) == fullest) {

@@ -20,14 +20,14 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
         }
     }
     if let Some(Actor::Keeper(keeper)) = cluster.actor_state(Settings::METADATA_SERVICE) {
-        violations.extend(find_coverage_errors(keeper.shard_map(), cluster.settings.key_position_count()));
+        violations.extend(find_gaps_and_overlaps(keeper.shard_map(), cluster.settings.key_position_count()));
     }
     violations
 }
 
 /// Returns a violation and its description for each key-space position in `0..position_count` that is not in exactly one shard of
 /// `map`.
-fn find_coverage_errors(map: &ShardMap, position_count: u16) -> impl Iterator<Item = (Invariant, String)> {
+fn find_gaps_and_overlaps(map: &ShardMap, position_count: u16) -> impl Iterator<Item = (Invariant, String)> {
     (0..position_count).filter_map(|position| {
         let shards = map.shards.iter().filter(|shard| shard.contains_key_position(position)).count();
         let sentence =
@@ -47,7 +47,9 @@ mod tests {
         let found = |end_of_first_shard| -> Vec<String> {
             let mut map = settings.initial_map();
             map.shards[0].high = end_of_first_shard;
-            find_coverage_errors(&map, settings.key_position_count()).map(|(_, sentence)| sentence).collect()
+            find_gaps_and_overlaps(&map, settings.key_position_count())
+                .map(|(_, sentence)| sentence)
+                .collect()
         };
         assert_eq!(found(3), ["position 3 of the key space is in 0 shards instead of exactly one"]);
         assert!(found(4).is_empty());

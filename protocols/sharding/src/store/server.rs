@@ -227,7 +227,14 @@ impl Server {
 
     /// Splits `shard` so that the new shard `upper` starts at `key`, and confirms this to the metadata service. A repeated
     /// command is only confirmed again, and a stale one is ignored.
-    fn split_shard(&mut self, shard: ShardId, epoch: u64, key: u16, upper: ShardId, context: &mut Context<'_>) {
+    fn split_shard(
+        &mut self,
+        shard: ShardId,
+        epoch: u64,
+        key: u16,
+        upper: ShardId,
+        context: &mut Context<'_>,
+    ) {
         let stored = self.working_state.stored_shard(shard);
         let Some(stored) = stored.filter(|stored| stored.status == ShardStatus::Serving) else {
             return context.rule("split", || {

@@ -161,7 +161,7 @@ impl Settings {
         matches!(self.effective_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
     }
 
-    pub fn placement_parameters(&self) -> PlacementTuning {
+    pub fn placement_tuning(&self) -> PlacementTuning {
         PlacementTuning { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
     }
 
@@ -211,7 +211,7 @@ impl Settings {
     /// only on the settings and `members`, not on where the shards are now.
     pub fn owners_by_scheme(&self, shard_count: u16, members: &[ActorId]) -> Vec<ActorId> {
         let numbers: Vec<u32> = members.iter().map(|node| u32::from(node.number())).collect();
-        let tuning = self.placement_parameters();
+        let tuning = self.placement_tuning();
         let owners = assign_shards(self.effective_scheme(), shard_count.into(), &numbers, tuning);
         owners.into_iter().map(|node| ActorId::node(node as u16)).collect()
     }

@@ -16,9 +16,16 @@ pub struct ShardId(pub u16);
 pub enum Reconfiguration {
     Idle,
     /// The shard is moving to server `to`, and will have epoch `epoch` afterwards.
-    Moving { to: ActorId, epoch: u64 },
+    Moving {
+        to: ActorId,
+        epoch: u64,
+    },
     /// The key positions from `at` onwards are becoming the new shard `upper`. Both halves will have epoch `epoch` afterwards.
-    Splitting { at: u16, upper: ShardId, epoch: u64 },
+    Splitting {
+        at: u16,
+        upper: ShardId,
+        epoch: u64,
+    },
 }
 
 /// A shard's entry in the map.

@@ -195,8 +195,8 @@ fn placement_comparison_panel(settings: &Settings, map: &ShardMap) -> StatePanel
     let numbers = |nodes: &[ActorId]| nodes.iter().map(|node| u32::from(node.number())).collect::<Vec<u32>>();
     let (before, after) = (numbers(&map.before), numbers(&map.members));
     let rows = PlacementScheme::DISPLAY_ORDER.into_iter().map(|scheme| {
-        let old = assign_shards(scheme, shards, &before, settings.placement_parameters());
-        let new = assign_shards(scheme, shards, &after, settings.placement_parameters());
+        let old = assign_shards(scheme, shards, &before, settings.placement_tuning());
+        let new = assign_shards(scheme, shards, &after, settings.placement_tuning());
         let pairs: Vec<(u32, u32)> = old.into_iter().zip(new).collect();
         let moved = pairs.iter().filter(|(old, new)| old != new).count();
         // This row splits the ranges again evenly, whereas the lab's own range placement moves only what it must.

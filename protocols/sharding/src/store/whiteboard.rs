@@ -269,7 +269,7 @@ impl WhiteboardScene<'_> {
                 let style = if is_contested { ItemStyle::Violation } else { server_colour(server) };
                 lane.add_bar(*from, *to, DiagramItem::new("owner", style));
             }
-            note = self.mark_requests(&mut lane, server, shard, period).or(note);
+            note = self.add_request_markers(&mut lane, server, shard, period).or(note);
             let answered = proof.iter().filter(|it| it.answered_by == Some(server));
             for operation in answered.filter(|_| !self.violated_guarantee.is_empty()) {
                 let mark = DiagramItem::new(&operation.result_label(), ItemStyle::Violation);
@@ -298,7 +298,7 @@ impl WhiteboardScene<'_> {
     /// Adds markers to the timeline `lane` for the requests that `server` served for `shard` during `period`, thinned out to
     /// about one per 80 ms. Returns an explanatory note if one of them is the violation being shown: a request served by a server
     /// that no longer owned the shard.
-    fn mark_requests(
+    fn add_request_markers(
         &self,
         lane: &mut Lane,
         server: ActorId,

@@ -16,7 +16,7 @@ pub fn describe_command(command: &Command) -> String {
     DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.describe_command(command)
 }
 
-pub(crate) fn describe_with_names(names: DisplayNames, command: &Command) -> String {
+pub(crate) fn describe_command_with_names(names: DisplayNames, command: &Command) -> String {
     CommandDescriber(names).describe_command(command)
 }
 
@@ -268,14 +268,12 @@ impl CommandDescriber {
     }
 
     fn describe_lab_command(&self, verb: &str, target: &ActorSelector, words: &[Arc<str>]) -> String {
-        let (words, ends_with_node) = self.describe_verb_arguments(words);
+        let (words, ends_with_node) = self.describe_lab_command_args(words);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let is_request = matches!(target, ActorSelector::Actor(id) if id.is_client());
         let (arguments, via) = match &words[..] {
             [arguments @ .., "to", node]
-                if is_request
-                    && ends_with_node
-                    && !self.0.command_description_mentions_argument(verb, words.len()) =>
+                if is_request && ends_with_node && !self.0.template_mentions_argument(verb, words.len()) =>
             {
                 (arguments, format!(" via {node}"))
             }
@@ -295,7 +293,7 @@ impl CommandDescriber {
 
     /// Converts a lab-specific command's arguments to phrases, replacing each role such as `@leader` with "the leader". Also
     /// returns whether the last argument is an actor ID or a role.
-    fn describe_verb_arguments(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
+    fn describe_lab_command_args(&self, mut words: &[Arc<str>]) -> (Vec<String>, bool) {
         let (mut phrases, mut is_node) = (Vec::new(), false);
         while let [word, ..] = words {
             let role = ActorSelector::parse_leading_role(words);

@@ -15,7 +15,7 @@ mod word_cursor;
 mod write;
 
 pub use describe::describe_command;
-pub(crate) use describe::describe_with_names;
+pub(crate) use describe::describe_command_with_names;
 pub use error::CommandError;
 pub use limits::{
     MAX_ACTORS_PER_COMMAND, MAX_ARG_CHARS, MAX_BYTES_PER_SECOND, MAX_COMMAND_BYTES, MAX_LAB_COMMAND_ARGS,

@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// # Errors
 /// Says what is missing and what exists instead: `there is no node n6 (this run has n1 to n5)`.
 pub fn validate_command<P: Protocol>(command: &Command, parameters: &Parameters) -> Result<(), CommandError> {
-    build_command_validator::<P>(parameters, None).resolve_and_check(command)
+    build_command_validator::<P>(parameters, None).resolve_aliases_and_check(command)
 }
 
 /// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`.
@@ -40,7 +40,7 @@ pub fn validate_command_in_run<P: Protocol>(
             _ => {}
         }
     }
-    build_command_validator::<P>(parameters, Some(&sites)).resolve_and_check(command)
+    build_command_validator::<P>(parameters, Some(&sites)).resolve_aliases_and_check(command)
 }
 
 fn build_command_validator<'a, P: Protocol>(
@@ -85,7 +85,7 @@ struct CommandValidator<'a> {
 }
 
 impl CommandValidator<'_> {
-    fn resolve_and_check(&self, command: &Command) -> Result<(), CommandError> {
+    fn resolve_aliases_and_check(&self, command: &Command) -> Result<(), CommandError> {
         let mut command = command.clone();
         self.display_names.resolve_aliases(&mut command);
         self.check_command(&command)
@@ -163,27 +163,25 @@ impl CommandValidator<'_> {
     /// Checks that `name` is one of the lab's timers or one that the learner's program sets. If the lab runs such a program, only
     /// newly typed commands are checked, so that a saved run stays valid when the program renames a timer.
     fn check_timer(&self, name: &str) -> Result<(), CommandError> {
-        let Some(ProgramTimers { names_given_as_string_literals, has_computed_names }) =
+        let Some(ProgramTimers { literal_names, has_computed_names }) =
             (self.program_timers)(self.parameters)
         else {
             return self.check_known_name(NameKind::Timer, name, self.timer_ids);
         };
-        let names_given_as_string_literals: Vec<&str> =
-            names_given_as_string_literals.iter().map(String::as_str).collect();
+        let literal_names: Vec<&str> = literal_names.iter().map(String::as_str).collect();
         if self.site_names.is_none()
             || has_computed_names
-            || names_given_as_string_literals.contains(&name)
+            || literal_names.contains(&name)
             || self.timer_ids.contains(&name)
         {
             return Ok(());
         }
-        let known = if names_given_as_string_literals.is_empty() {
+        let known = if literal_names.is_empty() {
             "the program sets no timers".to_owned()
         } else {
-            format!("the program's timers are {}", names_given_as_string_literals.join(", "))
+            format!("the program's timers are {}", literal_names.join(", "))
         };
-        let near =
-            closest_spelling(name, names_given_as_string_literals.iter().chain(self.timer_ids).copied());
+        let near = closest_spelling(name, literal_names.iter().chain(self.timer_ids).copied());
         Err(CommandError::NoSuch { what: "timer", name: excerpt(name), known, near })
     }
 

@@ -43,7 +43,7 @@ pub(super) struct WordCursor<'a> {
     command_name: &'a str,
     words: Vec<&'a str>,
     next_index: usize,
-    parsed_actor_name_count: usize,
+    parsed_selector_count: usize,
 }
 
 impl ActorSelector {
@@ -109,14 +109,14 @@ impl<'a> WordCursor<'a> {
         let mut words = Vec::new();
         for word in rest.split_whitespace() {
             let mut word = word;
-            while let Some((at, length)) = first_separator_offset_and_length(word) {
+            while let Some((at, length)) = find_separator(word) {
                 words.extend((at > 0).then(|| &word[..at]));
                 words.push(if &word[at..at + length] == "|" { "|" } else { "→" });
                 word = &word[at + length..];
             }
             words.extend((!word.is_empty()).then_some(word));
         }
-        let words = Self { command_name, words, next_index: 0, parsed_actor_name_count: 0 };
+        let words = Self { command_name, words, next_index: 0, parsed_selector_count: 0 };
         if words.words.len() > 3 * MAX_ACTORS_PER_COMMAND {
             Err(words.too_many_items_error("words", 3 * MAX_ACTORS_PER_COMMAND))
         } else {
@@ -258,8 +258,8 @@ impl<'a> WordCursor<'a> {
         while self.peek().is_some_and(|word| !ACTOR_LIST_TERMINATORS.contains(&word)) {
             names.push(self.parse_selector()?);
         }
-        self.parsed_actor_name_count += names.len();
-        if self.parsed_actor_name_count > MAX_ACTORS_PER_COMMAND {
+        self.parsed_selector_count += names.len();
+        if self.parsed_selector_count > MAX_ACTORS_PER_COMMAND {
             Err(self.too_many_items_error("names", MAX_ACTORS_PER_COMMAND))
         } else {
             Ok(names)
@@ -323,7 +323,7 @@ impl<'a> WordCursor<'a> {
 
     pub(super) fn parse_signed_nanos(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a signed duration, such as +200ms or -1s", |word| {
-            let (negative, word) = split_minus_sign(word);
+            let (negative, word) = split_sign(word);
             let nanos = i64::try_from(parse_duration(word)?.0).ok()?;
             Some(if negative { -nanos } else { nanos })
         })
@@ -349,7 +349,7 @@ impl<'a> WordCursor<'a> {
     /// Parses a drift rate into parts per billion.
     pub(super) fn parse_drift_ppb(&mut self) -> Result<i64, CommandError> {
         self.parse_next("a drift rate of at most 50%, such as 200ppm, -50ppm, 5ppb or 1%", |word| {
-            let (negative, word) = split_minus_sign(word);
+            let (negative, word) = split_sign(word);
             let parts = if let Some(n) = word.strip_suffix("ppm") {
                 parse_fixed_point(n, 3)?
             } else if let Some(n) = word.strip_suffix("ppb") {
@@ -364,7 +364,7 @@ impl<'a> WordCursor<'a> {
 }
 
 /// Finds the first `→`, `->` or `|` in `word`, and returns its offset and length in bytes.
-fn first_separator_offset_and_length(word: &str) -> Option<(usize, usize)> {
+fn find_separator(word: &str) -> Option<(usize, usize)> {
     // Fast path: most words contain neither.
     if !word.bytes().any(|byte| matches!(byte, b'|' | b'-' | 0xe2)) {
         return None;
@@ -377,7 +377,7 @@ fn as_digit_string(word: &str) -> Option<&str> {
 }
 
 /// Strips a leading sign. Returns whether it was a minus, and the rest.
-fn split_minus_sign(word: &str) -> (bool, &str) {
+fn split_sign(word: &str) -> (bool, &str) {
     match word.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, word.strip_prefix('+').unwrap_or(word)),

@@ -116,12 +116,12 @@ impl Display for Command {
             Command::Cut { groups, span } => {
                 f.write_str("cut ")?;
                 write_partition_groups(f, groups)?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::CutOneWay { from, to, span } => {
                 f.write_str("cut ")?;
                 write_one_way_partition_sides(f, from, to)?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Mend(cut) => write_reconnect_command(f, cut.as_deref()),
             Command::Crash { who, keep, torn } => {
@@ -134,20 +134,20 @@ impl Display for Command {
             Command::Restart(who) => write!(f, "restart {who}"),
             Command::Pause { who, span } => {
                 write!(f, "pause {who}")?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Resume(who) => write!(f, "resume {who}"),
             Command::Slow { who, factor, span } => {
                 write!(f, "slow {who} {factor}x")?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Clock { who, change, span } => {
                 write!(f, "clock {who} {change}")?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Disk { who, change, span } => {
                 write!(f, "disk {who} {change}")?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Lie { who, how, to, span } => {
                 write!(f, "lie {who} {how}")?;
@@ -155,12 +155,12 @@ impl Display for Command {
                     f.write_str(" to ")?;
                     write_selectors(f, to)?;
                 }
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Link { links, quality: None, .. } => write!(f, "link {links} ok"),
             Command::Link { links, quality: Some(quality), span } => {
                 write!(f, "link {links} {quality}")?;
-                write_duration(f, *span)
+                write_duration_suffix(f, *span)
             }
             Command::Drop(which) => write!(f, "drop {which}"),
             Command::DropNext { count, which } => write!(f, "drop {}", DropNextArgsDisplay(*count, which)),
@@ -247,7 +247,7 @@ fn write_one_way_partition_sides(
     write_selectors(f, to)
 }
 
-fn write_duration(f: &mut Formatter<'_>, span: Option<Span>) -> fmt::Result {
+fn write_duration_suffix(f: &mut Formatter<'_>, span: Option<Span>) -> fmt::Result {
     match span {
         Some(span) => write!(f, " for {}", span.to_command_syntax()),
         None => Ok(()),

@@ -40,7 +40,7 @@ pub(crate) enum CommandEffectForWorld {
 const MAX_PARTITIONS: usize = 256;
 
 const PAUSE_FAULT_GENERATION_INDEX: usize = 0;
-const SLOWDOWN_FAULT_KIND_INDEX: usize = 1;
+const SLOWDOWN_FAULT_GENERATION_INDEX: usize = 1;
 const DRIFT_FAULT_GENERATION_INDEX: usize = 2;
 const BYZANTINE_FAULT_GENERATION_INDEX: usize = 3;
 
@@ -103,7 +103,7 @@ impl Kernel {
             Command::Hold(links) => self.hold_links(links),
             Command::Release(links) => self.release_links(links),
             Command::Redraw(number) => {
-                self.random_keys = self.random_keys.reseeded_for_alternative_future(*number);
+                self.random_keys = self.random_keys.reseeded_with(*number);
                 true
             }
             Command::Drop(which) => match self.resolve_message_handle(which) {
@@ -272,7 +272,7 @@ impl Kernel {
 
     fn start_new_fault_generation(&mut self, slot: ActorIndex, fault_index: usize) -> u32 {
         let generation = self.next_schedule_generation();
-        self.actor_mut(slot).active_fault_generation_by_kind[fault_index] = generation;
+        self.actor_mut(slot).fault_generations[fault_index] = generation;
         generation
     }
 
@@ -313,7 +313,7 @@ impl Kernel {
     }
 
     fn set_slowdown(&mut self, slot: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.start_new_fault_generation(slot, SLOWDOWN_FAULT_KIND_INDEX);
+        let generation = self.start_new_fault_generation(slot, SLOWDOWN_FAULT_GENERATION_INDEX);
         let before = std::mem::replace(&mut self.actor_mut(slot).slowdown_factor, factor.max(1));
         self.schedule_fault_end(span, ExpiringFault::Slowdown(slot, generation));
         before != factor
@@ -372,7 +372,7 @@ impl Kernel {
 
     /// Whether a Byzantine node that censors clients censors `client`. It censors the clients that its `lie` command names, or
     /// c1 if the command names none.
-    pub(crate) fn byzantine_node_censors_client(&self, liar: ActorIndex, client: ActorId) -> bool {
+    pub(crate) fn is_censoring_client(&self, liar: ActorIndex, client: ActorId) -> bool {
         let Some(lie) = &self.actor(liar).byzantine_fault else { return false };
         let mut named =
             lie.targets.iter().map(|slot| self.actor_id(*slot)).filter(|id| id.is_client()).peekable();
@@ -524,17 +524,16 @@ impl Kernel {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
             ExpiringFault::Pause(slot, generation) => {
-                self.actor(slot).active_fault_generation_by_kind[PAUSE_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).fault_generations[PAUSE_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::Slowdown(slot, generation) => {
-                self.actor(slot).active_fault_generation_by_kind[SLOWDOWN_FAULT_KIND_INDEX] == generation
+                self.actor(slot).fault_generations[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::ClockDrift(slot, generation) => {
-                self.actor(slot).active_fault_generation_by_kind[DRIFT_FAULT_GENERATION_INDEX] == generation
+                self.actor(slot).fault_generations[DRIFT_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::Byzantine(slot, generation) => {
-                self.actor(slot).active_fault_generation_by_kind[BYZANTINE_FAULT_GENERATION_INDEX]
-                    == generation
+                self.actor(slot).fault_generations[BYZANTINE_FAULT_GENERATION_INDEX] == generation
             }
             ExpiringFault::Disk(slot, generation) => {
                 self.actor(slot).disk.active_fault_generation == generation

@@ -32,7 +32,7 @@ use crate::command::syntax::TimedCommand;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::info::ActorCounts;
 use crate::network::Network;
-use crate::random::{KeyedRng, RandomKeyPrefixByPurpose, RandomPurpose, mix_word};
+use crate::random::{KeyedRng, RandomPurpose, RngKeyPrefixes, mix_word};
 use crate::sites::Sites;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
@@ -58,14 +58,14 @@ pub(crate) const MAX_MESSAGES_IN_FLIGHT: usize = 100_000;
 /// The protocol-independent state of one run.
 #[derive(Clone)]
 pub struct Kernel {
-    random_keys: RandomKeyPrefixByPurpose,
+    random_keys: RngKeyPrefixes,
     now: Time,
     /// The number of events so far at the current instant, excluding commands.
     event_count_at_current_instant: u32,
     event_count: u64,
     /// The extra CPU cost that handlers have reported during the current call to `advance`, in units of one typical event. It
     /// counts towards that call's event limit, so the call returns sooner, but it never affects the run.
-    pub(crate) extra_slice_cost_in_events: u64,
+    pub(crate) extra_cpu_cost_in_events: u64,
     /// Why a handler has halted the run, if one has.
     pub(crate) halt_reason: Option<Arc<str>>,
     /// The protocol rules that have fired while events are replayed in order to explain them. `None` outside such a replay.
@@ -91,7 +91,7 @@ pub struct Kernel {
     operation_count: u64,
     next_process_id: u64,
     pub(crate) scripted_commands: Arc<[TimedCommand]>,
-    next_command_index: u32,
+    next_scripted_command_index: u32,
     pub(crate) chaos_commands: Arc<[TimedCommand]>,
     next_chaos_command_index: u32,
     /// The next command from either `scripted_commands` or `chaos_commands`.
@@ -124,7 +124,7 @@ impl Kernel {
             .map(|(at, id)| ActorState {
                 id,
                 status: ActorStatus::NotStarted,
-                active_fault_generation_by_kind: [0; 4],
+                fault_generations: [0; 4],
                 slowdown_factor: 1,
                 clock: Clock::default(),
                 inherent_clock_error: InherentClockError::default(),
@@ -135,7 +135,7 @@ impl Kernel {
                 queued_inputs: VecDeque::new(),
                 current_instant_nanos: 0,
                 sequence_in_instant: 0,
-                rng_count_at_current_instant: 0,
+                rngs_created_in_instant: 0,
                 last_event: EventId(u64::MAX),
                 start_count: 0,
                 incarnation: 0,
@@ -148,11 +148,11 @@ impl Kernel {
             .collect();
         let count = actors.len();
         let mut kernel = Self {
-            random_keys: RandomKeyPrefixByPurpose::new(seed),
+            random_keys: RngKeyPrefixes::new(seed),
             now: Time::ZERO,
             event_count_at_current_instant: 0,
             event_count: 0,
-            extra_slice_cost_in_events: 0,
+            extra_cpu_cost_in_events: 0,
             halt_reason: None,
             rule_firings: None,
             remaining_resource_budgets: crate::budget::TokenBuckets::default(),
@@ -173,7 +173,7 @@ impl Kernel {
             operation_count: 0,
             next_process_id: count as u64,
             scripted_commands,
-            next_command_index: 0,
+            next_scripted_command_index: 0,
             chaos_commands,
             next_chaos_command_index: 0,
             next_scripted_or_chaos_command: None,
@@ -291,7 +291,7 @@ impl Kernel {
         let now = self.now.0;
         let actor = self.actor_mut(slot);
         if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rng_count_at_current_instant) =
+            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
                 (now, 0, 0);
         }
         actor.sequence_in_instant += 1;
@@ -303,11 +303,11 @@ impl Kernel {
         let (now, who) = (self.now.0, u64::from(self.actor_id(slot).raw()));
         let actor = self.actor_mut(slot);
         if actor.current_instant_nanos != now {
-            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rng_count_at_current_instant) =
+            (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
                 (now, 0, 0);
         }
-        actor.rng_count_at_current_instant += 1;
-        let ordinal = u64::from(actor.rng_count_at_current_instant);
+        actor.rngs_created_in_instant += 1;
+        let ordinal = u64::from(actor.rngs_created_in_instant);
         self.random_keys.rng_for(purpose, who, now, ordinal)
     }
 

@@ -70,13 +70,13 @@ impl Kernel {
                 return self.advance_to_command(command, until);
             }
             let Some(time) = next else {
-                self.advance_idle_to(until);
+                self.skip_idle_time_to(until);
                 return KernelStep::NoMoreEvents;
             };
             if time >= until.at {
                 let so_far = if time == self.now { self.event_count_at_current_instant } else { 0 };
                 if time > until.at || so_far >= until.after {
-                    self.advance_idle_to(until);
+                    self.skip_idle_time_to(until);
                     return KernelStep::ReachedTargetTime;
                 }
             }
@@ -108,7 +108,7 @@ impl Kernel {
         }
     }
 
-    fn advance_idle_to(&mut self, until: RunPosition) {
+    fn skip_idle_time_to(&mut self, until: RunPosition) {
         if until.at > self.now && until.at != Time::MAX {
             self.advance_time_to(until.at);
         }
@@ -133,7 +133,7 @@ impl Kernel {
                 at: timed.at,
             })
         };
-        let hand = upcoming(false, &self.scripted_commands, self.next_command_index);
+        let hand = upcoming(false, &self.scripted_commands, self.next_scripted_command_index);
         let chaos = if self.is_chaos_stopped {
             None
         } else {
@@ -173,14 +173,14 @@ impl Kernel {
         until: RunPosition,
     ) -> KernelStep {
         if at > until {
-            self.advance_idle_to(until);
+            self.skip_idle_time_to(until);
             return KernelStep::ReachedTargetTime;
         }
         self.advance_time_to(at.at);
         if is_from_fault_generator {
             self.next_chaos_command_index += 1;
         } else {
-            self.next_command_index += 1;
+            self.next_scripted_command_index += 1;
         }
         self.update_next_command();
         KernelStep::RunCommand { is_from_fault_generator, command_index }
@@ -331,13 +331,13 @@ impl Kernel {
     #[inline]
     fn dispatch_or_queue(&mut self, slot: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match self.queue_input_unless_idle(slot, input) {
-            ActorInputAdmission::HandleNow => self.kernel_step_handling_input(slot, input),
+            ActorInputAdmission::HandleNow => self.step_for_input(slot, input),
             ActorInputAdmission::Queued | ActorInputAdmission::ActorQueueFull => KernelStep::HandledByKernel,
         }
     }
 
     #[inline]
-    fn kernel_step_handling_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
+    fn step_for_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
         match input {
             QueuedActorInput::Message(message_handle) => {
                 KernelStep::DeliverMessage { actor_index, message_handle }
@@ -365,7 +365,7 @@ impl Kernel {
             self.schedule_wakeup_if_needed(slot);
             return KernelStep::HandledByKernel;
         }
-        self.kernel_step_handling_input(slot, input)
+        self.step_for_input(slot, input)
     }
 
     /// Schedules a wake-up for when the actor becomes idle, if it has queued events.

@@ -33,7 +33,7 @@ type SenderAndReceiver = (ActorId, ActorId);
 
 /// The randomly sampled result of sending a message: when it arrives, whether it is delivered or lost, and when its duplicate
 /// arrives if there is one.
-struct SampledTransmissionOutcome {
+struct SampledTransmission {
     arrives_at: Time,
     outcome: PlannedDeliveryOutcome,
     duplicate_arrives_at: Option<Time>,
@@ -118,7 +118,7 @@ impl Kernel {
         processing_time: Span,
         trace: &mut TraceRecorder<'_>,
     ) -> Option<Time> {
-        let SampledTransmissionOutcome { arrives_at, outcome, duplicate_arrives_at } =
+        let SampledTransmission { arrives_at, outcome, duplicate_arrives_at } =
             self.sample_transmission(flight, ends, processing_time);
         (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
         flight.arrival_generation = self.next_schedule_generation();
@@ -133,11 +133,11 @@ impl Kernel {
         flight: &InFlightMessage,
         (from, to): SenderAndReceiver,
         processing_time: Span,
-    ) -> SampledTransmissionOutcome {
+    ) -> SampledTransmission {
         let depart = self.now() + processing_time;
         let (sender, receiver) = (flight.from, flight.to);
         if sender == receiver {
-            return SampledTransmissionOutcome {
+            return SampledTransmission {
                 arrives_at: depart,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
@@ -157,26 +157,26 @@ impl Kernel {
             && self.links.pending_drop_commands.is_empty()
             && !self.links.get(sender, receiver).has_quality_override;
         if plain {
-            return SampledTransmissionOutcome {
+            return SampledTransmission {
                 arrives_at: depart + latency,
                 outcome: PlannedDeliveryOutcome::Deliver,
                 duplicate_arrives_at: None,
             };
         }
-        self.plan_transmission_over_impaired_link(*flight, link_key, latency, depart)
+        self.sample_impaired_transmission(*flight, link_key, latency, depart)
     }
 
     /// Samples a message's arrival time and outcome on a link with loss, duplication, reordering, extra delay, limited bandwidth
     /// or in-order delivery (the slow path). The message leaves at `depart`, `latency` is its base latency, and `link_key`
     /// identifies the link in random draws.
     #[inline(never)]
-    fn plan_transmission_over_impaired_link(
+    fn sample_impaired_transmission(
         &mut self,
         flight: InFlightMessage,
         link_key: u64,
         latency: Span,
         mut depart: Time,
-    ) -> SampledTransmissionOutcome {
+    ) -> SampledTransmission {
         let (sender, receiver) = (flight.from, flight.to);
         let (keys, now, ordinal) =
             (&self.random_keys, self.now.0, u64::from(flight.send_order_within_instant));
@@ -220,7 +220,7 @@ impl Kernel {
             // A lost message ends halfway, which is where the timeline draws its cross.
             (false, _) => depart + Span(latency.0 / 2),
         };
-        SampledTransmissionOutcome {
+        SampledTransmission {
             arrives_at,
             outcome,
             duplicate_arrives_at: twice.then_some(depart + second + latency),

@@ -240,26 +240,25 @@ impl FromIterator<f64> for Samples {
 /// start, so several can be open at once.
 #[derive(Clone, Debug)]
 pub struct IntervalTracker<K> {
-    start_times_of_open_intervals: SortedMap<K, Time>,
+    open_since: SortedMap<K, Time>,
     closed_durations: Vec<Span>,
 }
 
 impl<K: Ord> Default for IntervalTracker<K> {
     fn default() -> Self {
-        Self { start_times_of_open_intervals: SortedMap::new(), closed_durations: Vec::new() }
+        Self { open_since: SortedMap::new(), closed_durations: Vec::new() }
     }
 }
 
 impl<K: Ord> IntervalTracker<K> {
     /// Opens an interval, unless one is already open for this key.
     pub fn open(&mut self, key: K, at: Time) {
-        self.start_times_of_open_intervals.entry(key).or_insert(at);
+        self.open_since.entry(key).or_insert(at);
     }
 
     /// Closes the interval for this key, if one is open.
     pub fn close(&mut self, key: K, at: Time) {
-        self.closed_durations
-            .extend(self.start_times_of_open_intervals.remove(&key).map(|since| at.since(since)));
+        self.closed_durations.extend(self.open_since.remove(&key).map(|since| at.since(since)));
     }
 
     /// The length of each interval, in the order in which they closed. Those still open come last, and count until `end`.
@@ -267,7 +266,7 @@ impl<K: Ord> IntervalTracker<K> {
         self.closed_durations
             .iter()
             .copied()
-            .chain(self.start_times_of_open_intervals.values().map(move |since| end.since(*since)))
+            .chain(self.open_since.values().map(move |since| end.since(*since)))
     }
 
     /// The length of the longest interval in seconds, or NaN if there was none. Intervals that are still open count until `end`.

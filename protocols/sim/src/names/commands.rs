@@ -43,11 +43,11 @@ impl DisplayNames {
 
     /// Describes a command as a sentence in the present tense, without a full stop: "n1 crashes and loses its unsynced writes".
     pub fn describe_command(self, command: &Command) -> String {
-        command::describe_with_names(self, command)
+        command::describe_command_with_names(self, command)
     }
 
     /// Whether the sentence template of the lab command `verb` has a placeholder for the argument at `position`, counting from 1.
-    pub(crate) fn command_description_mentions_argument(self, verb: &str, position: usize) -> bool {
+    pub(crate) fn template_mentions_argument(self, verb: &str, position: usize) -> bool {
         let sentence = self.get(NameKind::LabCommand, verb).and_then(|name| name.sentence_template());
         sentence.is_some_and(|sentence| sentence.contains(&format!("{{{position}}}")))
     }

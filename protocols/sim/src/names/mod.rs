@@ -9,7 +9,7 @@
 //! use sim::names::{DisplayNames, Name, NameKind};
 //!
 //! const NAMES: DisplayNames = DisplayNames::new(&[
-//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_equivalent("etcd: lease TTL"),
+//!     Name::setting("ttl", "Lease duration").with_alias("lock_ttl").with_real_system_setting("etcd: lease TTL"),
 //!     Name::guarantee("a-lease-lasts", "Mutual exclusion", "Two lock holders").with_alias("mutual-exclusion"),
 //! ]);
 //! assert_eq!(NAMES.title(NameKind::Setting, "ttl"), "Lease duration");
@@ -153,7 +153,7 @@ impl DisplayNames {
 
     /// Whether `a` and `b` are equal, or are the old and the current wording of one [`Name::reworded`] text, in either order.
     /// This lets a lesson's goal match a run in either wording.
-    pub fn matches_released_or_current_wording(self, a: &str, b: &str) -> bool {
+    pub fn matches_either_wording(self, a: &str, b: &str) -> bool {
         let rewords = |from, to: &str| {
             self.entries_of_kind(NameKind::RewordedText)
                 .any(|name| pattern::rewrite_if_matching(from, name.id, name.title).as_deref() == Some(to))

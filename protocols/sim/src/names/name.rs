@@ -41,12 +41,12 @@ pub struct Name {
     pub(super) id: &'static str,
     pub(super) title: &'static str,
     pub(super) alias: &'static str,
-    detail: KindSpecificNameData,
+    detail: NameDetails,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum KindSpecificNameData {
-    NoDetail,
+enum NameDetails {
+    NoDetails,
     Setting {
         real_system_setting_name: &'static str,
         heading_when_off: &'static str,
@@ -65,7 +65,7 @@ enum KindSpecificNameData {
 
 impl Name {
     const fn new(kind: NameKind, id: &'static str, title: &'static str) -> Self {
-        Self { kind, id, title, alias: "", detail: KindSpecificNameData::NoDetail }
+        Self { kind, id, title, alias: "", detail: NameDetails::NoDetails }
     }
 
     /// Gives a setting that holds a number, a duration or a choice its title, such as "Election timeout".
@@ -82,11 +82,7 @@ impl Name {
         heading_when_on: &'static str,
     ) -> Self {
         Self {
-            detail: KindSpecificNameData::Setting {
-                real_system_setting_name: "",
-                heading_when_off,
-                heading_when_on,
-            },
+            detail: NameDetails::Setting { real_system_setting_name: "", heading_when_off, heading_when_on },
             ..Self::new(NameKind::Setting, id, title)
         }
     }
@@ -106,7 +102,7 @@ impl Name {
     /// Gives a guarantee (an `always` invariant) its title, such as "Durability", and a name for its violation, such as "Lost
     /// write". The guarantee's definition is in [`Invariant::doc`](crate::lab::Invariant::doc).
     pub const fn guarantee(id: &'static str, title: &'static str, violation_name: &'static str) -> Self {
-        let detail = KindSpecificNameData::Guarantee {
+        let detail = NameDetails::Guarantee {
             violation_name,
             has_headline_in_sentence: false,
             detects_lost_writes: false,
@@ -168,7 +164,7 @@ impl Name {
     /// `"{who} reads {1} | {who} reads every key"`. A trailing `to n2` is described as "via n2", unless the sentence uses that word.
     pub const fn command(id: &'static str, title: &'static str, sentence_template: &'static str) -> Self {
         Self {
-            detail: KindSpecificNameData::LabCommand { sentence_template },
+            detail: NameDetails::LabCommand { sentence_template },
             ..Self::new(NameKind::LabCommand, id, title)
         }
     }
@@ -189,16 +185,12 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a setting.
-    pub const fn with_equivalent(self, real_system_setting_name: &'static str) -> Self {
-        let KindSpecificNameData::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+    pub const fn with_real_system_setting(self, real_system_setting_name: &'static str) -> Self {
+        let NameDetails::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
             panic!("only a setting has a counterpart")
         };
         Self {
-            detail: KindSpecificNameData::Setting {
-                real_system_setting_name,
-                heading_when_off,
-                heading_when_on,
-            },
+            detail: NameDetails::Setting { real_system_setting_name, heading_when_off, heading_when_on },
             ..self
         }
     }
@@ -209,11 +201,11 @@ impl Name {
     /// # Panics
     /// At compile time, if this is not a guarantee.
     pub const fn with_headline_from_sentence(self) -> Self {
-        let KindSpecificNameData::Guarantee { violation_name, detects_lost_writes, .. } = self.detail else {
+        let NameDetails::Guarantee { violation_name, detects_lost_writes, .. } = self.detail else {
             panic!("only a guarantee has a headline")
         };
         Self {
-            detail: KindSpecificNameData::Guarantee {
+            detail: NameDetails::Guarantee {
                 violation_name,
                 has_headline_in_sentence: true,
                 detects_lost_writes,
@@ -228,12 +220,11 @@ impl Name {
     /// # Panics
     /// At compile time, if this is not a guarantee.
     pub const fn detects_lost_writes(self) -> Self {
-        let KindSpecificNameData::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail
-        else {
+        let NameDetails::Guarantee { violation_name, has_headline_in_sentence, .. } = self.detail else {
             panic!("only a guarantee can detect lost writes")
         };
         Self {
-            detail: KindSpecificNameData::Guarantee {
+            detail: NameDetails::Guarantee {
                 violation_name,
                 has_headline_in_sentence,
                 detects_lost_writes: true,
@@ -248,12 +239,12 @@ impl Name {
     /// At compile time, if this is not a measure.
     pub const fn higher_is_better(self) -> Self {
         assert!(matches!(self.kind, NameKind::Measure), "only a measure has better and worse values");
-        Self { detail: KindSpecificNameData::HigherIsBetter, ..self }
+        Self { detail: NameDetails::HigherIsBetter, ..self }
     }
 
     /// Whether this is a metric for which higher values are better, as declared with [`Name::higher_is_better`].
     pub fn is_higher_value_better(&self) -> bool {
-        self.detail == KindSpecificNameData::HigherIsBetter
+        self.detail == NameDetails::HigherIsBetter
     }
 
     /// What the ID identifies.
@@ -278,15 +269,15 @@ impl Name {
     }
 
     /// The corresponding setting of a real system, if there is one.
-    pub fn equivalent_setting_in_real_system(&self) -> Option<&'static str> {
-        let KindSpecificNameData::Setting { real_system_setting_name, .. } = self.detail else { return None };
+    pub fn real_system_setting(&self) -> Option<&'static str> {
+        let NameDetails::Setting { real_system_setting_name, .. } = self.detail else { return None };
         non_empty(real_system_setting_name)
     }
 
     /// The headings `(when off, when on)` of a switch or pothole, such as "Without pre-vote" and "With pre-vote". `None` for any
     /// other entry.
     pub fn toggle_state_headings(&self) -> Option<(&'static str, &'static str)> {
-        let KindSpecificNameData::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
+        let NameDetails::Setting { heading_when_off, heading_when_on, .. } = self.detail else {
             return None;
         };
         non_empty(heading_when_off).zip(non_empty(heading_when_on))
@@ -294,24 +285,24 @@ impl Name {
 
     /// What a violation of this guarantee is called, such as "Lost write". `None` if the entry is not a guarantee.
     pub fn violation_name(&self) -> Option<&'static str> {
-        let KindSpecificNameData::Guarantee { violation_name, .. } = self.detail else { return None };
+        let NameDetails::Guarantee { violation_name, .. } = self.detail else { return None };
         Some(violation_name)
     }
 
     /// Whether a run's headline for a violation of this guarantee is the first clause of the violation's description, as declared
     /// with [`Name::with_headline_from_sentence`].
     pub fn derives_headline_from_sentence(&self) -> bool {
-        matches!(self.detail, KindSpecificNameData::Guarantee { has_headline_in_sentence: true, .. })
+        matches!(self.detail, NameDetails::Guarantee { has_headline_in_sentence: true, .. })
     }
 
     /// Whether violating this guarantee means that an acknowledged write was lost, as declared with
     /// [`Name::detects_lost_writes`].
     pub fn is_lost_write_guarantee(&self) -> bool {
-        matches!(self.detail, KindSpecificNameData::Guarantee { detects_lost_writes: true, .. })
+        matches!(self.detail, NameDetails::Guarantee { detects_lost_writes: true, .. })
     }
 
     pub(super) fn sentence_template(&self) -> Option<&'static str> {
-        let KindSpecificNameData::LabCommand { sentence_template } = self.detail else { return None };
+        let NameDetails::LabCommand { sentence_template } = self.detail else { return None };
         Some(sentence_template)
     }
 }

@@ -94,7 +94,7 @@ fn released_wordings_still_match() {
     assert_eq!(NAMES.current_wording("c1 has 7"), "token 7: c1");
     assert_eq!(NAMES.current_wording("asks for it again"), "asks for it again");
     assert_eq!(NAMES.wordings_across_releases("requesting the lock"), ["requesting the lock", "asks for it"]);
-    assert!(NAMES.matches_released_or_current_wording("asks for it", "requesting the lock"));
-    assert!(NAMES.matches_released_or_current_wording("token 7: c1", "c1 has 7"));
-    assert!(!NAMES.matches_released_or_current_wording("c1 has 7", "token 8: c1"));
+    assert!(NAMES.matches_either_wording("asks for it", "requesting the lock"));
+    assert!(NAMES.matches_either_wording("token 7: c1", "c1 has 7"));
+    assert!(!NAMES.matches_either_wording("c1 has 7", "token 8: c1"));
 }

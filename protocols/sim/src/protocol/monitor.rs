@@ -150,7 +150,7 @@ impl MonitorReport {
     }
 
     /// Records whether the cluster is currently free of faults.
-    pub fn with_fault_free_flag(self, is_healthy: bool) -> Self {
+    pub fn with_cluster_healthy(self, is_healthy: bool) -> Self {
         Self { is_cluster_healthy: is_healthy, ..self }
     }
 

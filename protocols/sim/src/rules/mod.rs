@@ -122,7 +122,7 @@ pub struct Rule {
     pub citation_section: String,
     /// The settings and timed commands of an example run in which the rule fires, such as `nodes=3` and `1s crash @leader`. Empty
     /// if the rule fires in ordinary runs.
-    pub setup_lines_that_fire_rule: Vec<String>,
+    pub example_setup: Vec<String>,
     /// The lines of the rule's pseudocode, in order.
     pub pseudocode_lines: Vec<PseudocodeLine>,
 }
@@ -141,13 +141,13 @@ pub struct PseudocodeLine {
     /// The correct line, with its indentation. Empty for a line that only a pothole adds.
     pub text: String,
     /// The buggy versions of this line, one for each pothole that changes it.
-    pub changes: Vec<PseudocodeBugEdit>,
+    pub changes: Vec<PotholeEdit>,
 }
 
 /// The change that a pothole (a planted bug) makes to a line of pseudocode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct PseudocodeBugEdit {
+pub struct PotholeEdit {
     /// The pothole's ID.
     pub pothole_id: String,
     /// The buggy line, indented like the line above it. Empty if the pothole removes the line.

@@ -1,6 +1,6 @@
 //! Reads a rule card. The parent module describes the format.
 
-use super::{PseudocodeBugEdit, PseudocodeLine, Rule, RuleCard, StateVariable};
+use super::{PotholeEdit, PseudocodeLine, Rule, RuleCard, StateVariable};
 use std::fmt;
 
 /// A syntax error in a rule card.
@@ -99,7 +99,7 @@ impl RuleCard {
         match line.split_once(": ").ok_or(EXPECTED_RULE_SYNTAX)? {
             ("Section", section) => self.last_rule()?.citation_section = section.to_owned(),
             ("Example", example) => {
-                self.last_rule()?.setup_lines_that_fire_rule =
+                self.last_rule()?.example_setup =
                     example.split(';').map(|part| part.trim().to_owned()).collect();
             }
             (heading, title) => {
@@ -123,10 +123,8 @@ fn parse_pseudocode_line(rule: &mut Rule, line: &str) -> LineParseResult {
     let above =
         rule.pseudocode_lines.iter().rfind(|line| !line.text.is_empty()).map_or("", |line| &line.text);
     let indent = if text.is_empty() { "" } else { &above[..above.len() - above.trim_start().len()] };
-    let change = PseudocodeBugEdit {
-        pothole_id: pothole.to_owned(),
-        buggy_line: format!("{indent}{}", text.trim_start()),
-    };
+    let change =
+        PotholeEdit { pothole_id: pothole.to_owned(), buggy_line: format!("{indent}{}", text.trim_start()) };
     if line.starts_with('+') {
         rule.pseudocode_lines.push(PseudocodeLine { text: String::new(), changes: Vec::new() });
     }
@@ -152,7 +150,7 @@ mod tests {
         );
         assert_eq!(card.state_variables.iter().map(|it| it.is_durable).collect::<Vec<_>>(), [true, false]);
         let rule = card.rule("vote").unwrap();
-        assert_eq!(rule.setup_lines_that_fire_rule, ["nodes=3", "1s crash n1"]);
+        assert_eq!(rule.example_setup, ["nodes=3", "1s crash n1"]);
         let changes =
             |line: &PseudocodeLine| line.changes.iter().map(|it| it.buggy_line.clone()).collect::<Vec<_>>();
         assert_eq!(changes(&rule.pseudocode_lines[1]), ["", "  flush"]);

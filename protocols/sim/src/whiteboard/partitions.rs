@@ -57,8 +57,9 @@ impl TraceSoFar<'_> {
         let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.event_count());
         let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
-        let started =
-            marks[..marks.partition_point(|mark| mark.at <= blocked_at)].iter().rfind(|mark| &*mark.word == "cut");
+        let started = marks[..marks.partition_point(|mark| mark.at <= blocked_at)]
+            .iter()
+            .rfind(|mark| &*mark.word == "cut");
         let duration =
             started.and_then(|mark| Some(mark.at + mark.text.rsplit_once(" for ")?.1.parse::<Span>().ok()?));
         duration.filter(|expiry| *expiry >= blocked_at).map_or(end, |expiry| expiry.min(end))

@@ -69,14 +69,14 @@ impl<P: Protocol> World<P> {
             other => {
                 let (done, effects) = self.kernel.apply_command(other, event, recorder);
                 for effect in effects {
-                    self.apply_protocol_dependent_action(effect, event, recorder);
+                    self.apply_command_effect(effect, event, recorder);
                 }
                 done
             }
         }
     }
 
-    fn apply_protocol_dependent_action(
+    fn apply_command_effect(
         &mut self,
         effect: CommandEffectForWorld,
         event: EventId,
@@ -159,7 +159,7 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) {
         if let ActorInputAdmission::HandleNow = self.kernel.queue_input_unless_idle(slot, input) {
-            self.record_and_dispatch_actor_input(slot, input, recorder);
+            self.dispatch_input(slot, input, recorder);
         }
     }
 

@@ -137,7 +137,7 @@ impl<P: Protocol> World<P> {
                 self.deliver_message(actor_index, message_handle, recorder)
             }
             KernelStep::HandleInput { actor_index } => {
-                self.record_and_dispatch_actor_input(actor_index, self.kernel.next_handler_input, recorder)
+                self.dispatch_input(actor_index, self.kernel.next_handler_input, recorder)
             }
             KernelStep::HandledByKernel => {}
             KernelStep::FaultEnded(event) => self.mark_healed_if_faults_ended(event, recorder),
@@ -199,7 +199,7 @@ impl<P: Protocol> World<P> {
         let Self { kernel, messages_and_disks, settings, .. } = self;
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         let actor = P::start(&durable, recovery, &mut context);
-        let (processing_time, aborted) = context.into_duration_and_abort_reason();
+        let (processing_time, aborted) = context.into_handler_outcome();
         self.actors[usize::from(slot)] = Some(actor);
         self.notify_monitor(slot, event, &MonitorEvent::Started, recorder);
         self.process_handler_output(slot, event, facts, processing_time, aborted, recorder);
@@ -220,7 +220,7 @@ impl<P: Protocol> World<P> {
         let event = self.kernel.record_delivery(slot, (id, sent_by), content, recorder);
         if let Some(whom) =
             self.kernel.byzantine_behaviour_of(slot).and_then(|how| P::overlooked(&message, how))
-            && self.kernel.byzantine_node_censors_client(slot, whom)
+            && self.kernel.is_censoring_client(slot, whom)
         {
             let why = || format!("acts maliciously: pretends that it never heard from {whom}");
             return self.run_handler(slot, event, recorder, |_, context| context.note_decision(why));
@@ -232,12 +232,7 @@ impl<P: Protocol> World<P> {
 
     /// Records an actor's input, such as a message, a timer or a completed sync, as a trace event, and passes it to the actor's
     /// handler.
-    fn record_and_dispatch_actor_input(
-        &mut self,
-        slot: ActorIndex,
-        item: QueuedActorInput,
-        recorder: &mut TraceRecorder<'_>,
-    ) {
+    fn dispatch_input(&mut self, slot: ActorIndex, item: QueuedActorInput, recorder: &mut TraceRecorder<'_>) {
         if self.actors[usize::from(slot)].is_none() {
             return;
         }
@@ -310,7 +305,7 @@ impl<P: Protocol> World<P> {
             TraceRecorder { trace: recorder.trace.as_deref_mut(), notes: recorder.notes.as_deref_mut() };
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         handle(actor, &mut context);
-        let (processing_time, aborted) = context.into_duration_and_abort_reason();
+        let (processing_time, aborted) = context.into_handler_outcome();
         if facts.is_empty() && aborted.is_none() {
             self.kernel.finish_handler(slot, processing_time);
         } else {
@@ -319,7 +314,7 @@ impl<P: Protocol> World<P> {
         if self.monitor.due().is_some_and(|due| due <= self.kernel.now()) {
             let mut report = MonitorReport::with_clocks(self.kernel.monotonic_time(slot), None);
             self.monitor.on_due(self.kernel.now(), &mut report);
-            self.record_invariant_report(report, event, recorder);
+            self.record_monitor_report(report, event, recorder);
         }
     }
 
@@ -369,16 +364,16 @@ impl<P: Protocol> World<P> {
         let clock = |slot| self.kernel.monotonic_time(slot);
         let whole = self.monitor.looks_around() && self.kernel.is_healthy();
         let mut report =
-            MonitorReport::with_clocks(clock(slot), reference.map(clock)).with_fault_free_flag(whole);
+            MonitorReport::with_clocks(clock(slot), reference.map(clock)).with_cluster_healthy(whole);
         let (now, id) = (self.kernel.now(), self.kernel.actor_id(slot));
         let state = self.actors[usize::from(slot)].as_ref();
         self.monitor.observe(now, id, happening, state, &mut report);
-        self.record_invariant_report(report, event, recorder);
+        self.record_monitor_report(report, event, recorder);
     }
 
     /// Records the violations and reached goals in a monitor's report as happening now, at `event`. Only the first occurrence of
     /// each is kept.
-    fn record_invariant_report(
+    fn record_monitor_report(
         &mut self,
         report: MonitorReport,
         event: EventId,
@@ -501,9 +496,9 @@ impl<P: Protocol> Running for World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) -> StopReason {
         self.init_trace_if_empty(recorder);
-        self.kernel.extra_slice_cost_in_events = 0;
+        self.kernel.extra_cpu_cost_in_events = 0;
         let last = self.kernel.event_count().0.saturating_add(max_events);
-        while self.kernel.event_count().0.saturating_add(self.kernel.extra_slice_cost_in_events) < last {
+        while self.kernel.event_count().0.saturating_add(self.kernel.extra_cpu_cost_in_events) < last {
             let halted = self.kernel.halt_reason.clone().map(StopReason::Stuck);
             if let Some(stop) = halted.or_else(|| self.step_once(until, recorder)) {
                 if matches!(stop, StopReason::ReachedTargetTime | StopReason::NoMoreEvents) {
@@ -551,9 +546,9 @@ impl<P: Protocol> Running for World<P> {
         Some(sketch(&self.cluster(), past))
     }
 
-    fn advance_reading_rules(&mut self, until: RunPosition, events: u64) -> Vec<RuleFiring> {
+    fn advance_collecting_rules(&mut self, until: RunPosition, events: u64) -> Vec<RuleFiring> {
         self.kernel.rule_firings = Some(Vec::new());
-        self.advance(until, events, &mut TraceRecorder::recording_only_decision_notes(&mut Vec::new()));
+        self.advance(until, events, &mut TraceRecorder::for_decision_notes(&mut Vec::new()));
         self.kernel.rule_firings.take().unwrap_or_default()
     }
 

@@ -384,7 +384,7 @@ fn add_faults_for_links(
         return;
     }
     let mut left = links.to_vec();
-    for (selector, sides) in drain_complete_site_link_sets(kernel, &mut left) {
+    for (selector, sides) in take_site_to_site_links(kernel, &mut left) {
         push(format!("{selector}: {description}"), mend(selector), sides);
     }
     for (from, to) in &left {
@@ -401,7 +401,7 @@ fn add_faults_for_links(
 
 /// Finds each pair of sites for which `links` contains every link from one site to the other, in one or both directions, and
 /// removes those links. Returns, for each pair, a selector for the removed links and the members of the two sites.
-fn drain_complete_site_link_sets(
+fn take_site_to_site_links(
     kernel: &Kernel,
     links: &mut Vec<(ActorIndex, ActorIndex)>,
 ) -> Vec<(LinkSelector, Vec<Vec<ActorId>>)> {

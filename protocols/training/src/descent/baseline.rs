@@ -5,12 +5,12 @@ use std::ops::RangeInclusive;
 
 /// The maximum number of warm-up steps that the single-machine baseline trains before the first step in the loss chart, when it
 /// has no checkpoint to start from. The limit keeps drawing cheap in long runs.
-const MAX_STEPS_BEFORE_PLOT: u64 = 400;
+const MAX_WARM_UP_STEPS: u64 = 400;
 
 /// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train.
 ///
 /// `checkpoint` is a model from no later than the first of `steps` that is known to equal the single machine's. Without
-/// one, training starts from the initial weights, at most [`MAX_STEPS_BEFORE_PLOT`] steps early. That is exact for the
+/// one, training starts from the initial weights, at most [`MAX_WARM_UP_STEPS`] steps early. That is exact for the
 /// first steps of a run. Later it relies on gradient descent forgetting its initial weights, which takes longer than
 /// that only at the lowest learning rates.
 pub(super) fn single_machine_losses(
@@ -19,7 +19,7 @@ pub(super) fn single_machine_losses(
     settings: &Settings,
 ) -> Vec<(u64, u64)> {
     let settings = Settings { staleness: 0, ..settings.clone() };
-    let initial = || Model { step: steps.start().saturating_sub(MAX_STEPS_BEFORE_PLOT), ..Model::default() };
+    let initial = || Model { step: steps.start().saturating_sub(MAX_WARM_UP_STEPS), ..Model::default() };
     let mut model = checkpoint.cloned().unwrap_or_else(initial);
     let loss = |step| {
         (model.step..step).for_each(|_| model.train_single_machine_step(&settings));

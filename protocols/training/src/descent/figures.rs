@@ -31,14 +31,14 @@ fn find_max_stable_learning_rate(staleness: u32) -> Vec<CurvePoint> {
     let (mut learns, mut explodes) = (10, 300);
     while explodes - learns > 1 {
         let rate = u32::midpoint(learns, explodes);
-        *if does_training_converge(staleness, rate) { &mut learns } else { &mut explodes } = rate;
+        *if training_converges(staleness, rate) { &mut learns } else { &mut explodes } = rate;
     }
     vec![(0, f64::from(staleness), f64::from(learns) / 100.0)]
 }
 
 /// Runs two workers for a few hundred steps with learning rate `rate`, in hundredths, and returns true if they have
 /// halved the loss.
-fn does_training_converge(staleness: u32, rate: u32) -> bool {
+fn training_converges(staleness: u32, rate: u32) -> bool {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("staleness={staleness} rate={rate} workers=2 exchange=server"))
         .set("batch=32 samples=32 sample=0s save=0s checkpoint=100 think=1ms reads_share=0")

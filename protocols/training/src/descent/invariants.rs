@@ -18,25 +18,25 @@ pub enum Invariant {
     WeightsMatchDelayedSgd,
     /// A gradient is late, and a worker has to wait for it and ask again.
     #[sometimes("all wait for one", when = Fact::Waits { .. })]
-    WaitForLateGradientObserved,
+    SometimesGradientIsLate,
     /// The server removes a failed worker, and the other workers resume from the last checkpoint and share its samples.
     #[sometimes("a worker is given up", when = Fact::Misses { .. })]
-    FailedWorkerRemovalObserved,
+    SometimesFailedWorkerRemoved,
     /// A checksum reveals that a worker has sent a corrupt gradient.
     #[sometimes("a wrong sum is found", when = Fact::Finds { .. })]
-    CorruptGradientDetected,
+    SometimesCorruptGradientDetected,
     /// A batch has fewer samples than there are workers, so one worker gets none.
     #[sometimes("a worker has no samples")]
-    EmptyBatchShareObserved,
+    SometimesWorkerGetsNoSamples,
     /// Steps are repeated because they were finished after the last checkpoint.
     #[sometimes("steps are done again")]
-    RedoneStepsObserved,
+    SometimesStepsRepeated,
     /// The server rejects a training request because too many steps are pending.
     #[sometimes("a request is refused")]
-    TrainRejectionObserved,
+    SometimesTrainingRequestRejected,
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(descent::invariants);

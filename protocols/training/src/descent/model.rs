@@ -28,7 +28,7 @@ pub type Weights = [i64; WEIGHT_COUNT];
 ///
 /// Any eight consecutive samples have mutually orthogonal features, so the features are uncorrelated and all weights converge at
 /// the same rate.
-pub(super) fn sample_features_and_price(sample_index: u64) -> (Weights, i64) {
+pub(super) fn training_sample(sample_index: u64) -> (Weights, i64) {
     let kind = usize::try_from(sample_index % 8).unwrap_or_default();
     let sign = |index: usize| if (index & kind).count_ones() % 2 == 1 { -1 } else { 1 };
     let features: Weights = std::array::from_fn(sign);
@@ -47,7 +47,7 @@ fn prediction_error(weights: &Weights, features: &Weights, price: i64) -> i64 {
 /// samples whose numbers are in `samples`.
 pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weights {
     let mut sum = [0; WEIGHT_COUNT];
-    for (features, price) in samples.map(sample_features_and_price) {
+    for (features, price) in samples.map(training_sample) {
         let error = prediction_error(weights, &features, price);
         sum.iter_mut().zip(features).for_each(|(sum, feature)| *sum += error * feature);
     }
@@ -58,7 +58,7 @@ pub fn gradient(weights: &Weights, samples: impl Iterator<Item = u64>) -> Weight
 /// first 64 samples, divided by 1,000. A loss of 5 means that a typical prediction is off by 5,000.
 pub(super) fn loss(weights: &Weights) -> u64 {
     const SAMPLES_PER_LOSS_EVALUATION: u64 = 64;
-    let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(sample_features_and_price);
+    let samples = (0..SAMPLES_PER_LOSS_EVALUATION).map(training_sample);
     let errors = samples.map(|(features, price)| prediction_error(weights, &features, price) as f64);
     let squares = errors.map(|error| error / FIXED_POINT_SCALE as f64).map(|error| error * error);
     (squares.sum::<f64>() / SAMPLES_PER_LOSS_EVALUATION as f64).sqrt().round() as u64

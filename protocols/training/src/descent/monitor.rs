@@ -9,7 +9,7 @@ use sim::prelude::*;
 
 /// The number of recent training steps for which the monitor remembers which worker used which samples. The limit bounds its
 /// memory.
-const MAX_STEPS_WITH_SAMPLE_MASKS: usize = 16;
+const MAX_TRACKED_STEPS: usize = 16;
 
 /// Identifies one attempt at a training step, as (generation of workers, step). A later generation may redo a step.
 type AttemptId = (u32, u64);
@@ -25,7 +25,7 @@ pub struct Monitor {
     /// The number of training steps in the checkpoint that the server last saved or restarted from.
     newest_checkpoint_step: u64,
     /// Which samples each worker used in each recent attempt at a training step. Bit i stands for the batch's sample i.
-    sample_masks_by_step: SortedMap<AttemptId, SortedMap<ActorId, u64>>,
+    sample_masks_by_attempt: SortedMap<AttemptId, SortedMap<ActorId, u64>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
     /// The highest training step that any worker has finished since the set of workers last changed. If the next set
@@ -41,7 +41,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             single_machine_reference: ReferenceTrainer::new(0),
             stale_reference_trainer: (staleness > 0).then(|| ReferenceTrainer::new(staleness)),
             newest_checkpoint_step: 0,
-            sample_masks_by_step: SortedMap::new(),
+            sample_masks_by_attempt: SortedMap::new(),
             max_acknowledged_step: 0,
             max_finished_step: 0,
         }
@@ -55,7 +55,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
                 self.check_acknowledged_steps_saved(report);
             }
             Fact::Begins { step, .. } => {
-                report.goal_reached_if(self.max_finished_step > *step, Invariant::RedoneStepsObserved);
+                report.goal_reached_if(self.max_finished_step > *step, Invariant::SometimesStepsRepeated);
                 self.max_finished_step = *step;
             }
             Fact::Learns { step, .. } => self.max_finished_step = self.max_finished_step.max(*step),
@@ -68,7 +68,7 @@ impl sim::Monitor<DistributedTraining> for Monitor {
                 // The reply may have been in flight while the server restarted.
                 self.check_acknowledged_steps_saved(report);
                 let is_rejection = **answer == ServerResponse::TooManyPendingSteps.stable_trace_text();
-                report.goal_reached_if(is_rejection, Invariant::TrainRejectionObserved);
+                report.goal_reached_if(is_rejection, Invariant::SometimesTrainingRequestRejected);
             }
             _ => {}
         }
@@ -79,8 +79,8 @@ impl Monitor {
     /// Records the samples that worker `id` used in one attempt at a training step, and reports a violation if another
     /// worker used any of them. Bit i of `mask` stands for the batch's sample i.
     fn check_samples_disjoint(&mut self, id: ActorId, key: AttemptId, mask: u64, report: &mut MonitorReport) {
-        report.goal_reached_if(mask == 0, Invariant::EmptyBatchShareObserved);
-        let shares = self.sample_masks_by_step.entry(key).or_default();
+        report.goal_reached_if(mask == 0, Invariant::SometimesWorkerGetsNoSamples);
+        let shares = self.sample_masks_by_attempt.entry(key).or_default();
         // A restarted worker may compute the same share again.
         shares.insert(id, mask);
         if let Some((other, _)) = shares.iter().find(|(other, theirs)| **other != id && **theirs & mask != 0)
@@ -88,7 +88,7 @@ impl Monitor {
             let sentence = format!("{id} and {other} processed the same samples in step {}", key.1 + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
         }
-        keep_highest_keys(&mut self.sample_masks_by_step, MAX_STEPS_WITH_SAMPLE_MASKS);
+        keep_highest_keys(&mut self.sample_masks_by_attempt, MAX_TRACKED_STEPS);
     }
 
     fn check_acknowledged_steps_saved(&self, report: &mut MonitorReport) {

@@ -3,7 +3,7 @@
 //! It shares only the training data with the workers. Batching, gradients, the update and the choice of weights are written
 //! again here, so that a bug in the workers' versions cannot cancel out.
 
-use super::model::{MAX_WEIGHT_MAGNITUDE, sample_features_and_price};
+use super::model::{MAX_WEIGHT_MAGNITUDE, training_sample};
 use super::{Settings, WEIGHT_COUNT, Weights};
 use std::collections::VecDeque;
 
@@ -41,7 +41,7 @@ impl ReferenceTrainer {
         let basis = self.past_weights.pop_front().unwrap_or(self.weights);
         let end = settings.samples.min(self.next_batch_start + u64::from(settings.batch));
         let mut gradient = [0; WEIGHT_COUNT];
-        for (features, price) in (self.next_batch_start..end).map(sample_features_and_price) {
+        for (features, price) in (self.next_batch_start..end).map(training_sample) {
             let predicted: i64 = (0..WEIGHT_COUNT).map(|index| basis[index] * features[index]).sum();
             for (sum, feature) in gradient.iter_mut().zip(features) {
                 *sum += (predicted - price) * feature;

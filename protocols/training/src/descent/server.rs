@@ -7,7 +7,7 @@ use super::message::{ClientRequest, ServerResponse};
 use super::network_interface::NetworkInterface;
 use super::settings::{MAX_STEPS_PER_REQUEST, QUARANTINE_DURATION};
 use super::store::{PARTS_PER_CHECKPOINT, ServerDiskRecord, ServerDurableState};
-use super::worker::reject_corrupt;
+use super::worker::reject_if_corrupt;
 use super::{Context, Event, Fact, GradientSum, Message, Model, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -100,7 +100,9 @@ impl ParameterServer {
         use Message::{Here, Push, Request, Save, Wrong};
         let current = self.stored_state.generation;
         match message {
-            Request { number, ask: ReadTrainingProgress } => self.send_saved_progress(from, number, context),
+            Request { number, ask: ReadTrainingProgress } => {
+                self.reply_with_checkpoint_status(from, number, context)
+            }
             Request { number, ask: Train { steps } } => self.on_train_request(from, number, steps, context),
             Here { life: incarnation, generation, goal, .. } => {
                 // Ignore a delayed heartbeat from before the worker's restart.
@@ -130,7 +132,7 @@ impl ParameterServer {
 
     // --- clients ---
 
-    fn send_saved_progress(&self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
+    fn reply_with_checkpoint_status(&self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
         let store = &self.stored_state;
         let answer = ServerResponse::Saved { step: store.checkpoint_step(), off: store.checkpoint_loss() };
         self.send_after_sync(client, Message::Reply { number: request_id, answer }, context);
@@ -157,7 +159,9 @@ impl ParameterServer {
             }
         }
         match self.stored_state.asked.get(&client).filter(|(newest, _)| *newest == number) {
-            Some((_, Some(until))) if *until <= saved => self.send_saved_progress(client, number, context),
+            Some((_, Some(until))) if *until <= saved => {
+                self.reply_with_checkpoint_status(client, number, context)
+            }
             Some((_, Some(_))) => drop(self.clients_awaiting_response.insert(client)),
             Some((_, None)) => {
                 let answer = ServerResponse::TooManyPendingSteps;
@@ -283,7 +287,9 @@ impl ParameterServer {
         }
         for client in std::mem::take(&mut self.clients_awaiting_response) {
             match self.stored_state.asked.get(&client) {
-                Some(&(id, Some(until))) if until <= step => self.send_saved_progress(client, id, context),
+                Some(&(id, Some(until))) if until <= step => {
+                    self.reply_with_checkpoint_status(client, id, context)
+                }
                 _ => drop(self.clients_awaiting_response.insert(client)),
             }
         }
@@ -298,7 +304,7 @@ impl ParameterServer {
     /// Adds a worker's gradient to its step's sum, and sends the sum to all workers once each has contributed. If the
     /// gradient is found to be corrupt, its sender is quarantined instead.
     fn add_gradient(&mut self, from: ActorId, step: u64, sum: &Arc<GradientSum>, context: &mut Context<'_>) {
-        if reject_corrupt(sum, from, step, context) {
+        if reject_if_corrupt(sum, from, step, context) {
             return self.quarantine_worker(from, context);
         }
         if !self.active_incarnations.contains_key(&from) {

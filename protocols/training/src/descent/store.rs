@@ -26,7 +26,7 @@ pub struct ServerDurableState {
     /// The model in the latest completely written checkpoint, or `None` if there is none.
     pub saved: Option<Arc<Model>>,
     /// The checkpoint that is only partly written, as (training steps that it includes, parts stored so far).
-    partial_step_and_part_count: Option<(u64, u8)>,
+    partial_checkpoint: Option<(u64, u8)>,
     /// Each client's latest training request, as (request number, step that must be saved before the response). The
     /// step is `None` if the request was rejected.
     pub asked: SortedMap<ActorId, (u64, Option<u64>)>,
@@ -57,11 +57,11 @@ impl ServerDurableState {
                 if *over {
                     self.saved = None;
                 }
-                let continues = *piece == 0 || self.partial_step_and_part_count == Some((model.step, *piece));
-                self.partial_step_and_part_count = continues.then_some((model.step, piece + 1));
-                if self.partial_step_and_part_count == Some((model.step, PARTS_PER_CHECKPOINT)) {
+                let continues = *piece == 0 || self.partial_checkpoint == Some((model.step, *piece));
+                self.partial_checkpoint = continues.then_some((model.step, piece + 1));
+                if self.partial_checkpoint == Some((model.step, PARTS_PER_CHECKPOINT)) {
                     self.saved = Some(Arc::clone(model));
-                    self.partial_step_and_part_count = None;
+                    self.partial_checkpoint = None;
                 }
             }
         }

@@ -8,7 +8,7 @@ use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
 /// The loss after each of several steps, as (step, loss).
-type StepLossPairs = Vec<(u64, u64)>;
+type LossCurve = Vec<(u64, u64)>;
 
 /// How many of the latest training steps the chart of the loss covers.
 const MAX_PLOTTED_STEPS: u64 = 120;
@@ -20,7 +20,7 @@ struct WorkerSnapshot<'a> {
     state_if_running: Option<&'a Worker>,
     /// The worker's progress in summing gradients in the training step being drawn. `None` if it is down, is in an
     /// older generation or has no gradient for that step.
-    sum_progress: Option<&'a StepExchangeState>,
+    exchange_progress: Option<&'a StepExchangeState>,
 }
 
 /// What the whiteboard needs to draw how the workers sum their gradients in one training step.
@@ -57,8 +57,8 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
 /// Returns the data for the loss chart: the workers' recent (step, loss) points, newest first, and a checkpoint from
 /// before them, from which the single-machine curve can be computed cheaply. The checkpoint is `None` if none is old
 /// enough, or if stale gradients or a violation may have made it differ from a single machine's model.
-fn loss_chart_data<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (StepLossPairs, Option<&'a Model>) {
-    let mut curve = StepLossPairs::new();
+fn loss_chart_data<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve, Option<&'a Model>) {
+    let mut curve = LossCurve::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
     // Reading backwards skips the steps that were undone by a return to a checkpoint.
     for (.., fact) in past.facts::<Fact>((Time::ZERO, past.now())).rev() {
@@ -93,7 +93,7 @@ fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
         0 => it.id == Invariant::WeightsMatchSingleMachine.name() || alone != actual,
         _ => it.id == Invariant::WeightsMatchDelayedSgd.name() || actual > alone.max(initial),
     });
-    let points = |curve: &StepLossPairs| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
+    let points = |curve: &LossCurve| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
     let mut chart = Chart::new("training step", "loss");
     chart.y_axis.log = true;
     let highest = curve.iter().chain(&expected).fold(initial, |highest, (_, loss)| highest.max(*loss));
@@ -158,14 +158,14 @@ impl<'a> ExchangeSnapshot<'a> {
         let step_number = if has_started { next } else { next.saturating_sub(1) };
         let member = |id: &ActorId| {
             let exchange = current(*id).and_then(|it| it.steps.get(&step_number));
-            let sum_progress = exchange.filter(|it| !it.parts.is_empty());
-            WorkerSnapshot { id: *id, state_if_running: worker(*id), sum_progress }
+            let exchange_progress = exchange.filter(|it| !it.parts.is_empty());
+            WorkerSnapshot { id: *id, state_if_running: worker(*id), exchange_progress }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
     }
 
     fn worker_card(worker: &WorkerSnapshot<'_>, past: &TraceSoFar<'_>) -> GraphCard {
-        let (state, style) = match (worker.state_if_running, worker.sum_progress) {
+        let (state, style) = match (worker.state_if_running, worker.exchange_progress) {
             (None, _) => ("down", Down),
             _ if past.is_paused(worker.id) => ("paused", Down),
             (_, Some(step)) if step.complete_sum.is_some() => ("has the sum", Plain),
@@ -187,8 +187,8 @@ impl<'a> ExchangeSnapshot<'a> {
         let mut graph = Graph { layout: GraphLayout::Ring, ..Graph::default() };
         for (index, (member, next)) in self.ring_links().enumerate() {
             graph.cards.push(Self::worker_card(member, past));
-            let hop = next.sum_progress.map_or(0, |step| usize::from(step.next_hop_to_receive));
-            let item = match member.sum_progress.and_then(|step| step.sent_chunks.get(hop)) {
+            let hop = next.exchange_progress.map_or(0, |step| usize::from(step.next_hop_to_receive));
+            let item = match member.exchange_progress.and_then(|step| step.sent_chunks.get(hop)) {
                 _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
@@ -211,7 +211,10 @@ impl<'a> ExchangeSnapshot<'a> {
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
         for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
-            match member.sum_progress.map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum())) {
+            match member
+                .exchange_progress
+                .map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum()))
+            {
                 Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
                 Some(Some(true)) => graph.add_edge(0, index, DiagramItem::new("sum", Plain)),
                 Some(None) => graph.add_edge(index, 0, DiagramItem::new("gradient", InTransition)),
@@ -226,9 +229,9 @@ impl<'a> ExchangeSnapshot<'a> {
     fn chunk_contributors_panel(&self) -> Panel {
         let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for &WorkerSnapshot { id, sum_progress, .. } in &self.ring_workers {
+        for &WorkerSnapshot { id, exchange_progress, .. } in &self.ring_workers {
             let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
-            for (chunk, sum) in (0..).zip(sum_progress.iter().flat_map(|step| &step.parts).take(count)) {
+            for (chunk, sum) in (0..).zip(exchange_progress.iter().flat_map(|step| &step.parts).take(count)) {
                 let text = format!("{}/{count}", sum.of);
                 row.cells.push(Some(match usize::from(sum.of) {
                     _ if !sum.has_valid_checksum() => {
@@ -255,10 +258,10 @@ impl<'a> ExchangeSnapshot<'a> {
         let violation = past.violation()?;
         if violation.id == "progress" {
             let workers = || self.ring_workers.iter();
-            let id = workers().find(|it| it.sum_progress.is_none() && it.state_if_running.is_some())?.id;
+            let id = workers().find(|it| it.exchange_progress.is_none() && it.state_if_running.is_some())?.id;
             let is_current = violation.at == past.focus_time();
             let sentence = || format!("The others wait forever for worker {id}, which sends no gradient.");
-            return (is_current && workers().any(|it| it.sum_progress.is_some())).then(sentence);
+            return (is_current && workers().any(|it| it.exchange_progress.is_some())).then(sentence);
         }
         let computed = past.facts::<Fact>((Time::ZERO, past.now())).rev().take(200);
         let shares = computed.filter_map(|(_, worker, fact)| {
@@ -274,7 +277,9 @@ impl<'a> ExchangeSnapshot<'a> {
 /// Returns true if a gradient chunk was intact when `sender` sent it, but failed its checksum when `receiver`, the next
 /// worker in the ring, forwarded it.
 fn is_corrupting_link(sender: &WorkerSnapshot<'_>, receiver: &WorkerSnapshot<'_>) -> bool {
-    let (Some(sender), Some(receiver)) = (sender.sum_progress, receiver.sum_progress) else { return false };
+    let (Some(sender), Some(receiver)) = (sender.exchange_progress, receiver.exchange_progress) else {
+        return false;
+    };
     let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));
     hops.any(|(sent, next)| sent.has_valid_checksum() && !next.has_valid_checksum())
 }

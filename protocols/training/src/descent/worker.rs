@@ -40,7 +40,7 @@ pub struct StepExchangeState {
 struct AwaitedMessages {
     /// The training step whose gradient sum is awaited, and the number of the next chunk transfer (ring hop) to receive
     /// in it. `None` if the worker has no gradient for the step that it must apply next.
-    step_and_ring_hop: Option<(u64, u16)>,
+    awaited_chunk: Option<(u64, u16)>,
     /// The number of training steps in the checkpoint that the worker has requested and the server has not yet acknowledged, or
     /// `None` if there is no such checkpoint.
     unacked_checkpoint_step: Option<u64>,
@@ -118,7 +118,7 @@ impl Worker {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::ResendTimeout) => self.on_resend_timeout(context),
-            Event::Timer(Timer::StartNextStep) => self.compute_and_send_gradients(context),
+            Event::Timer(Timer::StartNextStep) => self.compute_pending_gradients(context),
             _ => {}
         }
     }
@@ -134,11 +134,11 @@ impl Worker {
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
                 (self.unacked_checkpoint, self.awaited_at_last_timeout) = (None, AwaitedMessages::default());
-                self.compute_and_send_gradients(context);
+                self.compute_pending_gradients(context);
             }
             Message::Goal { generation, goal } if generation == current => {
                 self.target_step_count = self.target_step_count.max(goal);
-                self.compute_and_send_gradients(context);
+                self.compute_pending_gradients(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
                 self.on_chunk(from, step, hop, sum, context);
@@ -162,7 +162,7 @@ impl Worker {
     /// Computes and sends the gradient of each requested training step that is at most `Settings::staleness` steps
     /// ahead of the model, and arms the resend timer if work remains. A worker that trains alone takes one step per
     /// call, so that it can still send heartbeats.
-    fn compute_and_send_gradients(&mut self, context: &mut Context<'_>) {
+    fn compute_pending_gradients(&mut self, context: &mut Context<'_>) {
         while self.next_step_to_compute < self.target_step_count
             && self.next_step_to_compute <= self.model.step + context.settings().staleness
         {
@@ -234,7 +234,7 @@ impl Worker {
         if step < self.model.step || usize::from(hop) >= 2 * self.ring_members.len() {
             return;
         }
-        if reject_corrupt(&sum, from, step, context) {
+        if reject_if_corrupt(&sum, from, step, context) {
             let wrong = Message::Wrong { generation: self.membership_generation, node: from };
             return context.send(Settings::SERVER_NODE, wrong);
         }
@@ -318,7 +318,7 @@ impl Worker {
             self.steps.retain(|number, _| number + staleness + 2 >= step);
         }
         if self.ring_members.len() > 1 {
-            self.compute_and_send_gradients(context);
+            self.compute_pending_gradients(context);
         }
     }
 
@@ -333,14 +333,14 @@ impl Worker {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
         let awaits = AwaitedMessages {
-            step_and_ring_hop: step.map(|step| (number, step.next_hop_to_receive)),
+            awaited_chunk: step.map(|step| (number, step.next_hop_to_receive)),
             unacked_checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
         let before = std::mem::replace(&mut self.awaited_at_last_timeout, awaits);
         if awaits.unacked_checkpoint_step == before.unacked_checkpoint_step {
             self.ask_server_to_checkpoint(context);
         }
-        if let Some(step) = step.filter(|_| awaits.step_and_ring_hop == before.step_and_ring_hop) {
+        if let Some(step) = step.filter(|_| awaits.awaited_chunk == before.awaited_chunk) {
             let is_ring = context.settings().exchange == GradientExchange::RingAllReduce;
             let node = if is_ring { self.previous_in_ring(me) } else { Settings::SERVER_NODE };
             if is_ring {
@@ -369,7 +369,12 @@ impl Worker {
 
 /// Verifies the checksum of a gradient that `from` sent for training step `step`. Returns true, and reports the
 /// mismatch, if the caller must discard it. The `no_checksum` pothole (an injected bug) makes it always return false.
-pub(super) fn reject_corrupt(sum: &GradientSum, from: ActorId, step: u64, context: &mut Context<'_>) -> bool {
+pub(super) fn reject_if_corrupt(
+    sum: &GradientSum,
+    from: ActorId,
+    step: u64,
+    context: &mut Context<'_>,
+) -> bool {
     if sum.has_valid_checksum() {
         return false;
     }

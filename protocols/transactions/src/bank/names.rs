@@ -121,7 +121,7 @@ pub(crate) fn reword_response(text: &str) -> String {
 
 /// The sentence template that describes a transfer command to the user. It has one alternative for each way to type the
 /// arguments: `rent -> food 20`, `rent food 20` and `rent→food 20`.
-pub(crate) const TRANSFER_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
+pub(crate) const TRANSFER_SENTENCE_TEMPLATE: &str = "{who} transfers {4} from account “{1}” to account “{3}” | \
     {who} transfers {3} from account “{1}” to account “{2}” | \
     {who} transfers {2} from one account to another ({1})";
 

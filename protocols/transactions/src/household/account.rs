@@ -30,7 +30,7 @@ impl Account {
         self.0 / 2
     }
 
-    fn name_suffix_index(self) -> u32 {
+    fn name_reuse_count(self) -> u32 {
         self.0 / NAMES.len() as u32
     }
 
@@ -60,7 +60,7 @@ impl Account {
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name_without_suffix())?;
-        if self.name_suffix_index() > 0 { write!(f, "{}", self.name_suffix_index() + 1) } else { Ok(()) }
+        if self.name_reuse_count() > 0 { write!(f, "{}", self.name_reuse_count() + 1) } else { Ok(()) }
     }
 }
 

@@ -39,7 +39,7 @@ pub struct HouseholdWorkload {
     /// The index of the first household still in use.
     first_active_household: u32,
     /// The value of `request_count` when the client moved to `first_active_household`.
-    household_first_request: u64,
+    request_count_at_last_move: u64,
 }
 
 impl HouseholdWorkload {
@@ -64,8 +64,8 @@ impl HouseholdWorkload {
         let client_index = u64::from(client.number()) - 1;
         self.what = unique_value(self.request_count * u64::from(mix.clients.max(1)) + client_index);
         self.request_count += 1;
-        if self.request_count - self.household_first_request > MAX_REQUESTS_PER_HOUSEHOLD {
-            (self.first_active_household, self.household_first_request) =
+        if self.request_count - self.request_count_at_last_move > MAX_REQUESTS_PER_HOUSEHOLD {
+            (self.first_active_household, self.request_count_at_last_move) =
                 (self.first_active_household + 1, self.request_count);
         }
     }
@@ -115,14 +115,14 @@ impl HouseholdWorkload {
         let is_spent = balance <= EXHAUSTED_HOUSEHOLD_BALANCE && request.looks.len() > 1;
         let Some(pair) = request.looks.last().map(|account| account.household()) else { return };
         if (is_spent || entry_count >= MAX_ENTRIES_PER_HOUSEHOLD) && own.contains(&pair) {
-            (self.first_active_household, self.household_first_request) = (pair + 1, self.request_count);
+            (self.first_active_household, self.request_count_at_last_move) = (pair + 1, self.request_count);
         }
     }
 }
 
 /// The command that would issue the same operation.
 pub fn to_user_command(operation: &OperationRecord) -> Option<String> {
-    let (verb, words) = TransactionRequest::command_from_micro_ops(&operation.input)?;
+    let (verb, words) = TransactionRequest::command_from_history_ops(&operation.input)?;
     Some(format!("{verb} {} {words}", operation.client))
 }
 

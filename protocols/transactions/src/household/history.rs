@@ -134,10 +134,11 @@ impl ShownTransactions {
             .find_map(|[one, other]| Some((describe_pairwise_anomaly(one, other)?, [one, other])));
         let (anomaly, mut transactions) = match found {
             Some((text, [one, other])) => (Some(text), transactions_in_anomaly(one, other, &transactions)),
-            None if is_proven => {
-                (describe_dependency_cycle(&proof), proof.iter().map(|it| it.with_anomaly_flag(true)).collect())
-            }
-            None => (None, newest_with_a_write(transactions, count)),
+            None if is_proven => (
+                describe_dependency_cycle(&proof),
+                proof.iter().map(|it| it.with_anomaly_flag(true)).collect(),
+            ),
+            None => (None, newest_including_writer(transactions, count)),
         };
         transactions.truncate(count + 1);
         transactions.sort_by_key(|transaction| transaction.operation.invoked_by);
@@ -159,7 +160,7 @@ impl ShownTransactions {
 
 /// Returns the last `count` transactions of `all`, where `count` must be at least 1. If they are all read-only, the oldest is
 /// replaced by the latest earlier transaction that writes, if there is one.
-fn newest_with_a_write(mut all: Vec<ClientTransaction>, count: usize) -> Vec<ClientTransaction> {
+fn newest_including_writer(mut all: Vec<ClientTransaction>, count: usize) -> Vec<ClientTransaction> {
     let mut newest = all.split_off(all.len().saturating_sub(count));
     let write = all.into_iter().rfind(|transaction| !transaction.writes.is_empty());
     if let Some(write) = write.filter(|_| newest.iter().all(|transaction| transaction.writes.is_empty())) {
@@ -180,7 +181,10 @@ fn transactions_in_anomaly(
         && missed.completed_at() > reader.operation.invoked;
     let is_later = |it: &ClientTransaction| it.operation.invoked > missed.completed_at();
     let seen = recent.iter().find(|it| is_later(it) && reader.visibility_witness(it, true).is_some());
-    [reader.with_anomaly_flag(true), missed.with_anomaly_flag(is_mutual)].into_iter().chain(seen.cloned()).collect()
+    [reader.with_anomaly_flag(true), missed.with_anomaly_flag(is_mutual)]
+        .into_iter()
+        .chain(seen.cloned())
+        .collect()
 }
 
 /// Names and explains the anomaly (read skew, stale read, lost update or write skew) in which `reading` missed a write by

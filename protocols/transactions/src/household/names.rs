@@ -14,7 +14,7 @@ pub(crate) const HOUSEHOLD_DISPLAY_NAMES: &[Name] = &[
     )
     .with_alias("withdraw"),
     Name::command("add", "Deposit", "{who} deposits {2} into account “{1}”").with_alias("deposit"),
-    Name::command("pay", "Transfer", crate::bank::names::TRANSFER_TEMPLATE).with_alias("transfer"),
+    Name::command("pay", "Transfer", crate::bank::names::TRANSFER_SENTENCE_TEMPLATE).with_alias("transfer"),
     Name::command("read", "Read", "{who} reads account “{1}” and the other account in the same household"),
     Name::reworded("holds", "balance"),
     Name::reworded("locked for", "locked by"),

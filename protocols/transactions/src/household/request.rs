@@ -143,7 +143,7 @@ impl TransactionRequest {
 
     /// The inverse of [`TransactionRequest::to_history_ops`]: returns the verb and arguments of the equivalent command, without the
     /// client.
-    pub fn command_from_micro_ops(steps: &[Value]) -> Option<(&'static str, String)> {
+    pub fn command_from_history_ops(steps: &[Value]) -> Option<(&'static str, String)> {
         let of = |step: &Value| match step {
             Value::List(parts) => Some(parts.iter().map(ToString::to_string).collect()),
             _ => None,
@@ -202,7 +202,7 @@ mod tests {
             let read = order(verb, words).unwrap();
             let steps = read.to_history_ops(&"milk".into(), None);
             assert_eq!(
-                TransactionRequest::command_from_micro_ops(&steps),
+                TransactionRequest::command_from_history_ops(&steps),
                 Some((verb, words.to_owned())),
                 "{steps:?}"
             );

@@ -28,7 +28,7 @@ pub struct ShownLock {
 
 /// Builds the Accounts table for the newest households, newest first: a row for each of a household's two accounts, then their
 /// total. `shard_of` gives the node that stores an account, and `opening` is each account's initial balance.
-pub fn accounts_strip(
+pub fn accounts_table_panel(
     shown: &SortedMap<Account, ShownAccount>,
     shard_of: impl Fn(Account) -> ActorId,
     opening: Coins,

@@ -16,29 +16,29 @@ pub enum Invariant {
     /// A reader finds a leftover lock of a committed transaction and rolls it forward (Peng and Dabek 2010, section
     /// 2.2).
     #[sometimes("a reader finishes what another left", when = Fact::Finishes { .. })]
-    LockRollForwardObserved,
+    SometimesLockRollForward,
     /// A reader finds a leftover lock of a transaction that never committed and rolls it back (Peng and Dabek 2010,
     /// section 2.2).
     #[sometimes("a reader rolls back what another left", when = Fact::Clears { .. })]
-    ReaderRollbackObserved,
+    SometimesReaderRollsBackLock,
     /// A slow worker finds that another transaction has rolled back its locks.
     #[sometimes("a live worker finds its lock gone", when = Fact::Anew { why: AbortReason::RolledBackByReader, .. })]
-    SlowWorkerRolledBack,
+    SometimesSlowWorkerRolledBack,
     /// A transaction aborts, for example because of a write conflict, and its worker retries it.
     #[sometimes("a transaction begins anew", when = Fact::Anew { .. })]
-    TransactionRetryObserved,
+    SometimesTransactionRetry,
     /// The timestamp oracle rejects a commit that could make the history non-serializable.
     #[sometimes("write skew is refused", when = Fact::Refuses { .. })]
-    WriteSkewRejectionObserved,
+    SometimesWriteSkewRejection,
     /// A withdrawal or transfer is declined because the household has insufficient funds.
     #[sometimes("there is not enough money", when = Fact::TooLittle { .. })]
-    InsufficientFundsObserved,
+    SometimesInsufficientFunds,
     /// The timestamp oracle restarts and continues above every timestamp that it has issued.
     #[sometimes("the oracle starts again", when = Fact::Tells { above: Timestamp(2..) })]
-    OracleRestartObserved,
+    SometimesOracleRestart,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(percolator::invariants);

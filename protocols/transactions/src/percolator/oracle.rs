@@ -21,7 +21,7 @@ const MAX_REMEMBERED_COMMITS: usize = 256;
 #[derive(Clone, Debug, Serialize)]
 struct CertifiedCommit {
     /// The worker that requested the commit, and its ID for the transaction attempt. Together they identify a resent request.
-    worker_and_ticket: (ActorId, u64),
+    requesting_attempt: (ActorId, u64),
     transaction_name: Arc<str>,
     commit_timestamp: Timestamp,
     read_set: Arc<[Account]>,
@@ -115,7 +115,7 @@ impl TimestampOracle {
         if context.settings().isolation == Isolation::Snapshot {
             return Ok(self.issue_timestamp(context));
         }
-        if let Some(commit) = self.recent_commits.iter().rfind(|it| it.worker_and_ticket == requester) {
+        if let Some(commit) = self.recent_commits.iter().rfind(|it| it.requesting_attempt == requester) {
             return Ok(commit.commit_timestamp);
         }
         if start <= self.commits_forgotten_up_to {
@@ -163,7 +163,7 @@ impl TimestampOracle {
         }
         let commit_timestamp = self.issue_timestamp(context);
         self.recent_commits.push_back(CertifiedCommit {
-            worker_and_ticket: requester,
+            requesting_attempt: requester,
             transaction_name: Arc::clone(transaction),
             commit_timestamp,
             read_set,

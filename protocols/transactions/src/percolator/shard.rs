@@ -18,7 +18,7 @@ pub struct Shard {
     unsynced_writes: UnsyncedWrites,
     started_at: Time,
     /// When each lock was taken, on the monotonic clock. Locks from before the last restart have no entry.
-    locked_at_by_account: SortedMap<Account, Time>,
+    lock_time_by_account: SortedMap<Account, Time>,
 }
 
 impl Shard {
@@ -117,7 +117,7 @@ impl Shard {
         }
         let holds = balance(&lock.cell, self.opening);
         context.report_fact(Fact::Locks { account, what: Arc::clone(&lock.what), start, holds });
-        self.locked_at_by_account.insert(account, context.monotonic_time());
+        self.lock_time_by_account.insert(account, context.monotonic_time());
         self.persist(DiskRecord::Lock(account, lock), context);
         None
     }
@@ -136,7 +136,7 @@ impl Shard {
             return row.is_some_and(|row| row.commit_timestamp_of(start).is_some());
         };
         context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at });
-        self.locked_at_by_account.remove(&account);
+        self.lock_time_by_account.remove(&account);
         self.persist(DiskRecord::Commit(account, start, at), context);
         true
     }
@@ -157,7 +157,7 @@ impl Shard {
             });
             return Committed(at);
         }
-        let since = self.locked_at_by_account.get(&primary).copied().unwrap_or(self.started_at);
+        let since = self.lock_time_by_account.get(&primary).copied().unwrap_or(self.started_at);
         let waited = context.monotonic_time().since(since);
         let is_locked = row.is_some_and(|row| row.lock_held_by(start).is_some());
         if is_locked && waited < context.settings().patience {
@@ -194,7 +194,7 @@ impl Shard {
         }
         // Keep the age of a lock that belongs to another transaction.
         if is_held {
-            self.locked_at_by_account.remove(&account);
+            self.lock_time_by_account.remove(&account);
         }
     }
 }

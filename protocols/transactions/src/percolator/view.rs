@@ -102,7 +102,7 @@ fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
         (account, ShownAccount { cell, lock: row.lock.as_ref().map(of_lock) })
     };
     let shown = stores.flat_map(DurableState::rows).map(of_row).collect();
-    household::view::accounts_strip(&shown, |account| nodes.shard_of(account), opening)
+    household::view::accounts_table_panel(&shown, |account| nodes.shard_of(account), opening)
 }
 
 /// Whether `reader` read an account without seeing the write of `writer` to it. Only a committed `writer` that started before the

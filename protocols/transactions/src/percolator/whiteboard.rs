@@ -15,7 +15,7 @@ const SHOWN_TRANSACTION_COUNT: usize = 3;
 const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
 /// The most columns that the timestamp grid can have and still scroll on a narrow screen. With more, it omits the oldest columns
 /// that do not fit.
-const MAX_COLUMNS_BEFORE_CLIPPING: usize = 7;
+const MAX_SCROLLABLE_COLUMNS: usize = 7;
 
 type Facts<'a> = [(Time, ActorId, &'a Fact)];
 
@@ -26,7 +26,7 @@ struct TimestampRow {
     heading: DiagramItem,
     cells: Vec<(Timestamp, DiagramItem)>,
     /// The start and commit timestamps of the row's transaction. It is `None` for an account's row, or if no commit was recorded.
-    start_and_commit: Option<(Timestamp, Timestamp)>,
+    execution_interval: Option<(Timestamp, Timestamp)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> Whiteboard {
@@ -83,7 +83,7 @@ fn versions_row(
     let heading = DiagramItem::new(&format!("account {account}\non shard {shard}"), style).selecting(shard);
     let mut cells = vec![(Timestamp(0), DiagramItem::new(&format!("{opening}\ninitial"), Plain))];
     let Some(row) = account_row(cluster, account) else {
-        return TimestampRow { heading, cells, start_and_commit: None };
+        return TimestampRow { heading, cells, execution_interval: None };
     };
     for (index, version) in row.versions.iter().enumerate().filter(|(_, version)| version.at <= to) {
         let (balance, what) = (balance(&version.cell, opening), &version.what);
@@ -107,7 +107,7 @@ fn versions_row(
         let text = format!("{kind}\n{} by “{}”", self::balance(&lock.cell, opening), lock.what);
         cells.push((lock.start, DiagramItem::new(&text, InTransition)));
     }
-    TimestampRow { heading, cells, start_and_commit: None }
+    TimestampRow { heading, cells, execution_interval: None }
 }
 
 /// Builds a transaction's row in the timestamp grid, with a cell at each attempt's start timestamp and one at the commit
@@ -134,7 +134,7 @@ fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: 
                 *attempt = DiagramItem::new(&text, Down).tooltip(&why.describe());
             }
             Fact::Done { what, start, at } if name == Some(&**what) => {
-                line.start_and_commit = Some((*start, *at))
+                line.execution_interval = Some((*start, *at))
             }
             _ => {}
         }
@@ -145,7 +145,7 @@ fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: 
         let style = if transaction.is_part_of_anomaly { Violation } else { Plain };
         *attempt = DiagramItem::new(&format!("reads {first}{rest}"), style);
     }
-    line.cells.extend(line.start_and_commit.map(|(_, at)| (at, DiagramItem::new("commits", Leader))));
+    line.cells.extend(line.execution_interval.map(|(_, at)| (at, DiagramItem::new("commits", Leader))));
     let client = operation.client;
     let worker = asked.map(|(worker, _)| format!(", worker {worker}")).unwrap_or_default();
     let name = name.map(|name| format!("“{name}”: ")).unwrap_or_default();
@@ -171,10 +171,10 @@ fn timestamp_grid(lines: Vec<TimestampRow>) -> Grid {
     let stamps = newest_timestamps(used, MAX_TIMESTAMP_GRID_COLUMNS);
     let heading = |stamp: &Timestamp| if stamp.0 == 0 { "earlier".to_owned() } else { stamp.to_string() };
     let mut grid = Grid::with_columns("timestamp", stamps.iter().map(heading));
-    grid.focused_column = (stamps.len() > MAX_COLUMNS_BEFORE_CLIPPING).then(|| stamps.len() - 1);
-    for TimestampRow { heading: head, cells, start_and_commit } in lines {
+    grid.focused_column = (stamps.len() > MAX_SCROLLABLE_COLUMNS).then(|| stamps.len() - 1);
+    for TimestampRow { heading: head, cells, execution_interval } in lines {
         let cell = |stamp: &Timestamp| {
-            let runs = start_and_commit.is_some_and(|(start, end)| start < *stamp && *stamp < end);
+            let runs = execution_interval.is_some_and(|(start, end)| start < *stamp && *stamp < end);
             let own = cells.iter().rfind(|(at, _)| at == stamp).map(|(_, item)| item.clone());
             own.or(runs.then(|| DiagramItem::new("running", Faint)))
         };

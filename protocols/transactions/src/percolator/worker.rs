@@ -398,7 +398,7 @@ impl Worker {
                 let is_last = open.awaited_accounts.is_empty();
                 self.record_finished_transaction(ticket, Some(at));
                 if pace == CommitMode::Parallel {
-                    self.send_result(ticket, context);
+                    self.send_final_response(ticket, context);
                 }
                 if is_last {
                     return self.advance_phase(ticket, context);
@@ -407,7 +407,7 @@ impl Worker {
             Spreads(_) => {
                 // The commit mode may have changed since the primary committed.
                 if pace == CommitMode::Sequential || self.is_client_awaiting_response(ticket) {
-                    self.send_result(ticket, context);
+                    self.send_final_response(ticket, context);
                 }
                 self.open_transactions.remove(&ticket);
                 return;
@@ -423,14 +423,14 @@ impl Worker {
         session.is_some_and(|it| it.request_number == open.request_number && it.cached_response.is_none())
     }
 
-    fn send_result(&mut self, ticket: u64, context: &mut Context<'_>) {
+    fn send_final_response(&mut self, ticket: u64, context: &mut Context<'_>) {
         let Some(open) = self.open_transactions.get(&ticket) else { return };
         self.reply_to_client(ticket, open.client_response(), context);
     }
 
     fn finish_read_only(&mut self, ticket: u64, at: Option<Timestamp>, context: &mut Context<'_>) {
         self.record_finished_transaction(ticket, at);
-        self.send_result(ticket, context);
+        self.send_final_response(ticket, context);
         self.open_transactions.remove(&ticket);
     }
 

@@ -23,40 +23,40 @@ pub enum Invariant {
     EveryOrderEnds,
     /// An order charges the account, books the seat and pays the seller.
     #[sometimes("an order is done")]
-    CompletedOrderObserved,
+    SometimesCompletedOrder,
     /// An order fails after at least one step was applied, and that step is compensated.
     #[sometimes("an order is undone")]
-    CompensatedOrderObserved,
+    SometimesCompensatedOrder,
     /// An order misses its deadline, so the orchestrator cancels it without knowing whether the current step ran.
     #[sometimes("an order is cancelled", when = Fact::Cancelled { .. })]
-    CancelledOrderObserved,
+    SometimesCancelledOrder,
     /// A compensation overtakes the step that it undoes, so the participant later rejects that step.
     #[sometimes("an undoing overtakes its step", when = Fact::Refused { reason: RejectionReason::Cancelled, .. })]
-    EarlyCompensationObserved,
+    SometimesCompensationOvertakesStep,
     /// A participant recognises a retried step by its idempotency key and does not run it again.
     #[sometimes("a step is known by its key", when = Fact::Known { .. })]
-    DuplicateStepObserved,
+    SometimesDuplicateStep,
     /// The orchestrator recognises a client's retry and does not start a second order.
     #[sometimes("a request is known by its number", when = Fact::Recognised { .. })]
-    DuplicateRequestObserved,
+    SometimesDuplicateRequest,
     /// The orchestrator restarts and resumes an open order from its saga log.
     #[sometimes("an order survives a crash", when = Fact::Orchestrates { open: 1.., .. })]
-    OrderResumedObserved,
+    SometimesOrderResumed,
     /// A node restarts without some of the log records that it wrote but had not synced.
     #[sometimes("an unsynced record is lost")]
-    UnsyncedRecordLossObserved,
+    SometimesUnsyncedRecordLoss,
     /// A booking fails because the show is sold out, after the account has been charged.
     #[sometimes("a show is sold out", when = Fact::Refused { reason: RejectionReason::SoldOut(_), .. })]
-    SoldOutShowObserved,
+    SometimesSoldOutShow,
     /// An order fails at its first step because the account has insufficient funds.
     #[sometimes("there is not enough money", when = Fact::Refused { reason: RejectionReason::NotEnough(_), .. })]
-    InsufficientFundsObserved,
+    SometimesInsufficientFunds,
     /// An audit's total is too low because sagas are not isolated and some money is in transit.
     #[sometimes("an audit misses money")]
-    AuditShortfallObserved,
+    SometimesAuditShortfall,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(saga::invariants);

@@ -193,13 +193,13 @@ impl Fold for SagaLog {
             }
             // Any message for the previous stage has either arrived or become obsolete.
             LogRecord::Move { order, stage } => {
-                self.clear_outbox(order);
+                self.clear_order_messages(order);
                 if let Some(open) = self.open.get_mut(&order) {
                     open.stage = stage;
                 }
             }
             LogRecord::End { order, ending } => {
-                self.clear_outbox(order);
+                self.clear_order_messages(order);
                 if let Some(open) = self.open.remove(&order)
                     && let Some(session) = self.sessions.get_mut(&open.client)
                     && session.number == open.number
@@ -225,7 +225,7 @@ impl Fold for SagaLog {
 }
 
 impl SagaLog {
-    fn clear_outbox(&mut self, order: OrderId) {
+    fn clear_order_messages(&mut self, order: OrderId) {
         self.outbox.retain(|key, _| key.order != order);
     }
 

@@ -179,7 +179,7 @@ impl Monitor {
             }
             Fact::Ended { order, ending, .. } => self.on_order_ended(*order, *ending, report),
             Fact::Audited { total, .. } if *total < self.placement.total_money() => {
-                report.goal_reached(AuditShortfallObserved)
+                report.goal_reached(SometimesAuditShortfall)
             }
             _ => {}
         }
@@ -192,8 +192,8 @@ impl Monitor {
         tracked.check_outcome(order, report);
         let has_steps = !tracked.times_applied_by_step.is_empty();
         match ending {
-            OrderOutcome::Completed => report.goal_reached(CompletedOrderObserved),
-            OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, CompensatedOrderObserved),
+            OrderOutcome::Completed => report.goal_reached(SometimesCompletedOrder),
+            OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, SometimesCompensatedOrder),
         }
         // Stop tracking the oldest finished orders, but keep counting their seats as sold.
         let finished = keys_where(orders, |tracked| tracked.outcome.is_some());
@@ -206,7 +206,7 @@ impl Monitor {
     fn on_node_started(&mut self, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some((log, _)) = state.and_then(Actor::log_and_durable_count) else { return };
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
-        report.goal_reached_if(log.records().len() < written, UnsyncedRecordLossObserved);
+        report.goal_reached_if(log.records().len() < written, SometimesUnsyncedRecordLoss);
         let orders = Arc::make_mut(&mut self.orders);
         match state {
             Some(Actor::Shard(shard)) => {

@@ -15,7 +15,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     TRANSACTION_DISPLAY_NAMES,
     BANK_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    SHOW_FIELD_NAMES,
+    THEATRE_SHOW_FIELD_NAMES,
     RESPONSE_REWORDINGS,
     ORDER_LABELS,
 ];
@@ -23,7 +23,7 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
 /// Rewords a purchase for display on the timeline: "jazz from rent" becomes "jazz seat (rent account)".
 const ORDER_LABELS: &[Name] = &[Name::reworded("{} from {}", "{} seat ({} account)")];
 
-const SHOW_FIELD_NAMES: &[Name] = &field_names_from_ids(super::order::SHOW_NAMES);
+const THEATRE_SHOW_FIELD_NAMES: &[Name] = &field_names_from_ids(super::order::THEATRE_SHOW_NAMES);
 
 const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("shows", "Shows"),

@@ -55,7 +55,7 @@ impl Orchestrator {
         let until = context.monotonic_time() + context.settings().patience;
         let order_deadlines = log.open.keys().map(|order| (*order, until)).collect();
         let mut orchestrator = Self { outbox: Outbox::new(log, context), order_deadlines, ..Self::default() };
-        orchestrator.rearm_timer_and_report(context);
+        orchestrator.rearm_timer_and_report_stats(context);
         orchestrator
     }
 
@@ -91,7 +91,7 @@ impl Orchestrator {
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
         }
-        self.rearm_timer_and_report(context);
+        self.rearm_timer_and_report_stats(context);
     }
 
     // --- requests ---
@@ -148,7 +148,13 @@ impl Orchestrator {
 
     /// Asks the responsible participant to run the step or compensation `key`. The request goes into the outbox in the same
     /// atomic write as `record`.
-    fn request_step(&mut self, record: LogRecord, key: IdempotencyKey, item: Purchase, context: &mut Context<'_>) {
+    fn request_step(
+        &mut self,
+        record: LogRecord,
+        key: IdempotencyKey,
+        item: Purchase,
+        context: &mut Context<'_>,
+    ) {
         let to = key.step.executing_shard(&item, &context.settings().account_placement());
         let parcel = OutboxMessage { to, what: OutboxPayload::Do(item) };
         self.outbox.commit_with_message(record, Some((key, parcel)), context);
@@ -286,7 +292,7 @@ impl Orchestrator {
 
     // --- timers and reporting ---
 
-    fn rearm_timer_and_report(&mut self, context: &mut Context<'_>) {
+    fn rearm_timer_and_report_stats(&mut self, context: &mut Context<'_>) {
         self.deadline_timer.set(Timer::SagaDeadline, self.order_deadlines.values().min().copied(), context);
         let open = &self.log().open;
         let undoing = open.values().filter(|open| matches!(open.stage, Undoing(..))).count() as u64;

@@ -13,18 +13,19 @@ pub struct TheatreShow(pub u8);
 
 pub const MAX_SHOWS: u8 = 6;
 
-pub(super) const SHOW_NAMES: [&str; MAX_SHOWS as usize] =
+pub(super) const THEATRE_SHOW_NAMES: [&str; MAX_SHOWS as usize] =
     ["jazz", "opera", "film", "ballet", "circus", "play"];
 
 impl TheatreShow {
     pub fn name(self) -> &'static str {
-        SHOW_NAMES.get(usize::from(self.0)).copied().unwrap_or("nothing")
+        THEATRE_SHOW_NAMES.get(usize::from(self.0)).copied().unwrap_or("nothing")
     }
 
     pub fn parse(text: &str) -> Result<Self, String> {
-        let index = SHOW_NAMES.iter().position(|known| *known == text).and_then(|at| u8::try_from(at).ok());
+        let index =
+            THEATRE_SHOW_NAMES.iter().position(|known| *known == text).and_then(|at| u8::try_from(at).ok());
         index.map(TheatreShow).ok_or_else(|| {
-            format!("there is no show “{}”. The shows are {}", excerpt(text), SHOW_NAMES.join(", "))
+            format!("there is no show “{}”. The shows are {}", excerpt(text), THEATRE_SHOW_NAMES.join(", "))
         })
     }
 

@@ -214,7 +214,7 @@ fn steps_panel(
             let style = if culprit == Some(key) { Violation } else { style };
             card.heading = DiagramItem::new(&format!("{name}\n{state} at {node}"), style).selecting(node);
             let log = logs.iter().find(|(of, _)| *of == node).filter(|_| !undo);
-            let value = log.map(|(_, log)| describe_step_target(settings, log, step, order.purchase));
+            let value = log.map(|(_, log)| describe_balance_or_seats(settings, log, step, order.purchase));
             card.lines.extend(value.map(|value| DiagramItem::new(&value, Plain)));
         }
         graph.cards.push(card.placed_at(undo.into(), step as u16));
@@ -227,7 +227,12 @@ fn steps_panel(
 }
 
 /// Formats the current value of the balance or free-seat count that `step` changes, such as "seller's balance: 40".
-fn describe_step_target(settings: &Settings, log: &SagaLog, step: SagaStep, purchase: Purchase) -> String {
+fn describe_balance_or_seats(
+    settings: &Settings,
+    log: &SagaLog,
+    step: SagaStep,
+    purchase: Purchase,
+) -> String {
     let Purchase { show, account, .. } = purchase;
     match step {
         ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.opening)),

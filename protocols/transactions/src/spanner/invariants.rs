@@ -19,22 +19,22 @@ pub enum Invariant {
     TimestampsIncrease,
     /// A read waits because its timestamp is later than the replica's safe time.
     #[sometimes("a read waits for safe time", when = Fact::Later { .. })]
-    SafeTimeWaitObserved,
+    SometimesSafeTimeWait,
     /// A new leader finds a prepared transaction in the log and asks the coordinator for the outcome.
     #[sometimes("a prepared transaction outlives its leader", when = Fact::Inherits { .. })]
-    InheritedPrepareObserved,
+    SometimesLeaderInheritsPreparedTransaction,
     /// An older transaction aborts a younger one that holds a lock it needs (wound-wait).
     #[sometimes("an older transaction takes a lock away", when = Fact::Wounds { .. })]
-    WoundWaitAbortObserved,
+    SometimesWoundWaitAbort,
     /// A group that has prepared a transaction learns that the transaction was aborted.
     #[sometimes("a transaction is aborted in a group that was prepared", when = Fact::Drops { .. })]
-    PreparedAbortObserved,
+    SometimesPreparedTransactionAborts,
     /// A replica group holds a second leader election.
     #[sometimes("a group gets another leader", when = Fact::Leads { ballot: Ballot { round: 2.., .. }, .. })]
-    LeaderReelectionObserved,
+    SometimesLeaderReelection,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
 }
 
 crate::deprecated::aliases!(spanner::invariants);

@@ -83,7 +83,7 @@ pub enum Message {
     /// A participant's vote, sent to the coordinator group by its leader `by`. `at` is the prepare timestamp,
     /// or `None` for a no vote.
     #[says("{}", if at.is_some() { "prepared" } else { "vote no" })]
-    #[detail("{}", describe_prepare(txn, *at))]
+    #[detail("{}", describe_prepare_vote(txn, *at))]
     #[asks]
     Prepared { txn: TransactionAttempt, primary: Account, by: ActorId, at: Option<Time> },
     #[says("{}", if at.is_some() { "commit" } else { "abort" })]
@@ -133,7 +133,7 @@ pub enum Message {
     Lacks { ballot: Ballot, from: u64 },
 }
 
-fn describe_prepare(txn: &TransactionAttempt, at: Option<Time>) -> String {
+fn describe_prepare_vote(txn: &TransactionAttempt, at: Option<Time>) -> String {
     match at {
         Some(at) => format!("prepared transaction “{txn}” with prepare timestamp {at}"),
         None => format!("cannot prepare transaction “{txn}” because its locks are not held"),

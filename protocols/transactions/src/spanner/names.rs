@@ -22,17 +22,17 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("replicas", "Replicas per group"),
     Name::setting("doubt", "Clock uncertainty")
         .with_alias("uncertainty")
-        .with_equivalent("Spanner: TrueTime's ε"),
+        .with_real_system_setting("Spanner: TrueTime's ε"),
     Name::setting("looks", "Read mode")
         .with_alias("read_mode")
-        .with_equivalent("Cloud Spanner: timestamp bound"),
+        .with_real_system_setting("Cloud Spanner: timestamp bound"),
     Name::choice("looks=now", "Strong reads").with_alias("strong"),
     Name::choice("looks=past", "Stale reads").with_alias("stale"),
     Name::setting("ago", "Read staleness")
         .with_alias("staleness")
-        .with_equivalent("Cloud Spanner: exact_staleness"),
+        .with_real_system_setting("Cloud Spanner: exact_staleness"),
     Name::setting("lease", "Leader lease duration")
-        .with_equivalent("Spanner: Paxos leader lease (10 s by default)"),
+        .with_real_system_setting("Spanner: Paxos leader lease (10 s by default)"),
     Name::setting("heartbeat", "Heartbeat interval"),
     Name::setting("patience", "Idle transaction timeout").with_alias("transaction_timeout"),
     Name::pothole("no_commit_wait", "With commit wait", "Without commit wait"),

@@ -108,10 +108,10 @@ impl TransactionManager {
             Message::Commit(request) => {
                 let groups = context.settings().group_layout();
                 if groups.group_storing(request.primary) == groups.group_of_node(context.me()) {
-                    self.on_coordinator_commit(request, term, base, context);
+                    self.on_commit_as_coordinator(request, term, base, context);
                 } else {
                     self.leader_cache.record_leader(request.to, groups);
-                    self.on_participant_commit(request, term, base, context);
+                    self.on_commit_as_participant(request, term, base, context);
                 }
             }
             Message::Release { txn, held } => {
@@ -169,7 +169,7 @@ impl TransactionManager {
         if let Some(open) = self.open_transactions.get_mut(&txn) {
             open.last_heard_at = last_heard_at;
             if open.phase == HoldingLocks {
-                reply_to_client(&txn, locked_values(&open.lock_set, term, base), context);
+                reply_to_client(&txn, lock_granted_response(&open.lock_set, term, base), context);
             }
             return;
         }
@@ -217,7 +217,7 @@ impl TransactionManager {
             context.rule("lock", || {
                 format!("grants transaction “{txn}” its locks on {}", join_and(claim.looks.iter()))
             });
-            reply_to_client(txn, locked_values(&claim, term, base), context);
+            reply_to_client(txn, lock_granted_response(&claim, term, base), context);
         }
         holder
     }
@@ -248,7 +248,7 @@ impl TransactionManager {
     }
 
     /// Handles a commit request in the coordinator group.
-    fn on_coordinator_commit(
+    fn on_commit_as_coordinator(
         &mut self,
         request: CommitRequest,
         term: BallotAndLease,
@@ -273,7 +273,7 @@ impl TransactionManager {
 
     /// Handles a commit request in a participant group by logging a prepare record, or votes no if the locks
     /// are lost.
-    fn on_participant_commit(
+    fn on_commit_as_participant(
         &mut self,
         request: CommitRequest,
         term: BallotAndLease,
@@ -455,7 +455,7 @@ fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, base: &mut Replic
 }
 
 /// The response that grants these locks, with the latest values of the accounts.
-fn locked_values(locks: &LockSet, term: BallotAndLease, base: &ReplicaCore) -> AttemptResponse {
+fn lock_granted_response(locks: &LockSet, term: BallotAndLease, base: &ReplicaCore) -> AttemptResponse {
     Locked { held: term.ballot, cells: base.disk.store.snapshot_at(Time::MAX, &locks.looks) }
 }
 

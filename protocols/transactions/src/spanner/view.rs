@@ -172,5 +172,9 @@ fn accounts_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
             }
         }
     }
-    household::view::accounts_strip(&shown, |it| leaders.leader(groups.group_storing(it), groups), opening)
+    household::view::accounts_table_panel(
+        &shown,
+        |it| leaders.leader(groups.group_storing(it), groups),
+        opening,
+    )
 }

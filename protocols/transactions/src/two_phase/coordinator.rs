@@ -154,7 +154,7 @@ impl Coordinator {
                 Message::Inquire { id } => self.on_inquiry(from, id, context),
                 _ => {}
             },
-            Event::Timer(Timer::DecisionTimeout) => self.on_deadline(context),
+            Event::Timer(Timer::DecisionTimeout) => self.on_decision_timeout(context),
             Event::Timer(Timer::ResendCommit) => self.resend_commits(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
@@ -244,7 +244,11 @@ impl Coordinator {
         self.open_transactions.keys().next().copied().map_or(next, |oldest| oldest.min(next))
     }
 
-    fn open_in_phase(&mut self, id: TransactionId, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
+    fn open_transaction_in_phase(
+        &mut self,
+        id: TransactionId,
+        phase: TransactionPhase,
+    ) -> Option<&mut OpenTransaction> {
         self.open_transactions.get_mut(&id).filter(|open| open.phase == phase)
     }
 
@@ -258,7 +262,7 @@ impl Coordinator {
         balances: &[(Account, Coins)],
         context: &mut Context<'_>,
     ) {
-        let Some(open) = self.open_in_phase(id, Executing) else { return };
+        let Some(open) = self.open_transaction_in_phase(id, Executing) else { return };
         // A participant that lost its work and executed it again reports a new ticket. Keep the first ticket,
         // so that the participant votes no.
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.ticket.is_none()) else { return };
@@ -289,14 +293,14 @@ impl Coordinator {
         why: RejectionReason,
         context: &mut Context<'_>,
     ) {
-        let Some(open) = self.open_in_phase(id, Executing) else { return };
+        let Some(open) = self.open_transaction_in_phase(id, Executing) else { return };
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.ticket.is_none()) else { return };
         share.vote = Some(Vote::No);
         self.abort(id, why, context);
     }
 
     fn on_vote(&mut self, from: ActorId, id: TransactionId, vote: Vote, context: &mut Context<'_>) {
-        let Some(open) = self.open_in_phase(id, Voting) else { return };
+        let Some(open) = self.open_transaction_in_phase(id, Voting) else { return };
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.vote.is_none()) else { return };
         share.vote = Some(vote);
         let all = open.shares.len();
@@ -465,7 +469,7 @@ impl Coordinator {
 
     // --- timeouts ---
 
-    fn on_deadline(&mut self, context: &mut Context<'_>) {
+    fn on_decision_timeout(&mut self, context: &mut Context<'_>) {
         self.decision_timer.mark_fired();
         for id in due_keys(self.undecided_deadlines(), context.monotonic_time()) {
             self.abort(id, RejectionReason::TimedOut, context);

@@ -42,7 +42,7 @@ const PUBLISHED_COMMIT_COSTS: &[ReferenceCurve] = &[
     bars!(COST_CURVE_NAMES[5] => 2.0, 1.0, 1.0),
 ];
 
-const fn outage_curve_setup(
+const fn outage_scenario(
     name: &'static str,
     assignments: &'static [&'static str],
     commands: &'static [&'static str],
@@ -78,9 +78,9 @@ sim::figures! {
         ours: FigureMethod::Distribution {
             measure: "doubt_longest",
             settings: &[
-                outage_curve_setup("never away", &[], &[]),
-                outage_curve_setup("away for 1 s", &[], &["4s crash @coordinator", "5s heal"]),
-                outage_curve_setup("away for 3 s", &[], &["4s crash @coordinator", "7s heal"]),
+                outage_scenario("never away", &[], &[]),
+                outage_scenario("away for 1 s", &[], &["4s crash @coordinator", "5s heal"]),
+                outage_scenario("away for 3 s", &[], &["4s crash @coordinator", "7s heal"]),
             ],
             seeds: 200,
             length: Span::secs(10),
@@ -137,7 +137,13 @@ mod tests {
             for (curve, x, ours) in commit_cost_points(case) {
                 let published =
                     PUBLISHED_COMMIT_COSTS[curve].points.iter().find(|(at, _)| *at == x).map(|(_, y)| *y);
-                assert_eq!(Some(ours), published, "{}: {}", COMMIT_COST_CASES[case as usize].0, COST_CURVE_NAMES[curve]);
+                assert_eq!(
+                    Some(ours),
+                    published,
+                    "{}: {}",
+                    COMMIT_COST_CASES[case as usize].0,
+                    COST_CURVE_NAMES[curve]
+                );
             }
         }
     }

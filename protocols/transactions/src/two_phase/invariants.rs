@@ -33,46 +33,46 @@ pub enum Invariant {
     InDoubtResolved,
     /// A coordinator crashes before it decides, leaving the participants that voted yes in doubt.
     #[sometimes("a coordinator goes between the votes and the decision")]
-    CoordinatorCrashUndecided,
+    SometimesCoordinatorCrashUndecided,
     /// A transaction is blocked by a lock that an in-doubt transaction holds.
     #[sometimes("a request waits for an account in doubt", when = Fact::Waits { in_doubt: true, .. })]
-    InDoubtBlockingObserved,
+    SometimesInDoubtBlocking,
     /// A participant restarts and finds a prepare record with no outcome in its log.
     #[sometimes("doubt survives a crash", when = Fact::Recovered { .. })]
-    InDoubtAfterRestartObserved,
+    SometimesInDoubtAfterRestart,
     /// A coordinator restarts and finds a commit in its log that it must announce again.
     #[sometimes("a decision survives a crash", when = Fact::Coordinates { unfinished: 1.., .. })]
-    CommitResendObserved,
+    SometimesCommitResend,
     /// A coordinator has no record of a transaction, so it answers an inquiry with ABORT.
     #[sometimes("an abort is presumed", when = Fact::Presumed { .. })]
-    PresumedAbortObserved,
+    SometimesPresumedAbort,
     /// An in-doubt participant learns the outcome from another participant (cooperative termination).
     #[sometimes("a shard hears the outcome from another", when = Fact::Helped { .. })]
-    OutcomeLearnedFromPeer,
+    SometimesOutcomeLearnedFromPeer,
     /// A transaction aborts because an older transaction holds, or is waiting for, a lock that it needs.
     #[sometimes("a transaction dies", when = Fact::Died { .. })]
-    WaitDieAbortObserved,
+    SometimesWaitDieAbort,
     /// A transaction waits for a lock that another transaction holds.
     #[sometimes("a transaction waits", when = Fact::Waits { .. })]
-    LockWaitObserved,
+    SometimesLockWait,
     /// A transfer is rejected because the source account has insufficient funds.
     #[sometimes("there is not enough money", when = Fact::Decided { reason: Some(RejectionReason::NotEnough(_)), .. })]
-    InsufficientFundsObserved,
+    SometimesInsufficientFunds,
     /// A participant votes no because it has lost the work that it is asked to prepare.
     #[sometimes("a shard votes no", when = Fact::Decided { reason: Some(RejectionReason::Forgotten(_)), .. })]
-    ParticipantVotedNo,
+    SometimesParticipantVotedNo,
     /// A coordinator recognises a client's retry and does not execute the request again.
     #[sometimes("a retry is recognised", when = Fact::Recognised { .. })]
-    DuplicateRequestObserved,
+    SometimesDuplicateRequest,
     /// A node restarts without some of the log records that it wrote but had not synced.
     #[sometimes("an unsynced record is lost")]
-    UnsyncedRecordLossObserved,
+    SometimesUnsyncedRecordLoss,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    ClientGiveUpObserved,
+    SometimesClientGivesUp,
     /// An audit reads every account and returns the balances.
     #[sometimes("an audit succeeds", when = Fact::Read { .. })]
-    SuccessfulAuditObserved,
+    SometimesSuccessfulAudit,
 }
 
 crate::deprecated::aliases!(two_phase::invariants);

@@ -80,7 +80,7 @@ struct LatestTransaction {
 }
 
 /// How often the monitor checks whether a participant has been in doubt for too long, while no fault is active.
-const DEADLINE_CHECK_INTERVAL: Span = Span::millis(250);
+const IN_DOUBT_CHECK_INTERVAL: Span = Span::millis(250);
 
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
@@ -89,12 +89,12 @@ pub struct Monitor {
     max_time_in_doubt: Span,
     health: ClusterHealth,
     /// When the monitor last checked whether a participant has been in doubt for too long.
-    deadlines_checked_at: Time,
+    in_doubt_checked_at: Time,
     transactions: Arc<SortedMap<TransactionId, TrackedTransaction>>,
     /// The transactions that coordinators forgot most recently. A correct run never mentions them again.
     forgotten_transactions: Arc<VecDeque<(TransactionId, TrackedTransaction)>>,
     /// The newest transaction of each `(client, coordinator)` pair.
-    latest_by_session: SortedMap<(ActorId, ActorId), LatestTransaction>,
+    latest_transaction_by_session: SortedMap<(ActorId, ActorId), LatestTransaction>,
     /// Each account's balance according to the commit decisions alone.
     decided_balances: Vec<Coins>,
     /// The balance changes of each committed transaction, in commit order.
@@ -149,7 +149,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.health.healthy_since().map(|_| self.deadlines_checked_at + DEADLINE_CHECK_INTERVAL)
+        self.health.healthy_since().map(|_| self.in_doubt_checked_at + IN_DOUBT_CHECK_INTERVAL)
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -167,7 +167,7 @@ impl Monitor {
 
     /// Handles a client's receipt of “ok” from a coordinator.
     fn on_acknowledged(&mut self, client: ActorId, coordinator: ActorId, report: &mut MonitorReport) {
-        let Some(&latest) = self.latest_by_session.get(&(client, coordinator)) else { return };
+        let Some(&latest) = self.latest_transaction_by_session.get(&(client, coordinator)) else { return };
         let id = latest.id;
         if let Some((shard, how)) = latest.aborted_by {
             let sentence = format!(
@@ -178,7 +178,8 @@ impl Monitor {
         self.make_visible_to_audits(id);
         if let Some(tracked) = self.tracked_mut(id) {
             tracked.is_acknowledged = true;
-        } else if let Some((_, tracked)) = Arc::make_mut(&mut self.forgotten_transactions).iter_mut().find(|it| it.0 == id)
+        } else if let Some((_, tracked)) =
+            Arc::make_mut(&mut self.forgotten_transactions).iter_mut().find(|it| it.0 == id)
         {
             tracked.is_acknowledged = true;
         }
@@ -217,7 +218,8 @@ impl Monitor {
             participants: SortedMap::new(),
         };
         Arc::make_mut(&mut self.transactions).insert(id, tracked);
-        self.latest_by_session.insert((client, id.coordinator), LatestTransaction { id, aborted_by: None });
+        self.latest_transaction_by_session
+            .insert((client, id.coordinator), LatestTransaction { id, aborted_by: None });
     }
 
     fn on_prepared(&mut self, at: Time, node: ActorId, id: TransactionId, changes: &Arc<[BalanceChange]>) {
@@ -295,7 +297,7 @@ impl Monitor {
         report.violation_if(tracked.is_acknowledged, AcknowledgedCommitIsDurable, || {
             format!("transaction {id} was acknowledged to client {client}, but participant {node} {how} it")
         });
-        let latest = self.latest_by_session.get_mut(&(client, id.coordinator));
+        let latest = self.latest_transaction_by_session.get_mut(&(client, id.coordinator));
         if let Some(newest) = latest.filter(|newest| newest.id == id) {
             newest.aborted_by.get_or_insert((node, how));
         }
@@ -323,7 +325,11 @@ impl Monitor {
         if self.transactions.get(&id).is_some_and(over)
             && let Some(tracked) = Arc::make_mut(&mut self.transactions).remove(&id)
         {
-            push_bounded(Arc::make_mut(&mut self.forgotten_transactions), (id, tracked), MAX_FORGOTTEN_TRANSACTIONS);
+            push_bounded(
+                Arc::make_mut(&mut self.forgotten_transactions),
+                (id, tracked),
+                MAX_FORGOTTEN_TRANSACTIONS,
+            );
         }
     }
 
@@ -376,7 +382,7 @@ impl Monitor {
             left_in_doubt |= !tracked.is_abandoned && !tracked.participants.is_empty();
             tracked.is_abandoned = true;
         }
-        report.goal_reached_if(left_in_doubt, CoordinatorCrashUndecided);
+        report.goal_reached_if(left_in_doubt, SometimesCoordinatorCrashUndecided);
         let ids: Vec<_> = self.transactions.keys().copied().filter(is_own).collect();
         ids.into_iter().for_each(|id| self.remove_if_finished(id));
     }
@@ -385,7 +391,7 @@ impl Monitor {
     fn on_started(&mut self, at: Time, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
         let found = state.and_then(Actor::log_and_durable_count).map_or(0, |(log, _)| log.records().len());
-        report.goal_reached_if(found < written, UnsyncedRecordLossObserved);
+        report.goal_reached_if(found < written, SometimesUnsyncedRecordLoss);
         if let Some(Actor::Coordinator(coordinator)) = state {
             // These decisions became durable before the crash, but may not have been announced.
             coordinator.write_ahead_log().log().unfinished.keys().for_each(|id| self.on_commit_decided(*id));
@@ -431,7 +437,7 @@ impl Monitor {
 
     /// Reports shards that have been in doubt for too long since the last fault ended.
     fn check_time_in_doubt(&mut self, at: Time, report: &mut MonitorReport) {
-        self.deadlines_checked_at = at;
+        self.in_doubt_checked_at = at;
         let Some(healthy_since) = self.health.healthy_since() else { return };
         for (id, tracked) in self.transactions.iter() {
             for (shard, part) in &tracked.participants {

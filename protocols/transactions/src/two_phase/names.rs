@@ -4,7 +4,7 @@ use sim::names::Name;
 
 use crate::bank::names::{
     ACCOUNT_FIELD_NAMES, BANK_DISPLAY_NAMES, RESPONSE_REWORDINGS, TRANSACTION_DISPLAY_NAMES,
-    TRANSFER_LABEL_REWORDINGS, TRANSFER_TEMPLATE,
+    TRANSFER_LABEL_REWORDINGS, TRANSFER_SENTENCE_TEMPLATE,
 };
 use crate::names::{concat_name_tables, total_name_count};
 
@@ -26,7 +26,7 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::setting("ask", "Inquiry interval").with_alias("inquiry_interval"),
     Name::setting("idle", "Idle transaction timeout")
         .with_alias("idle_timeout")
-        .with_equivalent("PostgreSQL: idle_in_transaction_session_timeout"),
+        .with_real_system_setting("PostgreSQL: idle_in_transaction_session_timeout"),
     Name::setting("resend", "COMMIT resend interval").with_alias("resend_interval"),
     Name::switch(
         "cooperative",
@@ -120,7 +120,7 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
     Name::timer("resend", "resend"),
     Name::timer("ask", "inquiry").with_alias("inquiry"),
     Name::timer("idle", "idle-transaction"),
-    Name::command("transfer", "Transfer", TRANSFER_TEMPLATE),
+    Name::command("transfer", "Transfer", TRANSFER_SENTENCE_TEMPLATE),
     Name::reworded("only read", "read-only"),
     Name::reworded("n{}.{}: {}", "n{}.{} ({})"),
     Name::reworded("life {}", "incarnation {}"),

@@ -88,7 +88,7 @@ impl ParticipantTransaction {
 }
 
 type ShardIds = Arc<[ActorId]>;
-type TransactionTest = fn(&ParticipantTransaction) -> bool;
+type TransactionPredicate = fn(&ParticipantTransaction) -> bool;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Shard {
@@ -119,7 +119,7 @@ impl Shard {
         context.report_fact(Fact::Keeps { records, in_doubt });
         // After a restart, inquire at once instead of waiting for the timer.
         shard.inquire_about_outcomes(true, context);
-        shard.rearm_timers_and_report(context);
+        shard.rearm_timers_and_report_blocked(context);
         shard
     }
 
@@ -220,7 +220,7 @@ impl Shard {
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
         }
-        self.rearm_timers_and_report(context);
+        self.rearm_timers_and_report_blocked(context);
     }
 
     /// Handles a completed sync. The yes votes that waited for it have now been sent.
@@ -535,12 +535,12 @@ impl Shard {
 
     /// The ID and next deadline of each transaction for which `is_included` returns true. At its deadline, a transaction is
     /// aborted if it has not voted, or its outcome is requested if it is in doubt.
-    fn deadlines(&self, is_included: TransactionTest) -> impl Iterator<Item = (TransactionId, Time)> {
+    fn deadlines(&self, is_included: TransactionPredicate) -> impl Iterator<Item = (TransactionId, Time)> {
         let included = self.transactions.iter().filter(move |(_, task)| is_included(task));
         included.map(|(id, task)| (*id, task.next_deadline))
     }
 
-    fn rearm_timers_and_report(&mut self, context: &mut Context<'_>) {
+    fn rearm_timers_and_report_blocked(&mut self, context: &mut Context<'_>) {
         let ask = self.deadlines(ParticipantTransaction::is_in_doubt).map(|(_, due)| due).min();
         let give_up = self.deadlines(ParticipantTransaction::can_abort).map(|(_, due)| due).min();
         self.inquiry_timer.set(Timer::InquireOutcome, ask, context);

@@ -104,7 +104,7 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
         first =
             first.or(found.map(|(id, description)| Anomaly { id, node, occurred_at: Some(at), description }));
     }
-    aborts.iter().find_map(|&(id, node, why)| find_partial_commit(id, node, why, &commits)).or(first)
+    aborts.iter().find_map(|&(id, node, why)| find_wrongful_abort(id, node, why, &commits)).or(first)
 }
 
 /// Records the `changes` committed by transaction `id` in `last_changes`, which holds the latest committed change to each
@@ -133,7 +133,7 @@ fn track_lost_update(
 /// Checks an abort of transaction `id` by participant `node` after its yes vote. Returns an anomaly if another node committed the
 /// transaction, or if the participant aborted on its own after a timeout. `commits` lists the `(transaction, node)` pairs that
 /// committed or decided to commit.
-fn find_partial_commit(
+fn find_wrongful_abort(
     id: TransactionId,
     node: ActorId,
     why: AbortCause,

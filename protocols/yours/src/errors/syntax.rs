@@ -132,7 +132,7 @@ fn error_byte_offset(source: &str, error: &ProgramError) -> Option<usize> {
 }
 
 /// Returns the length of `text` in bytes, excluding trailing comments and white space.
-fn code_len(text: &str) -> usize {
+fn end_of_code(text: &str) -> usize {
     let code = tokenize(text)
         .filter(|(range, piece)| *piece != TokenKind::Comment && !text[range.clone()].trim().is_empty());
     code.last().map_or(0, |(range, _)| text[..range.end].trim_end().len())
@@ -141,7 +141,7 @@ fn code_len(text: &str) -> usize {
 /// If the parser expected a token that is missing from the end of an earlier line, returns an error located on that line, with
 /// empty text. `prefix` is the source before the position of `error`.
 fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramError> {
-    let line = u32::try_from(prefix[..code_len(prefix)].split('\n').count()).ok()?;
+    let line = u32::try_from(prefix[..end_of_code(prefix)].split('\n').count()).ok()?;
     let is_unfinished = line < error.line && error.text.starts_with("Expecting");
     is_unfinished.then(|| ProgramError { line, column: 0, text: String::new() })
 }
@@ -150,7 +150,7 @@ fn blame_unfinished_line(prefix: &str, error: &ProgramError) -> Option<ProgramEr
 /// comment.
 fn ends_in_floor_division(prefix: &str) -> bool {
     use TokenKind::{Identifier, Number, Punctuation};
-    let (code, rest) = prefix.split_at(code_len(prefix));
+    let (code, rest) = prefix.split_at(end_of_code(prefix));
     let comment = rest.lines().next().and_then(|line| line.trim().strip_prefix("//")).unwrap_or_default();
     let words = split_into_tokens(comment);
     let is_prose = words.windows(2).any(|pair| pair.iter().all(|(_, piece)| *piece != Punctuation));

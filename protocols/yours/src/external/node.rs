@@ -29,12 +29,12 @@ const SETUP_CLIENT_NAME: &str = "c0";
 /// The address to which a program sends `save` and `load` requests. It is also the disk key under which the saved data is stored.
 pub(super) const DISK_SERVICE_NAME: &str = "disk";
 /// The maximum number of a program's `save` requests that may be waiting for the disk to sync.
-const MAX_PENDING_DISK_WRITES: usize = 1_000;
+const MAX_PENDING_SAVES: usize = 1_000;
 /// The wall-clock time at which every run starts: 1 January 2025, in nanoseconds since the Unix epoch.
 const RUN_START_UNIX_NS: u64 = 1_735_689_600_000_000_000;
 /// The CPU cost reported for one step of an external process, as the number of events that a built-in lab handles in about the
 /// same real time.
-const SIM_EVENTS_PER_STEP: u64 = 40;
+const PROCESS_STEP_COST_IN_EVENTS: u64 = 40;
 /// The maximum number of message types per process that get their own label on the timeline. It is limited because the labels'
 /// memory is never freed.
 const MAX_MESSAGE_KINDS: usize = 24;
@@ -81,11 +81,11 @@ pub(crate) struct ExternalNode {
     /// The lines queued for the program's standard input, all of which are delivered during the current event.
     ready_input_lines: VecDeque<String>,
     /// Messages from other nodes, held until the program knows its ID.
-    held_peer_lines: Vec<String>,
+    deferred_peer_messages: Vec<String>,
     /// Client requests, held until setup is complete.
-    held_client_lines: Vec<String>,
+    deferred_client_requests: Vec<String>,
     /// The disk syncs in progress, oldest first, each with the `save_ok` line to give the program when it completes.
-    pending_saves: VecDeque<(SyncId, String)>,
+    pending_save_replies: VecDeque<(SyncId, String)>,
     message_kinds: Vec<&'static str>,
 }
 
@@ -99,9 +99,9 @@ impl ExternalNode {
             setup_deadline_ns: context.monotonic_time().0.saturating_add(SETUP_TIMEOUT.0),
             has_sent_message: false,
             ready_input_lines: VecDeque::new(),
-            held_peer_lines: Vec::new(),
-            held_client_lines: Vec::new(),
-            pending_saves: VecDeque::new(),
+            deferred_peer_messages: Vec::new(),
+            deferred_client_requests: Vec::new(),
+            pending_save_replies: VecDeque::new(),
             message_kinds: Vec::new(),
         };
         context.rule("start", || "starts its program and sends it “init”".to_owned());
@@ -118,7 +118,7 @@ impl ExternalNode {
             Event::Message { from, message } => self.receive(from, &message, context),
             Event::Timer(_) => context.rule("timer", || "wakes its program from a sleep".to_owned()),
             Event::Synced(sync) => {
-                while let Some((_, line)) = self.pending_saves.pop_front_if(|(id, _)| id.0 <= sync.0) {
+                while let Some((_, line)) = self.pending_save_replies.pop_front_if(|(id, _)| id.0 <= sync.0) {
                     self.ready_input_lines.push_back(line);
                 }
             }
@@ -171,9 +171,9 @@ impl ExternalNode {
             format!("gives its program “{}” from {from}", message.label())
         });
         if is_request && self.pending_setup.is_some() {
-            self.held_client_lines.push(line);
+            self.deferred_client_requests.push(line);
         } else if from.is_node() && !self.has_sent_message {
-            self.held_peer_lines.push(line);
+            self.deferred_peer_messages.push(line);
         } else {
             self.ready_input_lines.push_back(line);
         }
@@ -204,7 +204,7 @@ impl ExternalNode {
     }
 
     fn step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
-        context.report_cpu_cost(SIM_EVENTS_PER_STEP);
+        context.report_cpu_cost(PROCESS_STEP_COST_IN_EVENTS);
         let now_ns = context.monotonic_time().0;
         let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
         let input = ProcessInput { monotonic_ns: now_ns, wall_ns, stdin_line };
@@ -258,7 +258,7 @@ impl ExternalNode {
             return self.serve_disk_request(body, context);
         }
         self.has_sent_message = true;
-        self.ready_input_lines.extend(self.held_peer_lines.drain(..));
+        self.ready_input_lines.extend(self.deferred_peer_messages.drain(..));
         if destination == SETUP_CLIENT_NAME {
             return self.handle_setup_reply(&body, context);
         }
@@ -273,7 +273,7 @@ impl ExternalNode {
         let kind = self.message_kind(&body);
         // Maelstrom lets a node forward a request under its original sender, who then gets the reply directly.
         let forwarded_from = self.actor_named(&source, context).filter(|sender| *sender != context.me());
-        let message = Message::with_kind(kind, body).sent_by_external_program(forwarded_from);
+        let message = Message::with_kind(kind, body).mark_as_external(forwarded_from);
         if context.settings().is_workload_client(to) {
             budgets.charge_reply(message.heap_bytes().into(), context)?;
         }
@@ -313,7 +313,7 @@ impl ExternalNode {
             let body = self.program.description.topology.message_body(&self.node_names(context));
             self.send_setup_request(SetupRequest::Topology, body, context);
         } else {
-            self.ready_input_lines.extend(self.held_client_lines.drain(..));
+            self.ready_input_lines.extend(self.deferred_client_requests.drain(..));
         }
         Ok(())
     }
@@ -327,9 +327,9 @@ impl ExternalNode {
                 let reply = json!({"type": "load_ok", "in_reply_to": id, "data": data});
                 self.ready_input_lines.push_back(self.format_input_line(DISK_SERVICE_NAME, &reply, context));
             }
-            Some("save") if self.pending_saves.len() >= MAX_PENDING_DISK_WRITES => {
+            Some("save") if self.pending_save_replies.len() >= MAX_PENDING_SAVES => {
                 return Err(format!(
-                    "More than {MAX_PENDING_DISK_WRITES} saves are waiting for the disk. Wait for “save_ok”"
+                    "More than {MAX_PENDING_SAVES} saves are waiting for the disk. Wait for “save_ok”"
                 ));
             }
             Some("save") => {
@@ -338,7 +338,7 @@ impl ExternalNode {
                 context.write(WriteRecord::replace_with_text(DISK_SERVICE_NAME, &data.to_string()));
                 let reply = json!({"type": "save_ok", "in_reply_to": id});
                 let reply = self.format_input_line(DISK_SERVICE_NAME, &reply, context);
-                self.pending_saves.push_back((context.sync(), reply));
+                self.pending_save_replies.push_back((context.sync(), reply));
             }
             _ => return Err("The program sent “disk” a request that is neither “save” nor “load”".to_owned()),
         }

@@ -22,7 +22,7 @@ use std::sync::Arc;
 /// may have.
 pub const MAX_RECORDING_BYTES: usize = 224 * 1024;
 /// The maximum size of a recording's uncompressed text, in bytes. It bounds the memory that opening a file can use.
-const MAX_INFLATED_BYTES: usize = 16 << 20;
+const MAX_UNCOMPRESSED_BYTES: usize = 16 << 20;
 /// The maximum number of lines in a recording's uncompressed text. It bounds the memory that decoding them can use.
 const MAX_RECORDING_LINES: usize = 400_000;
 /// Selects the low 20 bits of each step's input hash, which are all that a recording stores. Full hashes do not compress and
@@ -50,7 +50,7 @@ pub(super) fn encode_histories<'a>(histories: impl Iterator<Item = &'a ProcessHi
         }
     }
     let text = lines.join("\n");
-    if text.len() > MAX_INFLATED_BYTES || lines.len() > MAX_RECORDING_LINES {
+    if text.len() > MAX_UNCOMPRESSED_BYTES || lines.len() > MAX_RECORDING_LINES {
         return None;
     }
     let encoded = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9));
@@ -61,7 +61,8 @@ impl Recording {
     /// Decodes a recording made by [`encode_histories`]. Returns `None` if it is malformed, too large or has too many lines.
     pub fn decode(encoded: &str) -> Option<Self> {
         let deflated = URL_SAFE_NO_PAD.decode(encoded).ok()?;
-        let bytes = miniz_oxide::inflate::decompress_to_vec_with_limit(&deflated, MAX_INFLATED_BYTES).ok()?;
+        let bytes =
+            miniz_oxide::inflate::decompress_to_vec_with_limit(&deflated, MAX_UNCOMPRESSED_BYTES).ok()?;
         let text = String::from_utf8(bytes).ok()?;
         let mut steps_by_seed: BTreeMap<u64, Vec<(u64, Arc<ProcessOutput>)>> = BTreeMap::new();
         let mut seed = None;
@@ -110,7 +111,7 @@ mod tests {
         assert!(decode_text("P1\nS2\nA3\nOout\nElog\nFfailed").is_some());
         let (many, long) = (
             format!("P1{}", "\nS1".repeat(MAX_RECORDING_LINES)),
-            format!("P1\nS1\nO{}", "x".repeat(MAX_INFLATED_BYTES)),
+            format!("P1\nS1\nO{}", "x".repeat(MAX_UNCOMPRESSED_BYTES)),
         );
         for text in ["", "S1", "P1\nOx", "Px", "P1\nS1\nX", "P1\nS1\né", "P1\nS1\nA-1", &many, &long] {
             assert!(decode_text(text).is_none(), "{:.20}", text);

@@ -271,7 +271,7 @@ impl<'a> Evaluator<'a> {
             _ => {
                 let mut part = rhai_builtins::read_index(value, &step.index, machine.meter)?;
                 let result = machine.mutate_path(&mut part, rest, adds_key, change)?;
-                *value = rhai_builtins::with_element(value, &step.index, &part, machine.meter)?;
+                *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }
         });

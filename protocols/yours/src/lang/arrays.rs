@@ -52,7 +52,7 @@ fn range_from_arguments(length: usize, arguments: &[Value]) -> Option<Range<usiz
 }
 
 /// Copies the items, except each one that `is_repeat` considers a repeat of the last item copied.
-pub(super) fn without_repeats(
+pub(super) fn dedup_consecutive(
     items: &Array,
     mut is_repeat: impl FnMut(&Value, &Value) -> EvalResult<bool>,
 ) -> EvalResult<Vec<Value>> {
@@ -117,7 +117,7 @@ impl Evaluator<'_> {
                 (0..length, self.sort_scalars(&items.to_contiguous(), name == "sort_desc")?, nothing)
             }
             ("dedup", []) => {
-                let kept = without_repeats(items, |last, item| {
+                let kept = dedup_consecutive(items, |last, item| {
                     self.are_equal(last, item)
                         .or_else(|error| if error.is_catchable() { Ok(false) } else { Err(error) })
                 })?;

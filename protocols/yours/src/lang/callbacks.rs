@@ -1,6 +1,6 @@
 //! The array built-ins that take a callback, such as `map`, `filter` and `sort`.
 
-use super::arrays::{clamp_offset, without_repeats};
+use super::arrays::{clamp_offset, dedup_consecutive};
 use super::error::{BuiltinResult, EvalResult, function_not_found};
 use super::evaluator::Evaluator;
 use super::value::{Array, FnPointer, Value};
@@ -133,7 +133,7 @@ impl Evaluator<'_> {
             }
             ("dedup", []) => {
                 let is_repeat = |a: &_, b: &_| Ok(is_bool_true(&self.call_comparator(callback, a, b)?));
-                *receiver = without_repeats(array, is_repeat)?.into();
+                *receiver = dedup_consecutive(array, is_repeat)?.into();
                 Value::Unit
             }
             ("sort" | "sort_by", []) => {

@@ -24,23 +24,23 @@ impl<'a> Evaluator<'a> {
             let text = format!("calls nest more than {MAX_CALL_DEPTH} deep: is there endless recursion?");
             return limit_exceeded(text);
         }
-        let (caller_frame, caller_variables) = (self.frame_first_variable_index, self.variables.len());
+        let (caller_frame, caller_variables) = (self.frame_start_index, self.variables.len());
         let caller_this = std::mem::replace(&mut self.this, this.as_deref_mut().map(std::mem::take));
         if passing != PassingMode::WithCallerScope {
-            self.frame_first_variable_index = caller_variables;
+            self.frame_start_index = caller_variables;
         }
         self.call_depth += 1;
         let mut parameters = function.parameters.iter().zip(arguments);
         let bound = parameters.try_for_each(|(name, value)| self.push_variable(*name, value, false));
         let outcome = bound.and_then(|()| {
             for parameter in &mut self.variables[caller_variables..] {
-                parameter.copy_uncharged = passing == PassingMode::ByBorrow;
+                parameter.is_copy_deferred = passing == PassingMode::ByBorrow;
             }
             self.run_statements(&function.body)
         });
         self.call_depth -= 1;
         self.variables.truncate(caller_variables);
-        self.frame_first_variable_index = caller_frame;
+        self.frame_start_index = caller_frame;
         if let (Some(this), Some(changed)) = (this, std::mem::replace(&mut self.this, caller_this)) {
             *this = changed;
         }

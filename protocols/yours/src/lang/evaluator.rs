@@ -46,7 +46,7 @@ pub(super) struct Variable {
     pub is_constant: bool,
     /// Whether this is a parameter whose copy has not been charged to the meter yet. The charge is made when the parameter is
     /// first changed or captured.
-    pub copy_uncharged: bool,
+    pub is_copy_deferred: bool,
 }
 
 /// The constants that a program's top-level statements have defined.
@@ -71,9 +71,9 @@ pub struct Evaluator<'a> {
     globals: &'a Globals,
     pub(super) host: &'a mut dyn Host,
     pub(super) meter: &'a mut ResourceMeter,
-    /// The variables of all active calls. The current function's begin at `frame_first_variable_index`.
+    /// The variables of all active calls. The current function's begin at `frame_start_index`.
     pub(super) variables: Vec<Variable>,
-    pub(super) frame_first_variable_index: usize,
+    pub(super) frame_start_index: usize,
     /// The values of the variables that closures have captured, indexed by [`Value::CapturedVariable`]. An entry is `None` while
     /// its value is taken out to be modified.
     pub(super) captured_cells: Vec<Option<Value>>,
@@ -99,7 +99,7 @@ impl<'a> Evaluator<'a> {
             host,
             meter,
             variables: Vec::new(),
-            frame_first_variable_index: 0,
+            frame_start_index: 0,
             captured_cells: Vec::new(),
             this: None,
             call_depth: 0,
@@ -171,7 +171,7 @@ impl<'a> Evaluator<'a> {
         };
         match leaf {
             Some((value, steps)) => self.meter.charge_steps(1 + steps).map(|()| value),
-            None => self.with_deeper_nesting(|evaluator| evaluator.evaluate_by_expression_kind(expression)),
+            None => self.with_deeper_nesting(|evaluator| evaluator.dispatch_expression(expression)),
         }
         .map_err(|interrupt| interrupt.or_position(expression.position))
     }
@@ -191,7 +191,7 @@ impl<'a> Evaluator<'a> {
     }
 
     #[inline(never)]
-    fn evaluate_by_expression_kind(&mut self, expression: &'a Expr) -> EvalResult {
+    fn dispatch_expression(&mut self, expression: &'a Expr) -> EvalResult {
         match &expression.kind {
             ExprKind::Constant(value) => Ok(value.clone()),
             ExprKind::Variable(name) => self.read_variable(*name),
@@ -232,7 +232,7 @@ impl<'a> Evaluator<'a> {
 
     /// The index in `variables` of the current function's innermost variable called `name`, if there is one.
     pub(super) fn local_variable_index(&self, name: NameId) -> Option<usize> {
-        let first = self.frame_first_variable_index;
+        let first = self.frame_start_index;
         self.variables[first..].iter().rposition(|variable| variable.name == name).map(|index| first + index)
     }
 
@@ -262,10 +262,10 @@ impl<'a> Evaluator<'a> {
     }
 
     pub(super) fn push_variable(&mut self, name: NameId, value: Value, is_constant: bool) -> EvalResult<()> {
-        if self.variables.len() - self.frame_first_variable_index >= MAX_VARIABLES_PER_FUNCTION {
+        if self.variables.len() - self.frame_start_index >= MAX_VARIABLES_PER_FUNCTION {
             return limit_exceeded(format!("a function has at most {MAX_VARIABLES_PER_FUNCTION} variables"));
         }
-        self.variables.push(Variable { name, value, is_constant, copy_uncharged: false });
+        self.variables.push(Variable { name, value, is_constant, is_copy_deferred: false });
         Ok(())
     }
 
@@ -273,7 +273,7 @@ impl<'a> Evaluator<'a> {
     /// Call this before changing or capturing the variable.
     pub(super) fn charge_deferred_copy(&mut self, index: usize) -> EvalResult<()> {
         let variable = &mut self.variables[index];
-        let is_due = std::mem::take(&mut variable.copy_uncharged);
+        let is_due = std::mem::take(&mut variable.is_copy_deferred);
         if is_due { self.meter.charge_copy(&variable.value) } else { Ok(()) }
     }
 

@@ -135,7 +135,7 @@ impl Value {
             items.iter().map(|item| item.with_chars_as_strings(meter)).collect()
         };
         Ok(match self {
-            _ if self.size().char_item_count == 0 => self.clone(),
+            _ if self.size().char_value_count == 0 => self.clone(),
             Value::Char(letter) => letter.to_string().as_str().into(),
             Value::Array(array) => convert(&array.to_contiguous())?.into(),
             Value::Map(map) => map.keys().iter().cloned().zip(convert(map.values())?).collect::<Map>().into(),

@@ -76,7 +76,10 @@ pub(super) fn switch_case_hash(value: &Value) -> Option<u64> {
 }
 
 /// Charges the steps for one call into Rhai: a fixed cost, plus a cost proportional to the size of the arguments `values`.
-fn charge_args<'a>(values: impl IntoIterator<Item = &'a Value>, meter: &mut ResourceMeter) -> EvalResult<()> {
+fn charge_rhai_call<'a>(
+    values: impl IntoIterator<Item = &'a Value>,
+    meter: &mut ResourceMeter,
+) -> EvalResult<()> {
     let bytes: u64 = values.into_iter().map(|value| value.size().bytes).sum();
     meter.charge_steps(STEPS_PER_RHAI_CALL + bytes / RHAI_BYTES_PER_STEP)
 }
@@ -142,7 +145,7 @@ pub(super) fn call_rhai_builtin(
     if arguments.len() > MAX_BUILTIN_ARGUMENTS || all().any(Value::is_container) {
         return function_not_found(name, all());
     }
-    charge_args(all(), meter)?;
+    charge_rhai_call(all(), meter)?;
     meter.charge_steps(name.len() as u64)?;
     reject_runaway_rhai_call(name, receiver.as_deref(), arguments)?;
     let mut values: Vec<Dynamic> = all().map(to_dynamic).collect();
@@ -166,7 +169,7 @@ pub(super) fn call_rhai_builtin(
 
 fn call_helper_script(name: &str, arguments: &[&Value], meter: &mut ResourceMeter) -> EvalResult {
     meter.charge_steps(3 * STEPS_PER_RHAI_CALL)?;
-    charge_args(arguments.iter().copied(), meter)?;
+    charge_rhai_call(arguments.iter().copied(), meter)?;
     let values: Vec<Dynamic> = arguments.iter().map(|value| to_dynamic(value)).collect();
     let RhaiEngines { unlimited_engine, helper_ast, .. } = &*RHAI_ENGINES;
     let options = CallFnOptions::new().eval_ast(false);
@@ -190,7 +193,7 @@ pub(super) fn read_index(value: &Value, index: &Value, meter: &mut ResourceMeter
 }
 
 /// Returns a copy of a string, a number or a blob with `value[index] = part` applied.
-pub(super) fn with_element(
+pub(super) fn with_element_replaced(
     value: &Value,
     index: &Value,
     part: &Value,

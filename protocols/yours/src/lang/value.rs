@@ -11,7 +11,7 @@ const ARRAY_OVERHEAD_BYTES: u64 = 64;
 const MAP_OVERHEAD_BYTES: u64 = 128;
 /// The size in bytes up to which [`Value::share_structure_with`] keeps a changed value as it is, instead of making it share parts
 /// with its earlier version.
-const MIN_SHARING_BYTES: u64 = 2_048;
+const SHARING_THRESHOLD_BYTES: u64 = 2_048;
 
 /// A dynamically typed value in the learner's program.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +43,7 @@ pub struct ValueSize {
     pub unserializable_count: u64,
     /// The number of [`Value::Char`] values in the value, not counting the text of strings. They become strings when stored or
     /// sent.
-    pub char_item_count: u64,
+    pub char_value_count: u64,
 }
 
 impl ValueSize {
@@ -64,14 +64,14 @@ impl ValueSize {
     pub(super) fn add(&mut self, item: ValueSize) {
         self.bytes += item.bytes;
         self.unserializable_count += item.unserializable_count;
-        self.char_item_count += item.char_item_count;
+        self.char_value_count += item.char_value_count;
         self.depth = self.depth.max(item.depth);
     }
 
     pub(super) fn remove(&mut self, item: ValueSize) {
         self.bytes -= item.bytes;
         self.unserializable_count -= item.unserializable_count;
-        self.char_item_count -= item.char_item_count;
+        self.char_value_count -= item.char_value_count;
     }
 
     /// Given the total size of a container's items, returns the size of the container: `overhead` bytes larger and one level
@@ -90,7 +90,7 @@ impl Value {
         };
         match self {
             Value::Str(text) => flat(text.len(), 0),
-            Value::Char(_) => ValueSize { char_item_count: 1, ..flat(0, 0) },
+            Value::Char(_) => ValueSize { char_value_count: 1, ..flat(0, 0) },
             Value::Array(array) => array.contents_size().with_overhead(ARRAY_OVERHEAD_BYTES),
             Value::Map(map) => map.contents_size.with_overhead(MAP_OVERHEAD_BYTES + map.total_key_bytes),
             Value::Function(function) => {
@@ -156,7 +156,7 @@ impl Value {
             return None;
         }
         let mut rebased = self.clone();
-        if self.size().bytes <= MIN_SHARING_BYTES {
+        if self.size().bytes <= SHARING_THRESHOLD_BYTES {
             return Some((rebased, self.size().bytes));
         }
         for (index, item) in replaced {

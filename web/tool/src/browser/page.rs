@@ -508,7 +508,7 @@ impl Page {
     /// # Errors
     /// Fails if the browser rejects the command.
     pub fn press_key(&self, key: &str, modifiers: u32) -> Result<()> {
-        let (code, number) = key_code_and_virtual_code(key);
+        let (code, number) = dom_and_windows_key_codes(key);
         let text = (key.chars().count() == 1 && modifiers & CTRL_MODIFIER == 0).then_some(key);
         let mut down = json!({
             "type": if text.is_some() { "keyDown" } else { "rawKeyDown" },
@@ -626,7 +626,7 @@ fn interpolate_path(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
 
 /// Returns the DOM `KeyboardEvent.code` and the Windows virtual key code for a key name, such as `("KeyK", 75)` for `k`. Returns
 /// `("", 0)` for an unknown key.
-fn key_code_and_virtual_code(key: &str) -> (String, u32) {
+fn dom_and_windows_key_codes(key: &str) -> (String, u32) {
     let fixed = |code: &str, number: u32| (code.to_owned(), number);
     let mut letters = key.chars();
     match (key, letters.next(), letters.next()) {
@@ -689,10 +689,10 @@ mod tests {
 
     #[test]
     fn keys_have_their_places() {
-        assert_eq!(key_code_and_virtual_code("k"), ("KeyK".to_owned(), 75));
-        assert_eq!(key_code_and_virtual_code("7"), ("Digit7".to_owned(), 55));
-        assert_eq!(key_code_and_virtual_code("ArrowLeft"), ("ArrowLeft".to_owned(), 37));
-        assert_eq!(key_code_and_virtual_code(" "), ("Space".to_owned(), 32));
+        assert_eq!(dom_and_windows_key_codes("k"), ("KeyK".to_owned(), 75));
+        assert_eq!(dom_and_windows_key_codes("7"), ("Digit7".to_owned(), 55));
+        assert_eq!(dom_and_windows_key_codes("ArrowLeft"), ("ArrowLeft".to_owned(), 37));
+        assert_eq!(dom_and_windows_key_codes(" "), ("Space".to_owned(), 32));
     }
 
     #[test]

@@ -59,17 +59,17 @@ pub struct PackageInputs<'a> {
 
 /// The files of the Debian package, under `usr`.
 pub fn debian_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
-    files_common_to_packages(inputs, "share/zsh/vendor-completions").map(|tree| tree.with_path_prefix("usr"))
+    common_package_files(inputs, "share/zsh/vendor-completions").map(|tree| tree.with_path_prefix("usr"))
 }
 
 /// Returns the files for the portable archive, which runs from whatever folder it is unpacked in.
 pub fn portable_archive_tree(inputs: &PackageInputs<'_>) -> Result<FileTree> {
-    let mut tree = files_common_to_packages(inputs, "share/zsh/site-functions")?;
+    let mut tree = common_package_files(inputs, "share/zsh/site-functions")?;
     tree.add("README", include_bytes!("README").to_vec());
     Ok(tree)
 }
 
-fn files_common_to_packages(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result<FileTree> {
+fn common_package_files(inputs: &PackageInputs<'_>, zsh_completions_dir: &str) -> Result<FileTree> {
     let PackageInputs { workspace, executable, web_files, third_party_notices } = inputs;
     let source = |path: &str| {
         let path = workspace.root.join(path);

@@ -52,7 +52,7 @@ pub const SCENARIOS: [BrowserTestScenario; 10] = [
         name: "figures",
         description: "figures of this run lead back to its moments, and a published figure is made again in the page",
         chromium_flags: &[],
-        run: shows_and_reproduces_figures,
+        run: shows_and_reproduces_charts,
     },
     BrowserTestScenario {
         name: "script",
@@ -255,7 +255,7 @@ fn zooms_and_exports_diagram(env: &TestEnvironment<'_>) -> Result<()> {
     Ok(())
 }
 
-fn shows_and_reproduces_figures(env: &TestEnvironment<'_>) -> Result<()> {
+fn shows_and_reproduces_charts(env: &TestEnvironment<'_>) -> Result<()> {
     let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
     let before = simulated_time_ns(&page)?;
     page.click_on("Charts")?;

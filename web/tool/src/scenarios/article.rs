@@ -44,8 +44,7 @@ fn embedded_run_pauses_at_stops(env: &TestEnvironment<'_>) -> Result<()> {
         };
         Some(GeneratedResponse { name: asked.path.trim_start_matches('/').to_owned(), bytes })
     };
-    let site =
-        Website { files: StaticFiles::in_folder(env.dist_dir()), maker: Box::new(maker), taker: None };
+    let site = Website { files: StaticFiles::in_folder(env.dist_dir()), maker: Box::new(maker), taker: None };
     let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
         .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;

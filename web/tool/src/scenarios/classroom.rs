@@ -79,13 +79,13 @@ fn solve_assignment(page: &Page, student_name: &str) -> Result<()> {
 fn submissions_are_graded(env: &TestEnvironment<'_>) -> Result<()> {
     let program = desktop_executable(env.workspace_root())?;
     let folder = env::temp_dir().join(format!("potholes-class-{}", process::id()));
-    let outcome = collect_and_grade(env, &program, &folder);
+    let outcome = check_collection_and_grading(env, &program, &folder);
     // Clean up whatever the result was.
     drop(fs::remove_dir_all(&folder));
     outcome
 }
 
-fn collect_and_grade(env: &TestEnvironment<'_>, program: &Path, folder: &Path) -> Result<()> {
+fn check_collection_and_grading(env: &TestEnvironment<'_>, program: &Path, folder: &Path) -> Result<()> {
     let (homework, collected) = (folder.join("homework.md"), folder.join("handed-in"));
     fs::create_dir_all(folder).map_err(Error::for_file_operation("making", folder))?;
     fs::write(&homework, SAMPLE_ASSIGNMENT_MARKDOWN)

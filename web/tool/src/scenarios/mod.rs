@@ -73,7 +73,7 @@ pub struct TestEnvironment<'a> {
     port: u16,
     open_pages: RefCell<Vec<Rc<Page>>>,
     /// The folder and file name prefix for screenshots, if they were requested.
-    screenshot_dir_and_prefix: Option<(&'a Path, &'static str)>,
+    screenshot_destination: Option<(&'a Path, &'static str)>,
     is_webgl_drawing_enabled: bool,
 }
 
@@ -124,7 +124,7 @@ impl TestEnvironment<'_> {
 
     /// Saves a screenshot of `page` as `<scenario>-<name>.png`. Does nothing unless screenshots were requested.
     pub fn save_screenshot(&self, page: &Page, name: &str) -> Result<()> {
-        let Some((folder, scenario)) = self.screenshot_dir_and_prefix else { return Ok(()) };
+        let Some((folder, scenario)) = self.screenshot_destination else { return Ok(()) };
         let file = folder.join(format!("{scenario}-{name}.png"));
         fs::write(&file, page.screenshot()?).map_err(Error::for_file_operation("writing", &file))
     }
@@ -250,7 +250,7 @@ fn run_scenario(
         workspace,
         extra_servers: RefCell::default(),
         open_pages: RefCell::default(),
-        screenshot_dir_and_prefix: screenshot_dir.map(|folder| (folder, scenario.name)),
+        screenshot_destination: screenshot_dir.map(|folder| (folder, scenario.name)),
         is_webgl_drawing_enabled: testkit::is_deep_test_run()
             || screenshot_dir.is_some()
             || SCENARIOS_NEEDING_RASTERISATION.contains(&scenario.name),

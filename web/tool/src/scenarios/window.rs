@@ -122,7 +122,7 @@ fn node_rect(page: &Page, node: &str) -> Result<Rect> {
 
 /// Returns the two endpoints of a line that crosses the links from `node` to both `others` without touching any node. Dragging
 /// along it partitions `node` from them.
-fn drag_line_isolating_node(page: &Page, node: &str, others: [&str; 2]) -> Result<[(f64, f64); 2]> {
+fn isolating_line_endpoints(page: &Page, node: &str, others: [&str; 2]) -> Result<[(f64, f64); 2]> {
     let (x, y) = node_rect(page, node)?.center();
     let mut ends = Vec::new();
     for other in others {
@@ -186,7 +186,7 @@ fn crashes_and_restarts_node(env: &TestEnvironment<'_>) -> Result<()> {
 fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     let leader = current_leader(page)?;
     let others: Vec<&str> = ["n1", "n2", "n3"].into_iter().filter(|node| *node != leader).collect();
-    page.drag(&drag_line_isolating_node(page, &leader, [others[0], others[1]])?)?;
+    page.drag(&isolating_line_endpoints(page, &leader, [others[0], others[1]])?)?;
     page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     let state = page.app_state()?;
     let cuts = command_texts(&state).iter().filter(|command| command.starts_with("cut")).count();
@@ -299,7 +299,7 @@ fn shortcuts_open_command_palette(env: &TestEnvironment<'_>) -> Result<()> {
 
 /// Returns the parts of the app's state that opening a shared link must restore: the run, the playback position, the actors, the
 /// active faults and the verdict.
-fn state_restored_by_link(page: &Page) -> Result<Value> {
+fn link_restorable_state(page: &Page) -> Result<Value> {
     page.eval_js("(({ run, moment, actors, broken, verdict }) => ({ run, moment, actors, broken, verdict }))(JSON.parse(window.potholes.state()))")
 }
 
@@ -323,26 +323,26 @@ fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
         page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
     ensure(link.starts_with(&format!("{}#", env.url())), || format!("the clipboard has {link:?}"))?;
-    let here = state_restored_by_link(&page)?;
+    let here = link_restorable_state(&page)?;
 
     let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     other.navigate_to(&link)?;
     other.wait_until_started()?;
     other.wait_until_app_state_satisfies("!s.playing")?;
-    let there = state_restored_by_link(&other)?;
+    let there = link_restorable_state(&other)?;
     ensure(here == there, || format!("here {here}\nthere {there}"))?;
 
     // The link also works in a page that is already open, where only the fragment changes.
     let third = env.open_app(EmulatedScreen::PHONE, "")?;
     third.eval_js(&format!("location.hash = {}; true", json!(link.split('#').nth(1))))?;
     third.wait_until_app_state_satisfies(&format!("!s.first && {FIND_ACTIVE_PARTITION_JS}"))?;
-    let third = state_restored_by_link(&third)?;
+    let third = link_restorable_state(&third)?;
     ensure(here == third, || format!("here {here}\nthird {third}"))?;
 
     // An invalid link leaves the current run unchanged.
     other.eval_js("location.hash = 'nonsense'; true")?;
     other.wait_two_frames()?;
-    let still = state_restored_by_link(&other)?;
+    let still = link_restorable_state(&other)?;
     ensure(still == there, || format!("before {there}\nafter {still}"))
 }
 

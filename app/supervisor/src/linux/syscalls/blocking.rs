@@ -19,7 +19,7 @@ const ERESTARTSYS_RESULT: i64 = -512;
 const ERESTARTNOHAND_RESULT: i64 = -514;
 /// The kernel-internal result of an interrupted system call that would resume with its real-time timeout. The tracer replaces it,
 /// because timeouts must use virtual time.
-const ERESTART_RESTARTBLOCK_RETURN_VALUE: i64 = -516;
+const ERESTART_RESTARTBLOCK_RESULT: i64 = -516;
 const EINTR_RESULT: i64 = error_result(Errno::EINTR);
 
 /// The form of a call's timeout, and the index of the argument that holds it.
@@ -70,7 +70,7 @@ impl Tracer {
         self.wait_for_stop(call.tracee)?;
         Ok(match call.tracee.registers()?.rax as i64 {
             ERESTARTSYS_RESULT => NonblockingSyscallResult::WouldBlock(ERESTARTSYS_RESULT),
-            ERESTART_RESTARTBLOCK_RETURN_VALUE..ERESTARTSYS_RESULT | EINTR_RESULT => {
+            ERESTART_RESTARTBLOCK_RESULT..ERESTARTSYS_RESULT | EINTR_RESULT => {
                 NonblockingSyscallResult::WouldBlock(ERESTARTNOHAND_RESULT)
             }
             result => NonblockingSyscallResult::Finished(result),
@@ -109,7 +109,7 @@ impl Tracer {
             }
         };
         if duration == Some(0) {
-            return Ok(SyscallOutcome::PassToKernelAsBusyWait);
+            return Ok(SyscallOutcome::PassToKernelAndCountAsPolling);
         }
         let deadline = duration
             .map(|duration| call.first_attempt_deadline.unwrap_or(self.clock.deadline_after(duration)));

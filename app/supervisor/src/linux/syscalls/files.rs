@@ -17,7 +17,7 @@ const MAX_COPY_CHUNK_BYTES: u64 = 1 << 20;
 const HIDDEN_PATH_PREFIX_BYTES: usize = 48;
 
 /// The address and length of a buffer in the program's memory.
-type AddressAndLength = (u64, u64);
+type RemoteBuffer = (u64, u64);
 
 impl Tracer {
     pub(super) fn descriptor_kind_of_first_arg(&mut self, call: &Syscall) -> DescriptorKind {
@@ -99,7 +99,7 @@ impl Tracer {
     pub(super) fn fill_with_entropy(
         &mut self,
         call: &Syscall,
-        buffers: &[AddressAndLength],
+        buffers: &[RemoteBuffer],
     ) -> Result<SyscallOutcome> {
         let mut filled = 0;
         for &(address, len) in buffers {
@@ -112,7 +112,7 @@ impl Tracer {
 }
 
 /// The buffers of a `read`, `write`, `readv` or `writev`.
-fn io_buffers(call: &Syscall) -> Result<Vec<AddressAndLength>> {
+fn io_buffers(call: &Syscall) -> Result<Vec<RemoteBuffer>> {
     let [_, address, count, ..] = call.args;
     match call.number {
         libc::SYS_read | libc::SYS_write => Ok(vec![(address, count)]),

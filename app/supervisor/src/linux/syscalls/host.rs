@@ -25,7 +25,7 @@ const TIMES_SYSCALL_TICK_NS: u64 = 10 * MILLISECOND;
 
 /// Path prefixes that the program cannot open, because the files reveal host details such as its size or load. Without them,
 /// runtimes fall back to system calls.
-const HIDDEN_PATHS: &[&[u8]] = &[
+const HIDDEN_PATH_PREFIXES: &[&[u8]] = &[
     b"/proc/cpuinfo",
     b"/proc/loadavg",
     b"/proc/meminfo",
@@ -38,7 +38,7 @@ const HIDDEN_PATHS: &[&[u8]] = &[
 ];
 
 pub(super) fn is_hidden_path(path: &[u8]) -> bool {
-    HIDDEN_PATHS.iter().any(|prefix| path.starts_with(prefix))
+    HIDDEN_PATH_PREFIXES.iter().any(|prefix| path.starts_with(prefix))
 }
 
 pub(super) fn sched_getaffinity(call: &Syscall) -> Result<SyscallOutcome> {

@@ -64,7 +64,7 @@ pub(super) enum SyscallOutcome {
     /// The thread resumes with its registers unchanged, so the kernel executes the call unless it already has.
     PassToKernel,
     /// The kernel executes the call, which counts as a poll for the detection of busy-waiting.
-    PassToKernelAsBusyWait,
+    PassToKernelAndCountAsPolling,
     /// The call returns this result.
     Return(i64),
     /// The call returns this result without further work by the kernel, and counts as a poll for the detection of busy-waiting.
@@ -105,7 +105,7 @@ impl Tracer {
             |default_return_value| tracee.set_registers(call.registers_for_return(default_return_value));
         match outcome {
             SyscallOutcome::PassToKernel => Ok(SchedulerAction::Continue),
-            SyscallOutcome::PassToKernelAsBusyWait => self.record_poll_and_back_off(tracee),
+            SyscallOutcome::PassToKernelAndCountAsPolling => self.record_poll_and_back_off(tracee),
             SyscallOutcome::Return(default_return_value) => {
                 finish(default_return_value).map(|()| SchedulerAction::Continue)
             }
@@ -204,8 +204,8 @@ impl Tracer {
                 self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::Readable)
             }
 
-            libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork => self.clone_thread(call),
-            libc::SYS_exit => self.exit_thread(call),
+            libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork => self.handle_clone(call),
+            libc::SYS_exit => self.handle_exit(call),
             libc::SYS_getpid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.process).into())),
             libc::SYS_gettid => Ok(SyscallOutcome::Return(self.pid_map.to_virtual(call.tracee.0).into())),
             libc::SYS_set_tid_address => self.set_tid_address(call),

@@ -12,7 +12,11 @@ use crate::linux::tracer::Tracer;
 
 impl Tracer {
     /// The call's arguments, with the first `id_count` translated from virtual to real IDs.
-    pub(in crate::linux) fn args_with_real_pids(&self, call: &Syscall, id_count: usize) -> Result<SyscallArgs> {
+    pub(in crate::linux) fn args_with_real_pids(
+        &self,
+        call: &Syscall,
+        id_count: usize,
+    ) -> Result<SyscallArgs> {
         let mut args = call.args;
         for id in &mut args[..id_count] {
             *id = self.pid_map.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
@@ -40,7 +44,8 @@ impl Tracer {
         call: &Syscall,
         id_count: usize,
     ) -> Result<SyscallOutcome> {
-        let result = self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, id_count)?)?;
+        let result =
+            self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, id_count)?)?;
         Ok(SyscallOutcome::Return(self.virtualize_pid_result(result)))
     }
 

@@ -59,7 +59,7 @@ pub(super) fn choose_sequential_search(
     if model.is_register_like() {
         // Most sequentially consistent histories are also linearizable.
         if let Some(order) = linearize_without_search(history) {
-            return Box::new(DeciderWithKnownAnswer(OrderSearchStatus::Holds(order)));
+            return Box::new(KnownAnswerDecider(OrderSearchStatus::Holds(order)));
         }
         let cells =
             SequentialRegisterCheck::new(history, options.memory.unwrap_or(DEFAULT_SEARCH_MEMORY_BYTES));
@@ -100,9 +100,9 @@ pub(super) fn new_general_order_search(
 }
 
 /// A [`Decider`] that does no work, because its answer was known when it was created.
-struct DeciderWithKnownAnswer(OrderSearchStatus);
+struct KnownAnswerDecider(OrderSearchStatus);
 
-impl Decider for DeciderWithKnownAnswer {
+impl Decider for KnownAnswerDecider {
     fn answer(&self) -> &OrderSearchStatus {
         &self.0
     }

@@ -118,7 +118,7 @@ fn effective_operations_as_transactions(
         }
         accesses.push(RegisterAccess { op_index, key, read_value_id, written_value_id });
     }
-    let certain = mark_operations_known_effective(operations, &accesses, &writers)?;
+    let certain = find_effective_operations(operations, &accesses, &writers)?;
     let mut builder =
         TransactionHistoryBuilder::new(KeyDataType::Registers, HistoryFormatAssumptions::jepsen());
     let mut op_indexes = Vec::new();
@@ -163,7 +163,7 @@ fn has_definite_outcome(operation: &Operation) -> bool {
 
 /// Returns a flag for each operation that says whether it definitely took effect: it completed, or such an operation read its
 /// value. Returns `Err(Violated)` if a value that was read was never written, and `Err(Unsupported)` if its writer is ambiguous.
-fn mark_operations_known_effective(
+fn find_effective_operations(
     operations: &[Operation],
     accesses: &[RegisterAccess],
     writers: &WritersByKeyAndValue,

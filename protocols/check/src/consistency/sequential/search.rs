@@ -48,7 +48,7 @@ pub(super) struct SequentialConsistencySearch<M: Model> {
     /// The points that the search has already visited. Each is a state ID followed by the number of operations scheduled from
     /// each session.
     visited_configurations: InternSet<Box<[u32]>>,
-    has_add_only_updates: bool,
+    all_calls_only_add: bool,
     status: OrderSearchStatus,
 }
 
@@ -74,7 +74,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
                 has_scheduled_legal_read: false,
             }],
             visited_configurations: InternSet::default(),
-            has_add_only_updates: true,
+            all_calls_only_add: true,
             status: OrderSearchStatus::Running,
             model,
         };
@@ -104,7 +104,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
             if session == next {
                 self.calls_by_session.push(Vec::new());
             }
-            self.has_add_only_updates &= self.model.only_adds(&call);
+            self.all_calls_only_add &= self.model.only_adds(&call);
             self.required_calls_left += u32::from(answered);
             self.calls_by_session[session].push(SessionCall {
                 op_index: op_index as u32,
@@ -133,7 +133,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
         number as u32
     }
 
-    fn advance_next_session_or_backtrack(&mut self) {
+    fn search_one_step(&mut self) {
         let Some(top) = self.stack.last_mut() else { return };
         let (state, session, alone) =
             (top.state_id, top.next_session_to_try as usize, top.has_scheduled_legal_read);
@@ -183,7 +183,7 @@ impl<M: Model> SequentialConsistencySearch<M> {
 
     fn is_dead_end(&self, state: u32) -> bool {
         let state = &self.interned_states[state as usize];
-        self.has_add_only_updates
+        self.all_calls_only_add
             && self.calls_by_session.iter().zip(&self.scheduled_count_by_session).any(|(steps, placed)| {
                 let ahead = steps[*placed as usize..].iter();
                 let mut required = ahead.filter(|step| step.must_appear_in_order);
@@ -236,7 +236,7 @@ impl<M: Model> Decider for SequentialConsistencySearch<M> {
         while *budget > 0 && self.status == OrderSearchStatus::Running {
             // Each step looks at all sessions.
             *budget = budget.saturating_sub(1 + self.calls_by_session.len() as u64 / 16);
-            if self.has_add_only_updates {
+            if self.all_calls_only_add {
                 // It also looks ahead at every operation that is not placed yet.
                 *budget = budget.saturating_sub(u64::from(self.required_calls_left) / 256);
             }
@@ -248,7 +248,7 @@ impl<M: Model> Decider for SequentialConsistencySearch<M> {
                 self.status = OrderSearchStatus::Holds(self.call_order_from_stack());
                 return;
             }
-            self.advance_next_session_or_backtrack();
+            self.search_one_step();
         }
     }
 }

@@ -339,7 +339,7 @@ impl TransactionHistory {
                 MicroOp::Write { version, .. } => format!("write {key} {}", self.version_value(version)),
                 MicroOp::Read { seen: ReadResult::Unknown, .. } => format!("read {key}"),
                 MicroOp::Read { seen: ReadResult::Version(version), .. } => {
-                    format!("read {key} {}", crate::english::value_or_nil_text(self.version_value(version)))
+                    format!("read {key} {}", crate::english::format_value_or_nil(self.version_value(version)))
                 }
                 MicroOp::Read { seen: ReadResult::List(list), .. } => {
                     let elements = self

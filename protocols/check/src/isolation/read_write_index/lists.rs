@@ -7,7 +7,7 @@
 use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
 use super::super::history::{MicroOp, ObservedListHandle, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
-use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
+use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
 
 /// What indexing has learned about each key's [`TransactionHistory::longest_read_list`]: where its first invalid elements are,
 /// who read the most of it, and which reads diverge from it.
@@ -19,10 +19,10 @@ pub(super) struct LongestReadListSummaries {
     first_unwritten_index_by_key: Vec<u32>,
     /// For each key, the longest read so far that is a prefix of [`TransactionHistory::longest_read_list`], as (length, reading
     /// transaction). It is `(0, NO_INDEX)` until there is a non-empty one.
-    longest_read_len_and_reader: Vec<(u32, u32)>,
+    longest_read_by_key: Vec<(u32, u32)>,
     /// The list reads that are not a prefix of [`TransactionHistory::longest_read_list`], as (key, reading transaction, index of
     /// the first element that differs).
-    divergences_as_key_reader_index: Vec<(u32, u32, u32)>,
+    divergent_reads: Vec<(u32, u32, u32)>,
 }
 
 impl ReadWriteIndexBuilder {
@@ -39,10 +39,10 @@ impl ReadWriteIndexBuilder {
             let version = *version;
             if self.index.list_index_by_version[version as usize] != NO_INDEX {
                 // A duplicate. The spine's order is unreliable from here on.
-                self.index.undisputed_list_prefix_lens[key as usize] =
-                    self.index.undisputed_list_prefix_lens[key as usize].min(index);
+                self.index.agreed_prefix_len_by_key[key as usize] =
+                    self.index.agreed_prefix_len_by_key[key as usize].min(index);
                 if !self.index.versions_written_repeatedly.contains(version) {
-                    let reader = || find_reader_beyond_list_index(history, key, index);
+                    let reader = || find_reader_of_element(history, key, index);
                     findings.record(Anomaly::DuplicateElements, || AnomalyProof::Duplicate {
                         reader: reader(),
                         version,
@@ -53,7 +53,7 @@ impl ReadWriteIndexBuilder {
             self.index.list_index_by_version[version as usize] = index;
             match self.index.writer_by_version[version as usize] {
                 NO_INDEX => unwritten = unwritten.min(index),
-                SEVERAL_WRITERS_SENTINEL => self.index.record_ambiguous_version(version),
+                MULTIPLE_WRITERS => self.index.record_ambiguous_version(version),
                 writer if self.index.commit_status_by_txn[writer as usize] == CommitStatus::Aborted => {
                     failed = failed.min(index);
                 }
@@ -62,7 +62,7 @@ impl ReadWriteIndexBuilder {
                     let prior = self.previous_append_by_version[version as usize];
                     if prior != NO_INDEX && self.index.list_index_by_version[prior as usize] == NO_INDEX {
                         findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::OutOfOrder {
-                            reader: find_reader_beyond_list_index(history, key, index),
+                            reader: find_reader_of_element(history, key, index),
                             writer,
                             earlier: prior,
                             later: version,
@@ -76,7 +76,7 @@ impl ReadWriteIndexBuilder {
         }
         self.longest_read_list_summaries.first_aborted_index_by_key.push(failed);
         self.longest_read_list_summaries.first_unwritten_index_by_key.push(unwritten);
-        self.longest_read_list_summaries.longest_read_len_and_reader.push((0, NO_INDEX));
+        self.longest_read_list_summaries.longest_read_by_key.push((0, NO_INDEX));
         if failed != NO_INDEX {
             self.check_dirty_update(history, findings, key, failed);
         }
@@ -95,7 +95,7 @@ impl ReadWriteIndexBuilder {
             Some(writer) => self.index.commit_status_by_txn[writer as usize] != CommitStatus::Aborted,
             None => false,
         };
-        let agreed = self.index.undisputed_list_prefix_lens[key as usize];
+        let agreed = self.index.agreed_prefix_len_by_key[key as usize];
         let Some(later) = (aborted_index + 1..agreed).find(|index| is_good(spine[*index as usize])) else {
             return;
         };
@@ -115,7 +115,7 @@ impl ReadWriteIndexBuilder {
             (self.index.unique_writer(version), self.index.unique_writer(later_version))
         {
             findings.record(Anomaly::DirtyUpdate, || AnomalyProof::DirtyUpdate {
-                reader: find_reader_beyond_list_index(history, key, later),
+                reader: find_reader_of_element(history, key, later),
                 failed: aborted_writer,
                 version,
                 by,
@@ -167,7 +167,7 @@ impl ReadWriteIndexBuilder {
         if writer == txn {
             return;
         }
-        if writer < SEVERAL_WRITERS_SENTINEL && self.index.intermediate_versions.contains(version) {
+        if writer < MULTIPLE_WRITERS && self.index.intermediate_versions.contains(version) {
             findings.record(Anomaly::G1b, || AnomalyProof::Intermediate { reader: txn, writer, version });
         }
         self.push_external_read(
@@ -194,7 +194,7 @@ impl ReadWriteIndexBuilder {
             }
         };
         if let Some(length) = list.len_if_prefix_of_longest() {
-            let longest = &mut self.longest_read_list_summaries.longest_read_len_and_reader[key as usize];
+            let longest = &mut self.longest_read_list_summaries.longest_read_by_key[key as usize];
             if length > longest.0 {
                 *longest = (length, txn);
             }
@@ -213,8 +213,8 @@ impl ReadWriteIndexBuilder {
         }
         let spine = history.longest_read_list(key);
         let index = spine.iter().zip(elements).take_while(|(ours, theirs)| ours == theirs).count() as u32;
-        self.longest_read_list_summaries.divergences_as_key_reader_index.push((key, txn, index));
-        let agreed = &mut self.index.undisputed_list_prefix_lens[key as usize];
+        self.longest_read_list_summaries.divergent_reads.push((key, txn, index));
+        let agreed = &mut self.index.agreed_prefix_len_by_key[key as usize];
         *agreed = (*agreed).min(index);
         let mut sorted = elements.to_vec();
         sorted.sort_unstable();
@@ -232,7 +232,7 @@ impl ReadWriteIndexBuilder {
                     findings
                         .record(Anomaly::UnwrittenRead, || AnomalyProof::Unwritten { reader: txn, version });
                 }
-                SEVERAL_WRITERS_SENTINEL => self.index.record_ambiguous_version(version),
+                MULTIPLE_WRITERS => self.index.record_ambiguous_version(version),
                 writer if self.index.commit_status_by_txn[writer as usize] == CommitStatus::Aborted => {
                     aborted(version, &self.index, findings);
                 }
@@ -240,7 +240,7 @@ impl ReadWriteIndexBuilder {
                     if self.index.versions_written_repeatedly.contains(version) {
                         self.index.record_ambiguous_version(version);
                     }
-                    if writer == txn && !self.current_txn_appends.iter().any(|(own, _)| *own == version) {
+                    if writer == txn && !self.current_txn_writes.iter().any(|(own, _)| *own == version) {
                         findings.record(Anomaly::FutureRead, || AnomalyProof::Future {
                             transaction: txn,
                             version,
@@ -266,7 +266,7 @@ impl ReadWriteIndexBuilder {
         let mut own = Vec::new();
         let mut number = if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_write_index };
         while number != NO_INDEX {
-            let (version, before) = self.current_txn_appends[number as usize];
+            let (version, before) = self.current_txn_writes[number as usize];
             own.push(version);
             number = before;
         }
@@ -286,10 +286,8 @@ impl ReadWriteIndexBuilder {
     /// Reports an incompatible order for each list read that diverges from [`TransactionHistory::longest_read_list`], and clears
     /// the length of every external read that extends past a divergence. Call it after all reads have been collected.
     pub(super) fn report_divergent_lists(&mut self, findings: &mut AnomalyFindings) {
-        for (key, txn, index) in
-            std::mem::take(&mut self.longest_read_list_summaries.divergences_as_key_reader_index)
-        {
-            let (length, other) = self.longest_read_list_summaries.longest_read_len_and_reader[key as usize];
+        for (key, txn, index) in std::mem::take(&mut self.longest_read_list_summaries.divergent_reads) {
+            let (length, other) = self.longest_read_list_summaries.longest_read_by_key[key as usize];
             if other != NO_INDEX && length > index {
                 let (first, second) = (other.min(txn), other.max(txn));
                 findings.record(Anomaly::IncompatibleOrder, || AnomalyProof::Incompatible {
@@ -303,7 +301,7 @@ impl ReadWriteIndexBuilder {
         // Reads beyond the agreed prefix have no usable length.
         for read in &mut self.index.external_reads {
             if read.observed_list_len != NO_INDEX
-                && read.observed_list_len > self.index.undisputed_list_prefix_lens[read.key_id as usize]
+                && read.observed_list_len > self.index.agreed_prefix_len_by_key[read.key_id as usize]
             {
                 read.observed_list_len = NO_INDEX;
             }
@@ -313,7 +311,7 @@ impl ReadWriteIndexBuilder {
 
 /// Finds a transaction that read a prefix of [`TransactionHistory::longest_read_list`] of `key` long enough to include the
 /// element at `index`. Returns [`NO_INDEX`] if there is none.
-fn find_reader_beyond_list_index(history: &TransactionHistory, key: u32, index: u32) -> u32 {
+fn find_reader_of_element(history: &TransactionHistory, key: u32, index: u32) -> u32 {
     let saw = |txn: &u32| {
         history.micro_ops(*txn).any(|mop| match mop {
             MicroOp::Read { key: read, seen: ReadResult::List(list) } => {

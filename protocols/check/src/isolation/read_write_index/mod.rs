@@ -13,7 +13,7 @@
 //!
 //! # Values written more than once
 //! A read is ambiguous if several non-aborted transactions wrote its version. Such reads yield no facts and set
-//! [`ReadWriteIndex::read_version_with_multiple_writers`]. Any violation found is still real, but no model can be shown to hold.
+//! [`ReadWriteIndex::ambiguous_read_version`]. Any violation found is still real, but no model can be shown to hold.
 
 mod lists;
 mod registers;
@@ -28,7 +28,7 @@ use super::lattice::Anomaly;
 /// Stands for "none" in a `u32` that otherwise holds a transaction number, a version number or an index.
 pub(crate) const NO_INDEX: u32 = u32::MAX;
 /// The value in `writer_by_version` for a version that more than one transaction may have written.
-const SEVERAL_WRITERS_SENTINEL: u32 = u32::MAX - 1;
+const MULTIPLE_WRITERS: u32 = u32::MAX - 1;
 
 /// A transaction's outcome, refined by whether its writes were read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +78,7 @@ pub(crate) enum VersionSource {
 #[derive(Clone, Debug)]
 pub(crate) struct ReadWriteIndex {
     pub(crate) commit_status_by_txn: Vec<CommitStatus>,
-    /// The transaction that wrote each version: [`NO_INDEX`] if none did, or [`SEVERAL_WRITERS_SENTINEL`] if it could be one of
+    /// The transaction that wrote each version: [`NO_INDEX`] if none did, or [`MULTIPLE_WRITERS`] if it could be one of
     /// several.
     writer_by_version: Vec<u32>,
     /// The versions that were not their writer's final write to the key. Reading one is an intermediate read (G1b).
@@ -96,9 +96,9 @@ pub(crate) struct ReadWriteIndex {
     list_index_by_version: Vec<u32>,
     /// For each key of a list history, the length of the list prefix on which all reads of the key agree. Empty for register
     /// histories.
-    undisputed_list_prefix_lens: Vec<u32>,
+    agreed_prefix_len_by_key: Vec<u32>,
     /// A version that was read and has several writers, if there is one.
-    pub(crate) read_version_with_multiple_writers: Option<u32>,
+    pub(crate) ambiguous_read_version: Option<u32>,
 }
 
 impl ReadWriteIndex {
@@ -127,12 +127,12 @@ impl ReadWriteIndex {
             write_offsets_by_txn: Vec::with_capacity(transactions + 1),
             final_writes: Vec::new(),
             list_index_by_version: vec![NO_INDEX; if is_list { versions } else { 0 }],
-            undisputed_list_prefix_lens: if is_list {
+            agreed_prefix_len_by_key: if is_list {
                 (0..history.key_count()).map(|key| history.longest_read_list(key).len() as u32).collect()
             } else {
                 Vec::new()
             },
-            read_version_with_multiple_writers: None,
+            ambiguous_read_version: None,
         }
     }
 
@@ -173,7 +173,7 @@ impl ReadWriteIndex {
     }
 
     /// The last version that `txn` wrote to `key`, or `None` if it did not write the key or is not known to have committed.
-    pub(crate) fn version_written_to(&self, txn: u32, key: u32) -> Option<u32> {
+    pub(crate) fn final_version_written(&self, txn: u32, key: u32) -> Option<u32> {
         let writes = self.final_writes(txn);
         let at = writes.binary_search_by_key(&key, |write| write.key_id).ok()?;
         Some(writes[at].version_id)
@@ -186,7 +186,7 @@ impl ReadWriteIndex {
     }
 
     /// The number of external reads (reads of versions that the reader did not write itself) in the whole history.
-    pub(crate) fn total_read_count(&self) -> usize {
+    pub(crate) fn external_read_count(&self) -> usize {
         self.external_reads.len()
     }
 
@@ -204,7 +204,7 @@ impl ReadWriteIndex {
     /// The origin of a version of `key`.
     pub(crate) fn version_source(&self, key: u32, version: u32) -> VersionSource {
         match self.writer_by_version[version as usize] {
-            SEVERAL_WRITERS_SENTINEL => VersionSource::Ambiguous,
+            MULTIPLE_WRITERS => VersionSource::Ambiguous,
             writer if writer != NO_INDEX && self.is_committed(writer) => {
                 if self.is_initial_version(key, version) {
                     VersionSource::Ambiguous
@@ -219,23 +219,23 @@ impl ReadWriteIndex {
 
     /// The version's writer if it has exactly one, whether or not that committed.
     pub(crate) fn unique_writer(&self, version: u32) -> Option<u32> {
-        Some(self.writer_by_version[version as usize]).filter(|writer| *writer < SEVERAL_WRITERS_SENTINEL)
+        Some(self.writer_by_version[version as usize]).filter(|writer| *writer < MULTIPLE_WRITERS)
     }
 
     /// The index of element `version` in the list under `key`, or `None` if it is not in the prefix on which all reads of the key
     /// agree.
     pub(crate) fn version_index_in_list(&self, key: u32, version: u32) -> Option<u32> {
         Some(self.list_index_by_version[version as usize])
-            .filter(|index| *index < self.undisputed_list_prefix_lens[key as usize])
+            .filter(|index| *index < self.agreed_prefix_len_by_key[key as usize])
     }
 
     /// The length of the prefix of a key's list that all reads agree on.
     pub(crate) fn agreed_prefix_len(&self, key: u32) -> u32 {
-        self.undisputed_list_prefix_lens[key as usize]
+        self.agreed_prefix_len_by_key[key as usize]
     }
 
     fn record_ambiguous_version(&mut self, version: u32) {
-        self.read_version_with_multiple_writers.get_or_insert(version);
+        self.ambiguous_read_version.get_or_insert(version);
     }
 }
 
@@ -279,7 +279,7 @@ struct TxnKeyState {
     /// The version that the transaction last wrote to the key, or [`NO_INDEX`]. The pass that collects final writes reuses this
     /// field for the write's index in `final_writes`.
     last_written_version: u32,
-    /// For lists, the index in `current_txn_appends` of the transaction's latest append to this key.
+    /// For lists, the index in `current_txn_writes` of the transaction's latest append to this key.
     last_write_index: u32,
     /// How many times the transaction has appended to the key since it last read it, or since it began if it has not read it.
     appends_since_last_read: u32,
@@ -315,7 +315,7 @@ pub(crate) struct ReadWriteIndexBuilder {
     /// The writes and appends of the transaction being indexed, in program order, as (version, previous). `previous` is the index
     /// in this vector of its preceding write to the same key, or [`NO_INDEX`] if there has been none since it last read that
     /// list.
-    current_txn_appends: Vec<(u32, u32)>,
+    current_txn_writes: Vec<(u32, u32)>,
     /// For list histories, maps each version to the one that the same transaction appended to the same key just before it, or to
     /// [`NO_INDEX`].
     previous_append_by_version: Vec<u32>,
@@ -333,7 +333,7 @@ impl ReadWriteIndexBuilder {
             current_pass: ReadWriteIndexingPass::IndexWriters,
             current_item_in_pass: 0,
             key_states: vec![TxnKeyState::UNTOUCHED; history.key_count() as usize],
-            current_txn_appends: Vec::new(),
+            current_txn_writes: Vec::new(),
             previous_append_by_version: vec![
                 NO_INDEX;
                 if is_list { history.version_count() as usize } else { 0 }
@@ -343,14 +343,14 @@ impl ReadWriteIndexBuilder {
         }
     }
 
-    /// Returns the finished index. Call it only after [`Self::advance_and_check_complete`] has returned true.
+    /// Returns the finished index. Call it only after [`Self::advance_indexing`] has returned true.
     pub(crate) fn into_index(self) -> ReadWriteIndex {
         self.index
     }
 
     /// Continues indexing for about `steps_left` steps, subtracting those it uses and adding any anomalies to `findings`. Returns
     /// true once the index is complete.
-    pub(crate) fn advance_and_check_complete(
+    pub(crate) fn advance_indexing(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
@@ -440,9 +440,9 @@ impl ReadWriteIndexBuilder {
                         _ if writer == txn => txn,
                         // If one of two writers aborted, a correct read saw the other. A list may contain both.
                         (true, false) if !is_list => txn,
-                        (false, true) if !is_list && writer != SEVERAL_WRITERS_SENTINEL => writer,
+                        (false, true) if !is_list && writer != MULTIPLE_WRITERS => writer,
                         (true, true) => writer,
-                        _ => SEVERAL_WRITERS_SENTINEL,
+                        _ => MULTIPLE_WRITERS,
                     }
                 }
             };
@@ -459,7 +459,7 @@ impl ReadWriteIndexBuilder {
         if self.index.commit_status_by_txn[self.current_item_in_pass as usize] != CommitStatus::Acknowledged {
             return;
         }
-        self.current_txn_appends.clear();
+        self.current_txn_writes.clear();
         for (mop, step) in history.micro_ops(self.current_item_in_pass).zip(0_u32..) {
             match mop {
                 MicroOp::Append { key, version } | MicroOp::Write { key, version } => {
@@ -483,14 +483,14 @@ impl ReadWriteIndexBuilder {
     /// reveals one.
     fn process_write_by_current_txn(&mut self, key: u32, version: u32, findings: &mut AnomalyFindings) {
         let txn = self.current_item_in_pass;
-        let number = self.current_txn_appends.len() as u32;
+        let number = self.current_txn_writes.len() as u32;
         let state = self.key_state_mut(key);
         let first_write = !std::mem::replace(&mut state.has_written, true);
         let (seen, longest) = (state.first_external_read_version, state.longest_list_prefix_read);
         let before = if state.appends_since_last_read == 0 { NO_INDEX } else { state.last_write_index };
         (state.last_written_version, state.last_write_index) = (version, number);
         state.appends_since_last_read += 1;
-        self.current_txn_appends.push((version, before));
+        self.current_txn_writes.push((version, before));
         if self.index.list_index_by_version.get(version as usize).is_some_and(|spot| *spot < longest) {
             findings.record(Anomaly::FutureRead, || AnomalyProof::Future { transaction: txn, version });
         }

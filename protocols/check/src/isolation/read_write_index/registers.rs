@@ -3,7 +3,7 @@
 use super::super::evidence::{AnomalyFindings, AnomalyProof, ReadExpectedWithinTransaction};
 use super::super::history::{InitialValue, MicroOp, ReadResult, TransactionHistory};
 use super::super::lattice::Anomaly;
-use super::{CommitStatus, NO_INDEX, ReadWriteIndexBuilder, SEVERAL_WRITERS_SENTINEL};
+use super::{CommitStatus, MULTIPLE_WRITERS, NO_INDEX, ReadWriteIndexBuilder};
 
 impl ReadWriteIndexBuilder {
     /// Checks one register read by the transaction being indexed for anomalies, and records it if it is an external read. `step`
@@ -28,7 +28,7 @@ impl ReadWriteIndexBuilder {
                     step,
                     expected,
                 });
-                self.validate_and_is_external_read(history, findings, key, version);
+                self.check_read_version(history, findings, key, version);
             }
             return;
         }
@@ -44,7 +44,7 @@ impl ReadWriteIndexBuilder {
             }
             return;
         }
-        let is_external = self.validate_and_is_external_read(history, findings, key, version);
+        let is_external = self.check_read_version(history, findings, key, version);
         if let Some(first) = earlier {
             let expected = ReadExpectedWithinTransaction::Version(first);
             findings.record(Anomaly::Internal, || AnomalyProof::Internal {
@@ -68,7 +68,7 @@ impl ReadWriteIndexBuilder {
     /// Reports an anomaly if the transaction being indexed should not have been able to read `version`, for example because its
     /// writer aborted. Returns true if the read counts as an external read: of the initial value or of another, non-aborted
     /// transaction's write.
-    fn validate_and_is_external_read(
+    fn check_read_version(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
@@ -90,7 +90,7 @@ impl ReadWriteIndexBuilder {
             }
             return true;
         }
-        if writer == SEVERAL_WRITERS_SENTINEL {
+        if writer == MULTIPLE_WRITERS {
             self.index.record_ambiguous_version(version);
             return true;
         }
@@ -107,7 +107,7 @@ impl ReadWriteIndexBuilder {
             return true;
         }
         if writer == txn {
-            if !self.current_txn_appends.iter().any(|(own, _)| *own == version) {
+            if !self.current_txn_writes.iter().any(|(own, _)| *own == version) {
                 findings.record(Anomaly::FutureRead, || AnomalyProof::Future { transaction: txn, version });
             }
             return false;

@@ -96,12 +96,12 @@ impl TargetIsolationLevel {
 /// Maps transactions to the nodes of the graph that the search orders. Each transaction has one node, or a snapshot node and a
 /// commit node, depending on the level. The dependency graph's auxiliary nodes come after those.
 #[derive(Clone, Copy, Debug)]
-struct EventGraphNodeNumbering {
+struct EventNumbering {
     target_level: TargetIsolationLevel,
     transaction_count: u32,
 }
 
-impl EventGraphNodeNumbering {
+impl EventNumbering {
     /// The graph node for the moment at which `transaction` takes its snapshot. At levels without snapshots, this is the
     /// transaction's only node.
     fn snapshot_event_of(self, transaction: u32) -> u32 {
@@ -110,7 +110,7 @@ impl EventGraphNodeNumbering {
 
     /// The graph node for the moment at which `transaction` commits. At levels without snapshots, this is the transaction's only
     /// node.
-    fn commit_event_index(self, transaction: u32) -> u32 {
+    fn commit_event_of(self, transaction: u32) -> u32 {
         if self.target_level.has_snapshots() { 2 * transaction + 1 } else { transaction }
     }
 
@@ -133,14 +133,14 @@ impl EventGraphNodeNumbering {
         let leaves = if kind == EdgeKind::ReadWrite {
             self.snapshot_event_of(from)
         } else {
-            self.commit_event_index(from)
+            self.commit_event_of(from)
         };
         let enters = match kind {
-            EdgeKind::ReadWrite => self.commit_event_index(to),
+            EdgeKind::ReadWrite => self.commit_event_of(to),
             EdgeKind::WriteWrite | EdgeKind::InferredCommitOrder
                 if self.target_level == TargetIsolationLevel::PrefixConsistency =>
             {
-                self.commit_event_index(to)
+                self.commit_event_of(to)
             }
             _ => self.snapshot_event_of(to),
         };
@@ -172,10 +172,8 @@ impl EventGraphNodeNumbering {
             let (leaves, enters) = match (is_from, is_to) {
                 (true, true) => self.dependency_endpoint_events(from, kind, to),
                 (true, false) if kind == EdgeKind::ReadWrite => (self.snapshot_event_of(from), auxiliary(to)),
-                (true, false) => (self.commit_event_index(from), auxiliary(to)),
-                (false, true) if from < first_real_time_node => {
-                    (auxiliary(from), self.commit_event_index(to))
-                }
+                (true, false) => (self.commit_event_of(from), auxiliary(to)),
+                (false, true) if from < first_real_time_node => (auxiliary(from), self.commit_event_of(to)),
                 (false, true) => (auxiliary(from), self.snapshot_event_of(to)),
                 (false, false) => (auxiliary(from), auxiliary(to)),
             };
@@ -186,7 +184,7 @@ impl EventGraphNodeNumbering {
                 edges.push(
                     self.snapshot_event_of(transaction),
                     EdgeKind::ContinuesFromAuxiliaryNode,
-                    self.commit_event_index(transaction),
+                    self.commit_event_of(transaction),
                 );
             }
         }
@@ -217,7 +215,7 @@ struct PolygraphConstraint {
 /// A resumable search for a version order that satisfies one level.
 #[derive(Clone, Debug)]
 pub(crate) struct VersionOrderSearch {
-    event_numbering: EventGraphNodeNumbering,
+    event_numbering: EventNumbering,
     solver: AcyclicitySolver,
     /// Maps each pair of writers whose order the solver must choose, lower transaction number first, to a key that both wrote. An
     /// entry's index is the number of the pair's solver variable.
@@ -228,10 +226,10 @@ pub(crate) struct VersionOrderSearch {
     writers_by_key: JaggedArray,
     /// `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order that was found. At
     /// levels with snapshots, each transaction appears in it twice: at its snapshot and at its commit.
-    witness_order_once_decided: Option<Option<Vec<u32>>>,
+    final_result: Option<Option<Vec<u32>>>,
     /// How far the check of the candidate order has got. It checks each key's writers and then each transaction's reads, so a
     /// value below the number of keys is the next key, and any excess over that number is the next transaction.
-    checked_key_and_reader_count: u32,
+    order_check_cursor: u32,
     /// The conflicts between the candidate order and the history found so far.
     conflicts: Vec<VersionOrderConflict>,
 }
@@ -266,7 +264,7 @@ impl VersionOrderSearch {
         target_level: TargetIsolationLevel,
         order: ExtraOrderingEdges,
     ) -> Result<Self, Vec<(EdgeKind, u32)>> {
-        let event_numbering = EventGraphNodeNumbering { target_level, transaction_count: history.len() };
+        let event_numbering = EventNumbering { target_level, transaction_count: history.len() };
         let graph = event_numbering.event_graph_from_dependencies(dependencies, first_real_time_node, order);
         let keys = initial_event_sort_keys(history, event_numbering);
         let Some(sorted) = graph.topological_order_by(|event| keys.get(event as usize).copied().unwrap_or(0))
@@ -279,8 +277,8 @@ impl VersionOrderSearch {
             shared_key_by_writer_pair: InternMap::default(),
             read_constraints: Default::default(),
             writers_by_key: facts.writers_by_key(history),
-            witness_order_once_decided: None,
-            checked_key_and_reader_count: 0,
+            final_result: None,
+            order_check_cursor: 0,
             conflicts: Vec::new(),
         })
     }
@@ -293,7 +291,7 @@ impl VersionOrderSearch {
     /// Returns `None` while the search is running, `Some(None)` if no valid order exists, and otherwise the order of transactions
     /// that it found.
     pub(crate) fn result_if_finished(&self) -> Option<&Option<Vec<u32>>> {
-        self.witness_order_once_decided.as_ref()
+        self.final_result.as_ref()
     }
 
     /// Continues the search for about `steps_left` steps, subtracting those it uses. Returns true once it has found a valid order
@@ -304,41 +302,38 @@ impl VersionOrderSearch {
         facts: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
-        while *steps_left > 0 && self.witness_order_once_decided.is_none() {
+        while *steps_left > 0 && self.final_result.is_none() {
             match self.solver.step(steps_left) {
                 SolverStatus::Running => {}
-                SolverStatus::Unsatisfiable => self.witness_order_once_decided = Some(None),
-                SolverStatus::Satisfied if self.checked_key_and_reader_count < history.key_count() => {
+                SolverStatus::Unsatisfiable => self.final_result = Some(None),
+                SolverStatus::Satisfied if self.order_check_cursor < history.key_count() => {
                     self.check_next_key_writers(steps_left)
                 }
-                SolverStatus::Satisfied
-                    if self.checked_key_and_reader_count < history.key_count() + history.len() =>
-                {
-                    let reader = self.checked_key_and_reader_count - history.key_count();
-                    self.checked_key_and_reader_count += 1;
+                SolverStatus::Satisfied if self.order_check_cursor < history.key_count() + history.len() => {
+                    let reader = self.order_check_cursor - history.key_count();
+                    self.order_check_cursor += 1;
                     self.check_reads_against_candidate_order(facts, reader, steps_left);
                 }
                 SolverStatus::Satisfied => self.accept_order_or_add_constraints(steps_left),
             }
         }
-        self.witness_order_once_decided.is_some()
+        self.final_result.is_some()
     }
 
     /// Sorts the next unchecked key's writers by their commit positions in the order that the solver proposes. Under snapshot
     /// isolation, also records a conflict for each two consecutive writers that are concurrent.
     fn check_next_key_writers(&mut self, steps_left: &mut u64) {
-        let Self { writers_by_key, solver, event_numbering, conflicts, checked_key_and_reader_count, .. } =
-            self;
-        let key_id = *checked_key_and_reader_count;
-        *checked_key_and_reader_count += 1;
+        let Self { writers_by_key, solver, event_numbering, conflicts, order_check_cursor, .. } = self;
+        let key_id = *order_check_cursor;
+        *order_check_cursor += 1;
         let position = |event: u32| solver.topological_order.position(event);
         let row = writers_by_key.row_mut(key_id);
-        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_index(*writer)));
+        row.sort_unstable_by_key(|writer| position(event_numbering.commit_event_of(*writer)));
         *steps_left = steps_left.saturating_sub(1 + row.len() as u64);
         if event_numbering.target_level == TargetIsolationLevel::SnapshotIsolation {
             let overlap = |pair: &&[u32]| {
                 position(event_numbering.snapshot_event_of(pair[1]))
-                    < position(event_numbering.commit_event_index(pair[0]))
+                    < position(event_numbering.commit_event_of(pair[0]))
             };
             conflicts.extend(row.windows(2).filter(overlap).map(|pair| {
                 VersionOrderConflict::OverlappingWriters {
@@ -370,21 +365,21 @@ impl VersionOrderSearch {
                 other_writer: NO_INDEX,
             };
             if self.event_numbering.target_level == TargetIsolationLevel::ParallelSnapshotIsolation {
-                self.check_read_missed_preceding_writer(facts, read, steps_left);
+                self.check_for_missed_writer(facts, read, steps_left);
             } else {
-                self.detect_read_conflict(read);
+                self.check_read_against_order(read);
             }
         }
     }
 
     /// Records a conflict if, in the order that the solver proposes, the last writer to commit before the reader's snapshot is
     /// not the one whose version was read.
-    fn detect_read_conflict(&mut self, read: PolygraphConstraint) {
+    fn check_read_against_order(&mut self, read: PolygraphConstraint) {
         let position = |event| self.solver.topological_order.position(event);
         let snapshot = position(self.event_numbering.snapshot_event_of(read.reader));
         let writers = self.writers_by_key.row(read.key_id);
         let count = writers
-            .partition_point(|writer| position(self.event_numbering.commit_event_index(*writer)) < snapshot);
+            .partition_point(|writer| position(self.event_numbering.commit_event_of(*writer)) < snapshot);
         let last = writers[..count].iter().rev().find(|writer| **writer != read.reader).copied();
         if let Some(other_writer) = last.filter(|last| *last != read.writer_of_version_read) {
             self.conflicts
@@ -394,7 +389,7 @@ impl VersionOrderSearch {
 
     /// For parallel snapshot isolation: records a conflict if, given the write orders that the solver proposes, the reader
     /// depends on a transaction that wrote a newer version of the key than the one it read.
-    fn check_read_missed_preceding_writer(
+    fn check_for_missed_writer(
         &mut self,
         facts: &ReadWriteIndex,
         read: PolygraphConstraint,
@@ -439,7 +434,9 @@ impl VersionOrderSearch {
         parents.insert(read.reader, (NO_INDEX, NO_INDEX));
         while let Some(node) = queue.pop_front() {
             let is_transaction = node < self.event_numbering.transaction_count;
-            if is_transaction && node != read.reader && facts.version_written_to(node, read.key_id).is_some()
+            if is_transaction
+                && node != read.reader
+                && facts.final_version_written(node, read.key_id).is_some()
             {
                 let mut path = Vec::new();
                 let mut at = node;
@@ -452,11 +449,8 @@ impl VersionOrderSearch {
                 }
                 return Some((node, path));
             }
-            let known = self
-                .solver
-                .topological_order
-                .predecessors_over_unconditional_edges(node)
-                .map(|from| (from, NO_INDEX));
+            let known =
+                self.solver.topological_order.fixed_edge_predecessors(node).map(|from| (from, NO_INDEX));
             let writes = if is_transaction { facts.final_writes(node) } else { &[] };
             let versions = writes.iter().filter_map(|write| {
                 let writers = self.writers_by_key.row(write.key_id);
@@ -477,10 +471,10 @@ impl VersionOrderSearch {
     /// Finishes checking the order that the solver proposed. If it had no conflicts, it becomes the search's result. Otherwise
     /// the solver restarts with constraints that rule those conflicts out.
     fn accept_order_or_add_constraints(&mut self, steps_left: &mut u64) {
-        self.checked_key_and_reader_count = 0;
+        self.order_check_cursor = 0;
         let conflicts = std::mem::take(&mut self.conflicts);
         if conflicts.is_empty() {
-            self.witness_order_once_decided = Some(Some(self.witness_order()));
+            self.final_result = Some(Some(self.witness_order()));
             return;
         }
         self.solver.restart();
@@ -515,10 +509,8 @@ impl VersionOrderSearch {
         let variable = entry.index() as u32;
         if let Entry::Vacant(entry) = entry {
             entry.insert(key);
-            solver.add_variable((
-                event_numbering.commit_event_index(low),
-                event_numbering.commit_event_index(high),
-            ));
+            solver
+                .add_variable((event_numbering.commit_event_of(low), event_numbering.commit_event_of(high)));
             let (from, to) =
                 event_numbering.dependency_endpoint_events(low, EdgeKind::InferredCommitOrder, high);
             solver.add_edge(2 * variable, from, to, steps_left);
@@ -588,7 +580,7 @@ impl VersionOrderSearch {
 
 /// A sort key for each event, used to pick the first order to try. If the history has real-time information, a snapshot sorts by
 /// its transaction's start and a commit by its end. Otherwise events sort by their order within their session.
-fn initial_event_sort_keys(history: &TransactionHistory, events: EventGraphNodeNumbering) -> Vec<u64> {
+fn initial_event_sort_keys(history: &TransactionHistory, events: EventNumbering) -> Vec<u64> {
     let by_time = history.has_real_time();
     let mut places = vec![0_u64; history.process_count() as usize];
     let mut keys = Vec::with_capacity(events.event_count() as usize);
@@ -622,7 +614,7 @@ fn find_short_cycle(graph: &Graph) -> Vec<(EdgeKind, u32)> {
     PathFinder::shortest_cycle(graph, closing, EdgeKindSet::ALL, &mut u64::MAX.clone()).unwrap_or_default()
 }
 
-impl EventGraphNodeNumbering {
+impl EventNumbering {
     /// Converts a cycle over snapshot and commit events into the same cycle over the dependency graph's nodes. Edges from a
     /// transaction's snapshot to its own commit are dropped.
     fn to_transaction_cycle(self, path: Vec<DependencyPathStep>) -> Vec<DependencyPathStep> {
@@ -651,7 +643,7 @@ pub(crate) fn explain_event_cycle(
     target_level: TargetIsolationLevel,
     path: &[(EdgeKind, u32)],
 ) -> Vec<super::evidence::Dependency> {
-    let events = EventGraphNodeNumbering { target_level, transaction_count: explainer.history.len() };
+    let events = EventNumbering { target_level, transaction_count: explainer.history.len() };
     explainer.explain_cycle_steps(events.to_transaction_cycle(DependencyPathStep::from_path(path)))
 }
 

@@ -8,7 +8,7 @@
 use super::super::graph::Graph;
 
 /// Stands in for the solver literal of an edge that is always present and therefore has none.
-pub(super) const UNCONDITIONAL_EDGE_PSEUDO_LITERAL: u32 = u32::MAX;
+pub(super) const FIXED_EDGE_LITERAL: u32 = u32::MAX;
 const NO_CONDITIONAL_EDGES: u32 = u32::MAX;
 
 /// An acyclic graph with a dynamically maintained topological order.
@@ -19,8 +19,8 @@ pub(crate) struct DynamicTopologicalOrder {
     /// The position of each node in the order.
     position_by_node: Vec<u32>,
     /// For each node, its index in `conditional_edge_lists`, or [`NO_CONDITIONAL_EDGES`] if it has never had a conditional edge.
-    conditional_edge_list_by_node: Vec<u32>,
-    conditional_edge_lists: Vec<LiteralGuardedAdjacency>,
+    edge_list_index_by_node: Vec<u32>,
+    conditional_edge_lists: Vec<ConditionalEdges>,
     /// The conditional edges as (source, target), in insertion order, so that the latest can be removed on backtracking.
     conditional_edge_stack: Vec<(u32, u32)>,
     // Scratch.
@@ -34,7 +34,7 @@ pub(crate) struct DynamicTopologicalOrder {
 }
 
 #[derive(Clone, Debug, Default)]
-struct LiteralGuardedAdjacency {
+struct ConditionalEdges {
     successors_with_literals: Vec<(u32, u32)>,
     predecessors_with_literals: Vec<(u32, u32)>,
 }
@@ -51,7 +51,7 @@ impl DynamicTopologicalOrder {
             predecessors: graph.reversed(),
             successors: graph,
             position_by_node,
-            conditional_edge_list_by_node: vec![NO_CONDITIONAL_EDGES; nodes],
+            edge_list_index_by_node: vec![NO_CONDITIONAL_EDGES; nodes],
             conditional_edge_lists: Vec::new(),
             conditional_edge_stack: Vec::new(),
             last_visit_by_node: vec![0; nodes],
@@ -69,7 +69,7 @@ impl DynamicTopologicalOrder {
         self.successors.grow_to(node_count);
         self.predecessors.grow_to(node_count);
         self.position_by_node.extend(self.position_by_node.len() as u32..node_count);
-        self.conditional_edge_list_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
+        self.edge_list_index_by_node.resize(node_count as usize, NO_CONDITIONAL_EDGES);
         self.last_visit_by_node.resize(node_count as usize, 0);
         self.search_parent_by_node.resize(node_count as usize, (0, 0));
     }
@@ -80,7 +80,7 @@ impl DynamicTopologicalOrder {
     }
 
     /// The nodes with a fixed edge to `node`. Conditional edges, which depend on the solver's choices, are ignored.
-    pub(super) fn predecessors_over_unconditional_edges(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
+    pub(super) fn fixed_edge_predecessors(&self, node: u32) -> impl Iterator<Item = u32> + '_ {
         self.predecessors.outgoing_edges(node).map(|(_, from)| from)
     }
 
@@ -98,10 +98,10 @@ impl DynamicTopologicalOrder {
     pub(super) fn truncate_conditional_edges(&mut self, edge_count: usize) {
         while self.conditional_edge_stack.len() > edge_count {
             let Some((from, to)) = self.conditional_edge_stack.pop() else { return };
-            self.conditional_edge_lists[self.conditional_edge_list_by_node[from as usize] as usize]
+            self.conditional_edge_lists[self.edge_list_index_by_node[from as usize] as usize]
                 .successors_with_literals
                 .pop();
-            self.conditional_edge_lists[self.conditional_edge_list_by_node[to as usize] as usize]
+            self.conditional_edge_lists[self.edge_list_index_by_node[to as usize] as usize]
                 .predecessors_with_literals
                 .pop();
         }
@@ -121,7 +121,7 @@ impl DynamicTopologicalOrder {
         let (min_position, max_position) =
             (self.position_by_node[to as usize], self.position_by_node[from as usize]);
         if min_position <= max_position {
-            if from == to || self.collect_reachable_and_find_goal(to, from, max_position, steps_left) {
+            if from == to || self.search_forward(to, from, max_position, steps_left) {
                 return Err(self.edge_literals_on_cycle(to, from, literal));
             }
             self.search_backward(from, min_position, steps_left);
@@ -136,23 +136,17 @@ impl DynamicTopologicalOrder {
     }
 
     fn get_or_create_edge_list(&mut self, node: u32) -> usize {
-        let slot = &mut self.conditional_edge_list_by_node[node as usize];
+        let slot = &mut self.edge_list_index_by_node[node as usize];
         if *slot == NO_CONDITIONAL_EDGES {
             *slot = self.conditional_edge_lists.len() as u32;
-            self.conditional_edge_lists.push(LiteralGuardedAdjacency::default());
+            self.conditional_edge_lists.push(ConditionalEdges::default());
         }
         *slot as usize
     }
 
     /// Searches forward from `start`, skipping nodes positioned after `max_position` in the topological order, and collects the
     /// visited nodes in `nodes_reached_by_forward_search`. Stops and returns true if it reaches `goal`.
-    fn collect_reachable_and_find_goal(
-        &mut self,
-        start: u32,
-        goal: u32,
-        max_position: u32,
-        steps_left: &mut u64,
-    ) -> bool {
+    fn search_forward(&mut self, start: u32, goal: u32, max_position: u32, steps_left: &mut u64) -> bool {
         self.visit_generation += 1;
         self.nodes_reached_by_forward_search.clear();
         self.dfs_stack.clear();
@@ -160,10 +154,8 @@ impl DynamicTopologicalOrder {
         self.last_visit_by_node[start as usize] = self.visit_generation;
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_forward_search.push(node);
-            let fixed =
-                self.successors.outgoing_edges(node).map(|(_, to)| (to, UNCONDITIONAL_EDGE_PSEUDO_LITERAL));
-            let row =
-                self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
+            let fixed = self.successors.outgoing_edges(node).map(|(_, to)| (to, FIXED_EDGE_LITERAL));
+            let row = self.conditional_edge_lists.get(self.edge_list_index_by_node[node as usize] as usize);
             let chosen = row.into_iter().flat_map(|row| row.successors_with_literals.iter().copied());
             for (to, literal) in fixed.chain(chosen) {
                 *steps_left = steps_left.saturating_sub(1);
@@ -194,8 +186,7 @@ impl DynamicTopologicalOrder {
         while let Some(node) = self.dfs_stack.pop() {
             self.nodes_reached_by_backward_search.push(node);
             let fixed = self.predecessors.outgoing_edges(node).map(|(_, from)| from);
-            let row =
-                self.conditional_edge_lists.get(self.conditional_edge_list_by_node[node as usize] as usize);
+            let row = self.conditional_edge_lists.get(self.edge_list_index_by_node[node as usize] as usize);
             let chosen =
                 row.into_iter().flat_map(|row| row.predecessors_with_literals.iter().map(|(from, _)| *from));
             for from in fixed.chain(chosen) {
@@ -240,13 +231,13 @@ impl DynamicTopologicalOrder {
     }
 
     /// The solver literals of the cycle that a new edge from `goal` to `start` would close: that edge's `literal`, and those on
-    /// the path from `start` to `goal` that [`Self::collect_reachable_and_find_goal`] just found.
+    /// the path from `start` to `goal` that [`Self::search_forward`] just found.
     fn edge_literals_on_cycle(&self, start: u32, goal: u32, literal: u32) -> Vec<u32> {
         let mut literals = vec![literal];
         let mut node = goal;
         while node != start {
             let (before, literal) = self.search_parent_by_node[node as usize];
-            if literal != UNCONDITIONAL_EDGE_PSEUDO_LITERAL {
+            if literal != FIXED_EDGE_LITERAL {
                 literals.push(literal);
             }
             node = before;

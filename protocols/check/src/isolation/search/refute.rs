@@ -11,9 +11,9 @@ use super::super::evidence::{AnomalyProof, Dependency, DependencyReason, Version
 use super::super::explain::{DependencyPathStep, EdgeExplainer};
 use super::super::graph::{EdgeKind, Graph};
 use super::super::read_write_index::NO_INDEX;
-use super::order::UNCONDITIONAL_EDGE_PSEUDO_LITERAL;
+use super::order::FIXED_EDGE_LITERAL;
 use super::{
-    EventGraphNodeNumbering, PolygraphConstraint, TargetIsolationLevel, VersionOrderSearch, WriteOrderChoice,
+    EventNumbering, PolygraphConstraint, TargetIsolationLevel, VersionOrderSearch, WriteOrderChoice,
 };
 
 /// The maximum number of edges to visit while building a proof.
@@ -24,11 +24,11 @@ const MAX_PROOF_CYCLES: u32 = 24;
 /// Builds a proof that every order of the conflicting writes leads to a dependency cycle, so that no valid version order exists.
 #[derive(Clone, Debug)]
 pub(crate) struct RefutationBuilder {
-    event_numbering: EventGraphNodeNumbering,
+    event_numbering: EventNumbering,
     /// The edges that hold under every write order, restricted to the events that can lie on a cycle through one of
     /// `write_order_choices`.
     graph: Graph,
-    full_graph_node_ids: Vec<u32>,
+    event_by_subgraph_index: Vec<u32>,
     subgraph_index_by_event: BTreeMap<u32, u32>,
     write_order_choices: Vec<WriteOrderChoice>,
     read_constraints: Vec<PolygraphConstraint>,
@@ -45,7 +45,7 @@ struct AssumedEdge {
     causing_read: Option<PolygraphConstraint>,
 }
 
-/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`UNCONDITIONAL_EDGE_PSEUDO_LITERAL` for a
+/// One edge of a cycle: its source node, its kind, the assumed literal that implies it (`FIXED_EDGE_LITERAL` for a
 /// known edge) and, for an anti-dependency, the read that causes it.
 type RefutationCycleEdge = (u32, EdgeKind, u32, Option<PolygraphConstraint>);
 
@@ -56,7 +56,7 @@ struct RefutingCycle {
 }
 
 /// A case analysis in which every case ends in a cycle, with the assumed write orders (as SAT literals) that it rules out.
-struct SubproofWithAssumptions {
+struct Subproof {
     case_analysis: VersionOrderCaseAnalysis,
     assumed_literals: BTreeSet<u32>,
 }
@@ -96,18 +96,18 @@ impl RefutationBuilder {
         for transaction in readers.chain(others).chain(writers) {
             ends.extend([
                 event_numbering.snapshot_event_of(transaction),
-                event_numbering.commit_event_index(transaction),
+                event_numbering.commit_event_of(transaction),
             ]);
         }
         let whole = search.solver.topological_order.graph_of_fixed_edges();
-        let full_graph_node_ids = nodes_on_paths_between(whole, &ends);
-        let graph =
-            whole.induced_subgraph(&full_graph_node_ids, &mut vec![u32::MAX; whole.node_count() as usize]);
-        let subgraph_index_by_event = full_graph_node_ids.iter().copied().zip(0..).collect();
+        let event_by_subgraph_index = nodes_on_paths_between(whole, &ends);
+        let graph = whole
+            .induced_subgraph(&event_by_subgraph_index, &mut vec![u32::MAX; whole.node_count() as usize]);
+        let subgraph_index_by_event = event_by_subgraph_index.iter().copied().zip(0..).collect();
         Self {
             event_numbering,
             graph,
-            full_graph_node_ids,
+            event_by_subgraph_index,
             subgraph_index_by_event,
             write_order_choices,
             read_constraints,
@@ -120,9 +120,9 @@ impl RefutationBuilder {
     pub(crate) fn build_proof(mut self, explainer: EdgeExplainer<'_>) -> AnomalyProof {
         let mut assumed = WriteOrderAssumptions::default();
         match self.refute_assumptions(explainer, &mut assumed, MAX_PROOF_CYCLES) {
-            Some(SubproofWithAssumptions {
-                case_analysis: VersionOrderCaseAnalysis::Circle(links), ..
-            }) => AnomalyProof::Cycle(links),
+            Some(Subproof { case_analysis: VersionOrderCaseAnalysis::Circle(links), .. }) => {
+                AnomalyProof::Cycle(links)
+            }
             Some(part) => AnomalyProof::Cases(part.case_analysis),
             None => {
                 let mut transactions: Vec<u32> = self
@@ -145,7 +145,7 @@ impl RefutationBuilder {
         explainer: EdgeExplainer<'_>,
         assumed: &mut WriteOrderAssumptions,
         max_cycles: u32,
-    ) -> Option<SubproofWithAssumptions> {
+    ) -> Option<Subproof> {
         if assumed.literals.is_empty()
             && let Some(cycle) = self.find_cycle(explainer, assumed, None)
         {
@@ -175,7 +175,7 @@ impl RefutationBuilder {
             }
         }
         let (literal, known) = match half {
-            Some((literal, cycle)) => (literal, Some(SubproofWithAssumptions::from(cycle))),
+            Some((literal, cycle)) => (literal, Some(Subproof::from(cycle))),
             None => (open?, None),
         };
         let one = match known {
@@ -205,7 +205,7 @@ impl RefutationBuilder {
         assumed: &mut WriteOrderAssumptions,
         literal: u32,
         max_cycles: u32,
-    ) -> Option<SubproofWithAssumptions> {
+    ) -> Option<Subproof> {
         let edges = self.edges_implied_by(literal);
         assumed.add(literal, &edges);
         let part = self.refute_assumptions(explainer, assumed, max_cycles);
@@ -227,12 +227,7 @@ impl RefutationBuilder {
         cycle
     }
 
-    fn combine_cases(
-        &self,
-        variable: u32,
-        if_first: SubproofWithAssumptions,
-        if_second: SubproofWithAssumptions,
-    ) -> SubproofWithAssumptions {
+    fn combine_cases(&self, variable: u32, if_first: Subproof, if_second: Subproof) -> Subproof {
         let WriteOrderChoice { first_writer, second_writer, key_written_by_both } =
             self.write_order_choices[variable as usize];
         let mut assumed_literals: BTreeSet<u32> =
@@ -246,7 +241,7 @@ impl RefutationBuilder {
             if_first: Box::new(if_first.case_analysis),
             if_second: Box::new(if_second.case_analysis),
         };
-        SubproofWithAssumptions { case_analysis, assumed_literals }
+        Subproof { case_analysis, assumed_literals }
     }
 
     /// Returns the edges that hold if `sat_literal` is true, each with its source node. The literal orders two writers, so these
@@ -313,7 +308,7 @@ impl RefutationBuilder {
                 let mut incoming_edges = vec![(
                     reader,
                     EdgeKind::ReadWrite,
-                    literal.unwrap_or(UNCONDITIONAL_EDGE_PSEUDO_LITERAL),
+                    literal.unwrap_or(FIXED_EDGE_LITERAL),
                     Some(constraint),
                 )];
                 incoming_edges.extend(path);
@@ -361,10 +356,8 @@ impl RefutationBuilder {
                 path.reverse();
                 return Some(path);
             }
-            let known = self
-                .graph
-                .outgoing_edges(node)
-                .map(|(kind, to)| (to, kind, UNCONDITIONAL_EDGE_PSEUDO_LITERAL, None));
+            let known =
+                self.graph.outgoing_edges(node).map(|(kind, to)| (to, kind, FIXED_EDGE_LITERAL, None));
             let chosen = assumed.edges_by_source_node.get(&node).into_iter().flatten();
             let chosen = chosen.map(|edge| (edge.to, edge.kind, edge.sat_literal, edge.causing_read));
             for (to, kind, literal, constraint) in known.chain(chosen) {
@@ -395,7 +388,7 @@ impl RefutationBuilder {
         let assumed_literals = incoming_edges
             .iter()
             .map(|step| step.2)
-            .filter(|literal| *literal != UNCONDITIONAL_EDGE_PSEUDO_LITERAL)
+            .filter(|literal| *literal != FIXED_EDGE_LITERAL)
             .collect();
         let ends = incoming_edges[1..].iter().map(|step| step.0).chain([incoming_edges[0].0]);
         debug_assert!(incoming_edges.len() < 2 || incoming_edges[1].0 == second_node);
@@ -412,11 +405,15 @@ impl RefutationBuilder {
                     DependencyReason::Missed {
                         seen: reads.clone().find(is_it).map_or(NO_INDEX, |read| read.version_id),
                         written: facts
-                            .version_written_to(constraint.other_writer, constraint.key_id)
+                            .final_version_written(constraint.other_writer, constraint.key_id)
                             .unwrap_or(NO_INDEX),
                     }
                 });
-                DependencyPathStep { kind: *kind, target_node: self.full_graph_node_ids[to as usize], reason }
+                DependencyPathStep {
+                    kind: *kind,
+                    target_node: self.event_by_subgraph_index[to as usize],
+                    reason,
+                }
             })
             .collect();
         RefutingCycle {
@@ -426,9 +423,9 @@ impl RefutationBuilder {
     }
 }
 
-impl From<RefutingCycle> for SubproofWithAssumptions {
+impl From<RefutingCycle> for Subproof {
     fn from(cycle: RefutingCycle) -> Self {
-        SubproofWithAssumptions {
+        Subproof {
             case_analysis: VersionOrderCaseAnalysis::Circle(cycle.dependencies),
             assumed_literals: cycle.assumed_literals,
         }

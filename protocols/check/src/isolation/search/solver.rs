@@ -7,7 +7,7 @@
 
 use std::collections::BinaryHeap;
 
-use super::order::{DynamicTopologicalOrder, UNCONDITIONAL_EDGE_PSEUDO_LITERAL};
+use super::order::{DynamicTopologicalOrder, FIXED_EDGE_LITERAL};
 
 const NO_REASON_CLAUSE: u32 = u32::MAX;
 /// The number of conflicts between restarts.
@@ -32,7 +32,7 @@ pub(super) struct AcyclicitySolver {
     edges_by_literal: Vec<Vec<(u32, u32)>>,
     /// For each variable, a pair of nodes. A decision sets the variable to true if the first precedes the second in the current
     /// topological order.
-    preferred_order_nodes_by_variable: Vec<(u32, u32)>,
+    phase_hint_by_variable: Vec<(u32, u32)>,
     clauses: Vec<Vec<u32>>,
     /// For each literal, the clauses to visit when it becomes false.
     watch_lists: Vec<Vec<u32>>,
@@ -46,16 +46,16 @@ pub(super) struct AcyclicitySolver {
     propagated_trail_len: usize,
     /// For each decision, the trail length and the number of conditional edges just before it was made. Backjumping restores
     /// both.
-    trail_and_edge_counts_by_decision: Vec<(usize, usize)>,
+    backjump_points: Vec<(usize, usize)>,
     last_activity_bump_by_variable: Vec<u64>,
     activity_bump_count: u64,
-    variables_by_latest_activity: BinaryHeap<(u64, u32)>,
+    decision_queue: BinaryHeap<(u64, u32)>,
     conflict_count: u64,
     is_unsatisfiable: bool,
     seen_in_conflict_analysis: Vec<bool>,
     /// For each variable, whether it was assigned at decision level 0 and a conflict depended on it. Such variables belong to the
     /// unsatisfiable core.
-    is_level_zero_conflict_variable: Vec<bool>,
+    in_level_zero_conflict: Vec<bool>,
 }
 
 impl AcyclicitySolver {
@@ -63,7 +63,7 @@ impl AcyclicitySolver {
         Self {
             topological_order,
             edges_by_literal: Vec::new(),
-            preferred_order_nodes_by_variable: Vec::new(),
+            phase_hint_by_variable: Vec::new(),
             clauses: Vec::new(),
             watch_lists: Vec::new(),
             is_literal_true: Vec::new(),
@@ -72,14 +72,14 @@ impl AcyclicitySolver {
             reason_clause_by_variable: Vec::new(),
             trail: Vec::new(),
             propagated_trail_len: 0,
-            trail_and_edge_counts_by_decision: Vec::new(),
+            backjump_points: Vec::new(),
             last_activity_bump_by_variable: Vec::new(),
             activity_bump_count: 0,
-            variables_by_latest_activity: BinaryHeap::new(),
+            decision_queue: BinaryHeap::new(),
             conflict_count: 0,
             is_unsatisfiable: false,
             seen_in_conflict_analysis: Vec::new(),
-            is_level_zero_conflict_variable: Vec::new(),
+            in_level_zero_conflict: Vec::new(),
         }
     }
 
@@ -87,35 +87,35 @@ impl AcyclicitySolver {
     pub(super) fn memory_bytes(&self) -> u64 {
         const BYTES_PER_VARIABLE: u64 = 400;
         const BYTES_PER_CLAUSE: u64 = 150;
-        self.preferred_order_nodes_by_variable.len() as u64 * BYTES_PER_VARIABLE
+        self.phase_hint_by_variable.len() as u64 * BYTES_PER_VARIABLE
             + self.clauses.len() as u64 * BYTES_PER_CLAUSE
     }
 
     /// Adds a variable and returns its index. `phase_hint` is a pair of nodes: a decision on the variable sets it to true if the
     /// first then precedes the second in the topological order.
     pub(super) fn add_variable(&mut self, phase_hint: (u32, u32)) -> u32 {
-        let variable = self.preferred_order_nodes_by_variable.len() as u32;
-        self.preferred_order_nodes_by_variable.push(phase_hint);
+        let variable = self.phase_hint_by_variable.len() as u32;
+        self.phase_hint_by_variable.push(phase_hint);
         self.decision_level_by_variable.push(0);
         self.reason_clause_by_variable.push(NO_REASON_CLAUSE);
         self.last_activity_bump_by_variable.push(0);
         self.seen_in_conflict_analysis.push(false);
-        self.is_level_zero_conflict_variable.push(false);
+        self.in_level_zero_conflict.push(false);
         for _ in 0..2 {
             self.edges_by_literal.push(Vec::new());
             self.watch_lists.push(Vec::new());
             self.is_literal_true.push(false);
             self.is_literal_in_graph.push(false);
         }
-        self.variables_by_latest_activity.push((0, variable));
+        self.decision_queue.push((0, variable));
         variable
     }
 
     /// An unsatisfiable core: the variables involved in the conflicts. It may not be minimal.
     pub(super) fn unsatisfiable_core(&self) -> Vec<u32> {
-        let count = self.preferred_order_nodes_by_variable.len() as u32;
+        let count = self.phase_hint_by_variable.len() as u32;
         let mut core: Vec<bool> = (0..count as usize)
-            .map(|at| self.last_activity_bump_by_variable[at] > 0 || self.is_level_zero_conflict_variable[at])
+            .map(|at| self.last_activity_bump_by_variable[at] > 0 || self.in_level_zero_conflict[at])
             .collect();
         let mut open: Vec<u32> = (0..count).filter(|variable| core[*variable as usize]).collect();
         while let Some(variable) = open.pop() {
@@ -137,7 +137,7 @@ impl AcyclicitySolver {
 
     /// Whether the solver is at decision level 0, that is, no decision is in effect.
     fn is_at_level_zero(&self) -> bool {
-        self.trail_and_edge_counts_by_decision.is_empty()
+        self.backjump_points.is_empty()
     }
 
     /// Adds an edge from node `from` to node `to` that is in the graph whenever `literal` is true. The solver must be at decision
@@ -182,7 +182,7 @@ impl AcyclicitySolver {
     fn mark_unsatisfiable(&mut self, literals: &[u32]) {
         self.is_unsatisfiable = true;
         for literal in literals {
-            self.is_level_zero_conflict_variable[(literal / 2) as usize] = true;
+            self.in_level_zero_conflict[(literal / 2) as usize] = true;
         }
     }
 
@@ -197,7 +197,7 @@ impl AcyclicitySolver {
     fn assign_literal(&mut self, literal: u32, reason: u32) {
         let variable = (literal / 2) as usize;
         self.is_literal_true[literal as usize] = true;
-        self.decision_level_by_variable[variable] = self.trail_and_edge_counts_by_decision.len() as u32;
+        self.decision_level_by_variable[variable] = self.backjump_points.len() as u32;
         self.reason_clause_by_variable[variable] = reason;
         self.trail.push(literal);
     }
@@ -221,16 +221,15 @@ impl AcyclicitySolver {
             }
             return SolverStatus::Running;
         }
-        while let Some((touch, variable)) = self.variables_by_latest_activity.pop() {
+        while let Some((touch, variable)) = self.decision_queue.pop() {
             let literal = 2 * variable;
             if !self.is_unassigned(literal) || touch != self.last_activity_bump_by_variable[variable as usize]
             {
                 continue;
             }
-            let (first, second) = self.preferred_order_nodes_by_variable[variable as usize];
+            let (first, second) = self.phase_hint_by_variable[variable as usize];
             let is_before = self.topological_order.position(first) < self.topological_order.position(second);
-            self.trail_and_edge_counts_by_decision
-                .push((self.trail.len(), self.topological_order.conditional_edge_count()));
+            self.backjump_points.push((self.trail.len(), self.topological_order.conditional_edge_count()));
             self.assign_literal(literal + u32::from(!is_before), NO_REASON_CLAUSE);
             return SolverStatus::Running;
         }
@@ -243,7 +242,7 @@ impl AcyclicitySolver {
             self.propagated_trail_len += 1;
             for index in 0..self.edges_by_literal[literal as usize].len() {
                 let (from, to) = self.edges_by_literal[literal as usize][index];
-                debug_assert_ne!(literal, UNCONDITIONAL_EDGE_PSEUDO_LITERAL);
+                debug_assert_ne!(literal, FIXED_EDGE_LITERAL);
                 if let Err(cycle) =
                     self.topological_order.insert_conditional_edge(from, to, literal, steps_left)
                 {
@@ -293,7 +292,7 @@ impl AcyclicitySolver {
 
     /// Learns the first-UIP (unique implication point) clause, backjumps, and assigns the asserting literal.
     fn learn_from_conflict(&mut self, conflict: Vec<u32>, steps_left: &mut u64) {
-        let current = self.trail_and_edge_counts_by_decision.len() as u32;
+        let current = self.backjump_points.len() as u32;
         let mut learned = vec![0];
         let mut open = 0;
         let mut index = self.trail.len();
@@ -303,7 +302,7 @@ impl AcyclicitySolver {
                 *steps_left = steps_left.saturating_sub(1);
                 let variable = literal / 2;
                 if self.decision_level_by_variable[variable as usize] == 0 {
-                    self.is_level_zero_conflict_variable[variable as usize] = true;
+                    self.in_level_zero_conflict[variable as usize] = true;
                     continue;
                 }
                 if self.seen_in_conflict_analysis[variable as usize] {
@@ -355,15 +354,14 @@ impl AcyclicitySolver {
     }
 
     fn backjump(&mut self, level: usize) {
-        let Some((trail, edges)) = self.trail_and_edge_counts_by_decision.get(level).copied() else { return };
-        self.trail_and_edge_counts_by_decision.truncate(level);
+        let Some((trail, edges)) = self.backjump_points.get(level).copied() else { return };
+        self.backjump_points.truncate(level);
         self.topological_order.truncate_conditional_edges(edges);
         for literal in self.trail.drain(trail..) {
             self.is_literal_true[literal as usize] = false;
             self.is_literal_in_graph[literal as usize] = false;
             let variable = literal / 2;
-            self.variables_by_latest_activity
-                .push((self.last_activity_bump_by_variable[variable as usize], variable));
+            self.decision_queue.push((self.last_activity_bump_by_variable[variable as usize], variable));
         }
         self.propagated_trail_len = self.propagated_trail_len.min(trail);
     }

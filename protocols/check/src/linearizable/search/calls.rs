@@ -37,7 +37,7 @@ pub(super) struct CallClassProperties {
 /// The operations that provide or dequeue one dependency token. A token stands for something that a call needs in order to be
 /// legal, such as the value that a read returns.
 #[derive(Clone, Debug, Default)]
-struct TokenProvidersAndDequeues {
+struct TokenUsage {
     /// The sorted invocation times of the completed operations that provide this token.
     provider_invocation_times: Vec<u32>,
     /// The call classes that provide this token and have indeterminate operations.
@@ -63,7 +63,7 @@ pub(super) struct DequeueTimeWindow {
     /// Whether no other enqueued element has the same value.
     pub is_element_unique: bool,
     /// Whether it is ruled out that a dequeue with an unknown result removed the element.
-    pub has_known_dequeuer: bool,
+    pub is_dequeuer_unambiguous: bool,
 }
 
 /// Whether any of the sorted times in `sorted_times` is greater than `after` and at most `before`.
@@ -78,13 +78,13 @@ pub(super) struct CallClassTable<M: Model> {
     interned_calls: InternSet<M::Call>,
     /// The properties of each call class, cached from the model.
     properties_by_call_class: Vec<CallClassProperties>,
-    operations_by_dependency_token: InternMap<u64, TokenProvidersAndDequeues>,
+    usage_by_token: InternMap<u64, TokenUsage>,
     /// All call classes that have indeterminate operations.
     classes_with_indeterminate_ops: Vec<u32>,
     /// The operations that may provide any dependency token, and so could make any call legal.
-    providers_of_any_token: TokenProvidersAndDequeues,
+    wildcard_providers: TokenUsage,
     /// The sorted invocation times of the completed operations that do more than add to the state.
-    non_add_only_invocation_times: Vec<u32>,
+    non_additive_invocation_times: Vec<u32>,
     /// Response indexes of the read-only operations.
     read_response_indexes: Vec<u32>,
     /// How many operations dequeued an element whose value is unknown.
@@ -108,10 +108,10 @@ impl<M: Model> CallClassTable<M> {
             model,
             interned_calls: InternSet::default(),
             properties_by_call_class: Vec::new(),
-            operations_by_dependency_token: InternMap::default(),
+            usage_by_token: InternMap::default(),
             classes_with_indeterminate_ops: Vec::new(),
-            providers_of_any_token: TokenProvidersAndDequeues::default(),
-            non_add_only_invocation_times: Vec::new(),
+            wildcard_providers: TokenUsage::default(),
+            non_additive_invocation_times: Vec::new(),
             read_response_indexes: Vec::new(),
             unknown_element_dequeue_count: 0,
             interned_states: InternSet::default(),
@@ -132,8 +132,7 @@ impl<M: Model> CallClassTable<M> {
         let classes = self.properties_by_call_class.len()
             * (size_of::<CallClassProperties>() + size_of::<M::Call>() + HASH_ENTRY_OVERHEAD_BYTES);
         self.total_interned_state_bytes
-            + (classes + self.operations_by_dependency_token.len() * size_of::<TokenProvidersAndDequeues>())
-                as u64
+            + (classes + self.usage_by_token.len() * size_of::<TokenUsage>()) as u64
     }
 
     /// Interns the model's initial state and returns its state ID.
@@ -191,7 +190,7 @@ impl<M: Model> CallClassTable<M> {
     }
 
     fn intern_dependency_token(&mut self, token: u64) -> u32 {
-        let entry = self.operations_by_dependency_token.entry(token);
+        let entry = self.usage_by_token.entry(token);
         let number = entry.index() as u32;
         entry.or_default();
         number
@@ -199,7 +198,7 @@ impl<M: Model> CallClassTable<M> {
 
     /// Whether `token` identifies one particular dependency token, rather than being [`NO_INDEX`] (no token) or the wildcard.
     pub(super) fn is_concrete_dependency_token(&self, token: u32) -> bool {
-        (token as usize) < self.operations_by_dependency_token.len()
+        (token as usize) < self.usage_by_token.len()
     }
 
     pub(super) fn class_properties(&self, class: u32) -> &CallClassProperties {
@@ -283,21 +282,20 @@ impl<M: Model> CallClassTable<M> {
     /// The call classes that have indeterminate operations and may provide dependency token `token`. Passing [`NO_INDEX`] selects
     /// every class with indeterminate operations.
     pub(super) fn indeterminate_classes_providing_token(&self, token: u32) -> impl Iterator<Item = u32> {
-        let (own, others) =
-            match self.operations_by_dependency_token.get_index(token as usize).map(|(_, token)| token) {
-                Some(token) => (
-                    &token.indeterminate_provider_classes,
-                    &*self.providers_of_any_token.indeterminate_provider_classes,
-                ),
-                None => (&self.classes_with_indeterminate_ops, &[][..]),
-            };
+        let (own, others) = match self.usage_by_token.get_index(token as usize).map(|(_, token)| token) {
+            Some(token) => (
+                &token.indeterminate_provider_classes,
+                &*self.wildcard_providers.indeterminate_provider_classes,
+            ),
+            None => (&self.classes_with_indeterminate_ops, &[][..]),
+        };
         own.iter().chain(others).copied()
     }
 
     /// Whether some completed operation that does more than add to the state was invoked after time `after` and no later than
     /// `before`. Times are counted in responses.
     pub(super) fn has_non_additive_op_between(&self, after: u32, before: u32) -> bool {
-        contains_time_in_range(&self.non_add_only_invocation_times, after, before)
+        contains_time_in_range(&self.non_additive_invocation_times, after, before)
     }
 
     /// Returns the first response index at or after `response_index` that belongs to a read-only operation.
@@ -310,23 +308,21 @@ impl<M: Model> CallClassTable<M> {
     /// Whether some completed operation that may provide dependency token `token` was invoked after time `after` and no later
     /// than `before`. Times are counted in responses.
     pub(super) fn has_token_provider_between(&self, token: u32, after: u32, before: u32) -> bool {
-        [&self.operations_by_dependency_token[token as usize], &self.providers_of_any_token]
+        [&self.usage_by_token[token as usize], &self.wildcard_providers]
             .into_iter()
             .any(|token| contains_time_in_range(&token.provider_invocation_times, after, before))
     }
 
-    fn provided_token_operations_mut(&mut self, class: u32) -> Option<&mut TokenProvidersAndDequeues> {
+    fn provided_token_usage_mut(&mut self, class: u32) -> Option<&mut TokenUsage> {
         match self.properties_by_call_class[class as usize].provided_dependency_token {
-            WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.providers_of_any_token),
-            token => {
-                self.operations_by_dependency_token.get_index_mut(token as usize).map(|(_, token)| token)
-            }
+            WILDCARD_DEPENDENCY_TOKEN => Some(&mut self.wildcard_providers),
+            token => self.usage_by_token.get_index_mut(token as usize).map(|(_, token)| token),
         }
     }
 
     /// Counts a newly invoked operation of call class `class` as a possible provider of that class's dependency token.
     pub(super) fn record_invocation(&mut self, class: u32) {
-        if let Some(token) = self.provided_token_operations_mut(class) {
+        if let Some(token) = self.provided_token_usage_mut(class) {
             token.invoked_provider_count += 1;
         }
     }
@@ -336,16 +332,16 @@ impl<M: Model> CallClassTable<M> {
     pub(super) fn is_thin_air_result(&self, class: u32, initial_states: &[u32]) -> bool {
         let CallClassProperties { required_dependency_token, dequeued_element_token, .. } =
             *self.class_properties(class);
-        let asked = |token: &TokenProvidersAndDequeues| {
-            token.invoked_provider_count + self.providers_of_any_token.invoked_provider_count
+        let asked = |token: &TokenUsage| {
+            token.invoked_provider_count + self.wildcard_providers.invoked_provider_count
         };
         let taken = self
-            .operations_by_dependency_token
+            .usage_by_token
             .get_index(dequeued_element_token as usize)
             .map(|(_, token)| token)
             .is_some_and(|token| asked(token) < token.dequeue_response_indexes.len() as u32);
         let lacks = self
-            .operations_by_dependency_token
+            .usage_by_token
             .get_index(required_dependency_token as usize)
             .map(|(_, token)| token)
             .is_some_and(|token| asked(token) == 0);
@@ -355,7 +351,7 @@ impl<M: Model> CallClassTable<M> {
     /// Returns the window in which a queue element is dequeued. `token` identifies the element's value, and
     /// `earlier_enqueue_count` is the number of equal elements enqueued before it.
     pub(super) fn dequeue_time_bounds(&self, token: u32, earlier_enqueue_count: usize) -> DequeueTimeWindow {
-        let token = &self.operations_by_dependency_token[token as usize];
+        let token = &self.usage_by_token[token as usize];
         let lost = token
             .indeterminate_provider_classes
             .iter()
@@ -377,7 +373,7 @@ impl<M: Model> CallClassTable<M> {
             earliest_dequeue_time,
             latest_dequeue_response,
             is_element_unique: offered == 1,
-            has_known_dequeuer: unknown == 0,
+            is_dequeuer_unambiguous: unknown == 0,
         }
     }
 
@@ -388,7 +384,7 @@ impl<M: Model> CallClassTable<M> {
 
     /// The number of operations that provide dependency token `token` and completed before response `response_index`.
     pub(super) fn count_token_providers_completed_before(&self, token: u32, response_index: u32) -> usize {
-        self.operations_by_dependency_token[token as usize]
+        self.usage_by_token[token as usize]
             .provider_response_indexes
             .partition_point(|other| *other < response_index)
     }
@@ -399,9 +395,9 @@ impl<M: Model> CallClassTable<M> {
         let insert =
             |list: &mut Vec<u32>| list.insert(list.partition_point(|other| *other <= invoked_at), invoked_at);
         if !self.properties_by_call_class[class as usize].only_adds_to_state {
-            insert(&mut self.non_add_only_invocation_times);
+            insert(&mut self.non_additive_invocation_times);
         }
-        if let Some(token) = self.provided_token_operations_mut(class) {
+        if let Some(token) = self.provided_token_usage_mut(class) {
             insert(&mut token.provider_invocation_times);
             token.provider_response_indexes.push(response_index);
         }
@@ -411,8 +407,7 @@ impl<M: Model> CallClassTable<M> {
         match self.properties_by_call_class[class as usize].dequeued_element_token {
             WILDCARD_DEPENDENCY_TOKEN => self.unknown_element_dequeue_count += 1,
             takes => {
-                if let Some(token) =
-                    self.operations_by_dependency_token.get_index_mut(takes as usize).map(|(_, token)| token)
+                if let Some(token) = self.usage_by_token.get_index_mut(takes as usize).map(|(_, token)| token)
                 {
                     insert(&mut token.dequeue_invocation_times);
                     token.dequeue_response_indexes.push(response_index);
@@ -438,7 +433,7 @@ impl<M: Model> CallClassTable<M> {
             usize::from(*dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN);
         if indeterminate_ops.len() == 1 {
             self.classes_with_indeterminate_ops.push(class);
-            self.provided_token_operations_mut(class)
+            self.provided_token_usage_mut(class)
                 .into_iter()
                 .for_each(|token| token.indeterminate_provider_classes.push(class));
         }
@@ -454,7 +449,7 @@ impl<M: Model> CallClassTable<M> {
             usize::from(*dequeued_element_token == WILDCARD_DEPENDENCY_TOKEN);
         if indeterminate_ops.is_empty() {
             self.classes_with_indeterminate_ops.retain(|other| *other != class);
-            self.provided_token_operations_mut(class)
+            self.provided_token_usage_mut(class)
                 .into_iter()
                 .for_each(|token| token.indeterminate_provider_classes.retain(|other| *other != class));
         }

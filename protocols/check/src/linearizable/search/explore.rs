@@ -45,7 +45,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let Self {
             pending_ops_cursor: PendingOpsCursor { responses_behind_cursor, pending_reads, pending_updates },
             responses,
-            first_invocation_before_each_response,
+            response_list_by_invocation_time,
             call_classes,
             ..
         } = self;
@@ -58,7 +58,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                     list.pop_front();
                 }
             }
-            let mut next = first_invocation_before_each_response[*responses_behind_cursor as usize];
+            let mut next = response_list_by_invocation_time[*responses_behind_cursor as usize];
             while next != NO_INDEX {
                 let list = if is_pure(next) { &mut *pending_reads } else { &mut *pending_updates };
                 list.insert(list.partition_point(|other| *other < next), next);
@@ -69,8 +69,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let mut some_began = false;
         while *responses_behind_cursor > response_count {
             *responses_behind_cursor -= 1;
-            some_began |=
-                first_invocation_before_each_response[*responses_behind_cursor as usize] != NO_INDEX;
+            some_began |= response_list_by_invocation_time[*responses_behind_cursor as usize] != NO_INDEX;
             if let Some(passed) = responses_behind_cursor.checked_sub(1) {
                 if is_pure(passed) { &mut *pending_reads } else { &mut *pending_updates }.push_front(passed);
             }
@@ -123,7 +122,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             let most_frugal = self
                 .frontier_by_progress
                 .iter()
-                .map(|(_, node_id)| (self.progress_minus_indeterminate_penalty(*node_id), *node_id));
+                .map(|(_, node_id)| (self.penalized_progress(*node_id), *node_id));
             self.frontier_by_penalized_progress = Some(most_frugal.collect());
         }
         let next = self.next_configuration_or_backtrack(frugal)?;
@@ -164,7 +163,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// true if that added a configuration.
     fn try_linearize_earliest_completing(&mut self, node_id: u32) -> bool {
         let node = self.configuration_tree.node(node_id);
-        let (overwrites, goal) = (node.maybe_overwritten_if_invoked_before, node.first_unlinearized_response);
+        let (overwrites, goal) = (node.last_blind_write_time, node.first_unlinearized_response);
         let CompletedOperation { op_number, call_class, invoked_at, .. } = self.responses[goal as usize];
         let next = LinearizationCandidate {
             op_number,
@@ -191,7 +190,7 @@ impl<M: Model> LinearizabilitySearch<M> {
 
     /// Scores configuration `node_id`: the number of responses that it has got past, minus a penalty for each indeterminate
     /// operation that it has linearized.
-    fn progress_minus_indeterminate_penalty(&self, node_id: u32) -> i64 {
+    fn penalized_progress(&self, node_id: u32) -> i64 {
         let node = self.configuration_tree.node(node_id);
         i64::from(node.first_unlinearized_response)
             - INDETERMINATE_OP_SCORE_PENALTY
@@ -204,7 +203,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     pub(super) fn push_to_frontier(&mut self, node_id: u32) {
         self.frontier_by_progress
             .push((self.configuration_tree.node(node_id).first_unlinearized_response, node_id));
-        let thrift = self.progress_minus_indeterminate_penalty(node_id);
+        let thrift = self.penalized_progress(node_id);
         self.frontier_by_penalized_progress
             .iter_mut()
             .for_each(|most_frugal| most_frugal.push((thrift, node_id)));
@@ -226,8 +225,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             pending_ops_cursor.pending_reads.iter().filter(is_left).map(class_of).collect();
         let update_classes: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
             updates.iter().map(class_of).collect();
-        let (wanted, helping) =
-            self.needed_tokens_and_helpful_classes(goal.call_class, &update_classes, &reads);
+        let (wanted, helping) = self.analyze_pending_dependencies(goal.call_class, &update_classes, &reads);
 
         // An operation that is always legal can be postponed until it matters.
         let matters = |one: u32| {
@@ -288,11 +286,10 @@ impl<M: Model> LinearizabilitySearch<M> {
             |one: &&LinearizationCandidate| call_classes.provides_dependency_token(one.call_class, needed);
         // A write may have been visible to its readers only until the last blind write overwrote it.
         let seen = call_classes.class_properties(goal.call_class).is_read_only
-            && goal.invoked_at < node.maybe_overwritten_if_invoked_before;
+            && goal.invoked_at < node.last_blind_write_time;
         for one in all.iter().filter(|one| is_goal(one) || seen && helps(one)) {
             if call_classes.class_properties(one.call_class).is_blind_write
-                && self.invoked_ops[one.op_number as usize].invoked_at
-                    < node.maybe_overwritten_if_invoked_before
+                && self.invoked_ops[one.op_number as usize].invoked_at < node.last_blind_write_time
             {
                 add(LinearizationCandidate { is_overwritten_by_blind_write: true, ..*one });
             }
@@ -307,7 +304,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         if call_classes.is_fifo_queue {
             // Enqueue first the element that is dequeued first.
             found.sort_by_key(|one| {
-                match self.next_enqueued_element_dequeue_window(one.call_class, node, linearized_ahead) {
+                match self.dequeue_window_if_enqueued(one.call_class, node, linearized_ahead) {
                     Some(turn) => turn.latest_dequeue_response,
                     None if one.response_index == node.first_unlinearized_response => 0,
                     None => NO_INDEX,
@@ -329,7 +326,7 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// has the dependency tokens that the calls need ([`NO_INDEX`] for no specific token), each with whether it must be provided
     /// now; a token that only reads need can wait until they complete. The second has the classes of the indeterminate operations
     /// that could provide them. Other indeterminate operations need not take effect.
-    fn needed_tokens_and_helpful_classes(
+    fn analyze_pending_dependencies(
         &self,
         goal_class: u32,
         update_classes: &[u32],
@@ -460,7 +457,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             node.state_id = after;
             node.last_op_if_unobserved = match is_next {
                 _ if call_class.is_blind_write
-                    && (!is_next || begun < node.maybe_overwritten_if_invoked_before && after != old) =>
+                    && (!is_next || begun < node.last_blind_write_time && after != old) =>
                 {
                     ANY_BLIND_WRITE_SENTINEL
                 }
@@ -468,13 +465,13 @@ impl<M: Model> LinearizabilitySearch<M> {
                 _ => NO_INDEX,
             };
             if call_class.is_blind_write {
-                node.maybe_overwritten_if_invoked_before = response_blocking_at_enqueue + 1;
+                node.last_blind_write_time = response_blocking_at_enqueue + 1;
             }
             if self.call_classes.dequeues_unknown_element(candidate.call_class) {
                 // It may have dequeued the last element.
                 node.last_enqueued = None;
             }
-            if let Some(turn) = self.next_enqueued_element_dequeue_window(
+            if let Some(turn) = self.dequeue_window_if_enqueued(
                 candidate.call_class,
                 before,
                 self.configuration_tree.early_linearized_responses(before),
@@ -496,12 +493,12 @@ impl<M: Model> LinearizabilitySearch<M> {
                 let DequeueTimeWindow {
                     latest_dequeue_response: dequeue_response_index,
                     is_element_unique,
-                    has_known_dequeuer,
+                    is_dequeuer_unambiguous,
                     ..
                 } = turn;
                 node.last_enqueued = is_element_unique.then_some(LastEnqueuedElement {
                     dequeue_response_index,
-                    has_only_one_possible_dequeuer: has_known_dequeuer,
+                    has_only_one_possible_dequeuer: is_dequeuer_unambiguous,
                     enqueue_op: op_number,
                     response_blocking_at_enqueue,
                 });
@@ -542,7 +539,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             self.move_cursor_to_response(node.first_unlinearized_response + 1);
             self.linearize_legal_pending_reads(
                 overwritten_state,
-                node.maybe_overwritten_if_invoked_before,
+                node.last_blind_write_time,
                 &mut linearized_ahead,
             );
         }

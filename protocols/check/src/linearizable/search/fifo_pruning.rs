@@ -19,7 +19,7 @@ impl DequeueTimeWindow {
         node.last_enqueued.is_some_and(|last| {
             let is_there = last.dequeue_response_index >= node.first_unlinearized_response
                 && linearized_ahead.binary_search(&last.dequeue_response_index).is_err();
-            let is_plain = self.has_known_dequeuer && last.has_only_one_possible_dequeuer
+            let is_plain = self.is_dequeuer_unambiguous && last.has_only_one_possible_dequeuer
                 || self.latest_dequeue_response == NO_INDEX && last.dequeue_response_index == NO_INDEX;
             is_there
                 && is_plain
@@ -33,7 +33,7 @@ impl DequeueTimeWindow {
 impl<M: Model> LinearizabilitySearch<M> {
     /// Returns the window in which an element would be dequeued if the call of `class` enqueued it next in configuration `node`.
     /// Returns `None` unless that call enqueues a known element in a FIFO queue.
-    pub(super) fn next_enqueued_element_dequeue_window(
+    pub(super) fn dequeue_window_if_enqueued(
         &self,
         class: u32,
         node: &SearchConfiguration,
@@ -71,7 +71,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             .filter(|answer| linearized_ahead.binary_search(answer).is_err());
         let taken = |answer: &u32| {
             Some(
-                self.next_enqueued_element_dequeue_window(
+                self.dequeue_window_if_enqueued(
                     self.responses[*answer as usize].call_class,
                     node,
                     linearized_ahead,

@@ -113,7 +113,7 @@ pub struct LinearizabilitySearch<M: Model> {
     responses: Vec<CompletedOperation>,
     /// For each invocation time (counted in responses), the head of the linked list of responses whose operations were invoked
     /// then, or [`NO_INDEX`].
-    first_invocation_before_each_response: Vec<u32>,
+    response_list_by_invocation_time: Vec<u32>,
     /// The earliest invocation time of an indeterminate operation that does more than add to the state, or [`NO_INDEX`] if there
     /// is none.
     first_non_additive_invocation_time: u32,
@@ -125,9 +125,9 @@ pub struct LinearizabilitySearch<M: Model> {
     pending_ops_cursor: PendingOpsCursor,
     configuration_tree: ConfigurationTree,
     /// The IDs of the configurations on the path from a root to the end of the most recently found linearization.
-    last_linearization_configuration_ids: Vec<u32>,
-    /// The length of the prefix of `last_linearization_configuration_ids` that backtracking has not yet revisited.
-    path_len_left_to_backtrack: usize,
+    last_linearization_path: Vec<u32>,
+    /// The length of the prefix of `last_linearization_path` that backtracking has not yet revisited.
+    unrevisited_path_len: usize,
     /// The configurations still to expand, as (first unlinearized response, configuration ID), so that the one that got furthest
     /// is on top.
     frontier_by_progress: BinaryHeap<(u32, u32)>,
@@ -167,13 +167,13 @@ impl<M: Model> LinearizabilitySearch<M> {
             first_undecided_completion_position: u64::MAX,
             invoked_ops: Vec::new(),
             responses: Vec::new(),
-            first_invocation_before_each_response: vec![NO_INDEX],
+            response_list_by_invocation_time: vec![NO_INDEX],
             first_non_additive_invocation_time: NO_INDEX,
             first_unexplainable_response: NO_INDEX,
             pending_ops_cursor: PendingOpsCursor::default(),
             configuration_tree: ConfigurationTree::default(),
-            last_linearization_configuration_ids: Vec::new(),
-            path_len_left_to_backtrack: 0,
+            last_linearization_path: Vec::new(),
+            unrevisited_path_len: 0,
             frontier_by_progress: BinaryHeap::new(),
             frontier_by_penalized_progress: None,
             candidates_tried: 0,
@@ -319,7 +319,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         // An overwritten write and its readers go just before the last blind write.
         let mut order: Vec<u32> = Vec::new();
         let mut overwriting = 0;
-        for number in &self.last_linearization_configuration_ids {
+        for number in &self.last_linearization_path {
             let node = self.configuration_tree.node(*number);
             let mut overwritten = Vec::new();
             if node.is_hidden_by_blind_write {
@@ -336,11 +336,9 @@ impl<M: Model> LinearizabilitySearch<M> {
                 }
                 order.push(node.last_linearized_op);
             }
-            for answer in self.configuration_tree.reads_linearized_on_reaching(
-                *number,
-                &self.call_classes,
-                &self.responses,
-            ) {
+            for answer in
+                self.configuration_tree.newly_linearized_reads(*number, &self.call_classes, &self.responses)
+            {
                 let CompletedOperation { op_number, call_class, .. } = self.responses[answer as usize];
                 let list = if self.call_classes.is_call_legal(node.state_id, call_class) {
                     &mut order
@@ -421,7 +419,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         let number = self.responses.len() as u32;
         self.rewind_pending_cursor(invoked_at);
         let next_with_same_invocation_time =
-            std::mem::replace(&mut self.first_invocation_before_each_response[invoked_at as usize], number);
+            std::mem::replace(&mut self.response_list_by_invocation_time[invoked_at as usize], number);
         self.invoked_ops[op_number as usize].response_index = number;
         self.call_classes.record_response(call_class_after_outcome, invoked_at, number);
         self.responses.push(CompletedOperation {
@@ -436,7 +434,7 @@ impl<M: Model> LinearizabilitySearch<M> {
         {
             self.first_unexplainable_response = number;
         }
-        self.first_invocation_before_each_response.push(NO_INDEX);
+        self.response_list_by_invocation_time.push(NO_INDEX);
     }
 
     /// The number of responses that a configuration must linearize to end the search: all of them, or only those before
@@ -448,16 +446,16 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// Resumes the search after new events. It keeps the part of the last linearization before response `changed_response`, the
     /// first that those events can affect, and discards the later configurations.
     fn resume_search_before_changed_response(&mut self, changed_response: u32) {
-        while self.last_linearization_configuration_ids.last().is_some_and(|last| {
+        while self.last_linearization_path.last().is_some_and(|last| {
             self.configuration_tree.node(*last).first_unlinearized_response >= changed_response
         }) {
-            self.last_linearization_configuration_ids.pop();
+            self.last_linearization_path.pop();
         }
-        let last = self.last_linearization_configuration_ids.last().copied();
+        let last = self.last_linearization_path.last().copied();
         self.configuration_tree.discard_configurations_after(last);
         self.frontier_by_progress.clear();
         (self.frontier_by_penalized_progress, self.candidates_tried) = (None, 0);
-        self.path_len_left_to_backtrack = self.last_linearization_configuration_ids.len();
+        self.unrevisited_path_len = self.last_linearization_path.len();
         (self.furthest_blocking_response, self.furthest_unsatisfiable_response) = (0, 0);
         match last {
             Some(last)
@@ -475,9 +473,9 @@ impl<M: Model> LinearizabilitySearch<M> {
     /// penalty for indeterminate operations if `penalize_indeterminate` is set. When none is queued, it backtracks along the last
     /// linearization found.
     fn next_configuration_or_backtrack(&mut self, penalize_indeterminate: bool) -> Option<u32> {
-        while self.frontier_by_progress.is_empty() && self.path_len_left_to_backtrack > 0 {
-            self.path_len_left_to_backtrack -= 1;
-            let number = self.last_linearization_configuration_ids[self.path_len_left_to_backtrack];
+        while self.frontier_by_progress.is_empty() && self.unrevisited_path_len > 0 {
+            self.unrevisited_path_len -= 1;
+            let number = self.last_linearization_path[self.unrevisited_path_len];
             let node = &mut self.configuration_tree.nodes[number as usize];
             // New dequeues may have been invoked in the meantime.
             (node.expansion_state, node.earliest_dequeue_time, node.last_enqueued) =
@@ -514,15 +512,15 @@ impl<M: Model> LinearizabilitySearch<M> {
         let mut order = Vec::new();
         let mut next = final_node;
         let shared = loop {
-            match self.last_linearization_configuration_ids.binary_search(&next) {
+            match self.last_linearization_path.binary_search(&next) {
                 Ok(shared) => break shared + 1,
                 Err(_) if next == NO_INDEX => break 0,
                 Err(_) => order.push(next),
             }
             next = self.configuration_tree.node(next).parent_node_id;
         };
-        self.last_linearization_configuration_ids.truncate(shared);
-        self.last_linearization_configuration_ids.extend(order.into_iter().rev());
+        self.last_linearization_path.truncate(shared);
+        self.last_linearization_path.extend(order.into_iter().rev());
     }
 }
 

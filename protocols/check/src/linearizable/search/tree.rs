@@ -31,13 +31,13 @@ pub(super) struct SearchConfiguration {
     pub state_id: u32,
     /// The indexes of the responses after `first_unlinearized_response` whose operations are already linearized. They are stored,
     /// sorted, at this (start, end) range of [`ConfigurationTree::early_linearized_responses`].
-    pub responses_linearized_ahead_range: (u32, u32),
+    pub early_linearized_range: (u32, u32),
     /// The indeterminate operations linearized so far, as an index into [`ConfigurationTree::indeterminate_multisets`], or
     /// [`NO_INDEX`] for none.
     pub used_indeterminate_multiset_id: u32,
     /// The time, counted in responses, of the last blind write (one that ignores the previous state), or 0 if there was none. A
     /// write invoked before this time can still be placed just before that write, which then overwrites it.
-    pub maybe_overwritten_if_invoked_before: u32,
+    pub last_blind_write_time: u32,
     /// The operation linearized last, as long as no read has observed its effect; otherwise [`NO_INDEX`]. A blind write may be
     /// stored as `ANY_BLIND_WRITE_SENTINEL`. The search uses it to skip successors that would only reorder or overwrite that
     /// operation.
@@ -69,7 +69,7 @@ pub(super) struct LastEnqueuedElement {
 /// A multiset of linearized indeterminate operations, as a linked list sorted by descending class. Operations of one
 /// class are used in invocation order, so the class identifies the operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct LinearizedIndeterminateCalls {
+struct IndeterminateMultiset {
     head_call_class: u32,
     tail_multiset_id: u32,
     size: u32,
@@ -84,9 +84,9 @@ impl SearchConfiguration {
             is_hidden_by_blind_write: false,
             first_unlinearized_response: 0,
             state_id,
-            responses_linearized_ahead_range: (0, 0),
+            early_linearized_range: (0, 0),
             used_indeterminate_multiset_id: NO_INDEX,
-            maybe_overwritten_if_invoked_before: 0,
+            last_blind_write_time: 0,
             last_op_if_unobserved: NO_INDEX,
             earliest_dequeue_time: 0,
             last_enqueued: None,
@@ -104,7 +104,7 @@ type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
 pub(super) struct ConfigurationTree {
     pub nodes: Vec<SearchConfiguration>,
     early_linearized_responses: Vec<u32>,
-    indeterminate_multisets: InternSet<LinearizedIndeterminateCalls>,
+    indeterminate_multisets: InternSet<IndeterminateMultiset>,
     /// For each memo key, the ID of the first configuration with that key. It heads a circular list of the others.
     memo_table: InternMap<ConfigurationMemoKey, u32>,
 }
@@ -115,7 +115,7 @@ impl ConfigurationTree {
         let nodes = self.nodes.len() * size_of::<SearchConfiguration>()
             + self.early_linearized_responses.len() * size_of::<u32>();
         let multiset = self.indeterminate_multisets.len()
-            * (size_of::<LinearizedIndeterminateCalls>() + HASH_ENTRY_OVERHEAD_BYTES);
+            * (size_of::<IndeterminateMultiset>() + HASH_ENTRY_OVERHEAD_BYTES);
         (nodes
             + multiset
             + self.memo_table.len() * (size_of::<ConfigurationMemoKey>() + HASH_ENTRY_OVERHEAD_BYTES))
@@ -131,8 +131,8 @@ impl ConfigurationTree {
     }
 
     pub(super) fn early_linearized_responses(&self, node: &SearchConfiguration) -> &[u32] {
-        &self.early_linearized_responses[node.responses_linearized_ahead_range.0 as usize
-            ..node.responses_linearized_ahead_range.1 as usize]
+        &self.early_linearized_responses
+            [node.early_linearized_range.0 as usize..node.early_linearized_range.1 as usize]
     }
 
     /// Adds an indeterminate operation of `class` to the multiset `multiset`. Returns the new multiset.
@@ -152,7 +152,7 @@ impl ConfigurationTree {
     fn intern_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
         let size = self.indeterminate_multiset_size(tail_multiset_id) + 1;
         self.indeterminate_multisets
-            .insert_full(LinearizedIndeterminateCalls { head_call_class, tail_multiset_id, size })
+            .insert_full(IndeterminateMultiset { head_call_class, tail_multiset_id, size })
             .0 as u32
     }
 
@@ -164,7 +164,7 @@ impl ConfigurationTree {
     /// The call class of each indeterminate operation in the multiset with ID `multiset`, in descending order.
     pub(super) fn multiset_call_classes(&self, mut multiset: u32) -> impl Iterator<Item = u32> {
         std::iter::from_fn(move || {
-            let LinearizedIndeterminateCalls { head_call_class, tail_multiset_id, .. } =
+            let IndeterminateMultiset { head_call_class, tail_multiset_id, .. } =
                 *self.indeterminate_multisets.get_index(multiset as usize)?;
             multiset = tail_multiset_id;
             Some(head_call_class)
@@ -216,10 +216,10 @@ impl ConfigurationTree {
         let before = self
             .nodes
             .get(node.parent_node_id as usize)
-            .map_or((0, 0), |before| before.responses_linearized_ahead_range);
+            .map_or((0, 0), |before| before.early_linearized_range);
         // Usually this is the parent's list minus the responses just passed, so the storage can be shared.
         let same = before.1 - (linearized_ahead.len() as u32).min(before.1 - before.0);
-        node.responses_linearized_ahead_range =
+        node.early_linearized_range =
             if self.early_linearized_responses[same as usize..before.1 as usize] == *linearized_ahead {
                 (same, before.1)
             } else {
@@ -282,7 +282,7 @@ impl ConfigurationTree {
                 && (other.last_op_if_unobserved == NO_INDEX
                     || other.last_op_if_unobserved == node.last_op_if_unobserved
                         && self.parent_state(other) == self.parent_state(node))
-                && other.maybe_overwritten_if_invoked_before >= node.maybe_overwritten_if_invoked_before
+                && other.last_blind_write_time >= node.last_blind_write_time
                 && other.last_enqueued.is_none_or(|last| {
                     node.last_enqueued.is_some_and(|its| {
                         last.response_blocking_at_enqueue <= its.response_blocking_at_enqueue
@@ -302,7 +302,7 @@ impl ConfigurationTree {
     }
 
     /// The response indexes of the reads that configuration `node_id` has linearized and its parent has not.
-    pub(super) fn reads_linearized_on_reaching<M: Model>(
+    pub(super) fn newly_linearized_reads<M: Model>(
         &self,
         node_id: u32,
         calls: &CallClassTable<M>,

@@ -16,7 +16,7 @@ pub(super) struct ViolatingPrefixSearch<M: Model> {
     violating_prefix_len: u32,
     /// How many events the next prefix to check adds to the longest one known to be linearizable. It doubles after each success,
     /// but at most half of the undecided range is added.
-    events_added_by_next_trial: u32,
+    trial_step_size: u32,
     /// The prefix that is being checked now, as its length in events and the search over it.
     running_trial: Option<(u32, LinearizabilitySearch<M>)>,
 }
@@ -77,7 +77,7 @@ impl<M: Model> LinearizabilitySearch<M> {
             self.prefix_search = Some(Box::new(ViolatingPrefixSearch {
                 linearizable_prefix_len,
                 violating_prefix_len: self.processed_event_count,
-                events_added_by_next_trial: 1,
+                trial_step_size: 1,
                 running_trial: None,
             }));
         }
@@ -107,19 +107,15 @@ impl<M: Model> LinearizabilitySearch<M> {
         mut prefix_search: Box<ViolatingPrefixSearch<M>>,
         budget: &mut u64,
     ) {
-        let ViolatingPrefixSearch {
-            linearizable_prefix_len,
-            violating_prefix_len,
-            events_added_by_next_trial,
-            ..
-        } = *prefix_search;
+        let ViolatingPrefixSearch { linearizable_prefix_len, violating_prefix_len, trial_step_size, .. } =
+            *prefix_search;
         if violating_prefix_len - linearizable_prefix_len <= 1 {
             self.violation_position = Some(self.last_completion_position(violating_prefix_len));
             return;
         }
         let (event_count, mut trial) = prefix_search.running_trial.take().unwrap_or_else(|| {
             let event_count = linearizable_prefix_len
-                + events_added_by_next_trial.min((violating_prefix_len - linearizable_prefix_len) / 2).max(1);
+                + trial_step_size.min((violating_prefix_len - linearizable_prefix_len) / 2).max(1);
             *budget = budget.saturating_sub(u64::from(event_count) / 8);
             (event_count, self.new_search_over_prefix(event_count))
         });
@@ -129,8 +125,8 @@ impl<M: Model> LinearizabilitySearch<M> {
                 prefix_search.running_trial = Some((event_count, trial))
             }
             LinearizabilitySearchStatus::Holds => {
-                (prefix_search.linearizable_prefix_len, prefix_search.events_added_by_next_trial) =
-                    (event_count, events_added_by_next_trial * 2)
+                (prefix_search.linearizable_prefix_len, prefix_search.trial_step_size) =
+                    (event_count, trial_step_size * 2)
             }
             LinearizabilitySearchStatus::Broken { .. } => prefix_search.violating_prefix_len = event_count,
         }
