@@ -2,27 +2,26 @@
 //! and applies the actions that the panels return. It is the only layer that both changes [`State`] and draws the screen.
 
 mod center_column;
+mod cluster_pane;
 mod editor_column;
+mod keyboard;
 mod phone_layout;
 mod presentation;
 mod screenshot;
 mod side_by_side;
+mod side_panel;
 
 pub use screenshot::SCREENSHOT_SETTLE_FRAMES;
 
 use std::time::Duration;
 
 use eframe::egui::{
-    self, Align, CentralPanel, Context, Frame, Key, Layout, Margin, Panel, Rect, ScrollArea, Ui, UiBuilder,
-    Vec2, pos2, vec2,
+    self, Align, CentralPanel, Context, Frame, Layout, Margin, Panel, Rect, Ui, UiBuilder, Vec2,
 };
-use sim::ActorId;
 
-use crate::action::{Selection, SidePanelTab, UiAction, WindowLayoutMode};
-use crate::below_canvas::{
-    WidgetsBelowCanvas, lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui,
-};
-use crate::canvas::{self, Canvas, menu::LabMenuEntries};
+use crate::action::{SidePanelTab, UiAction, WindowLayoutMode};
+use crate::below_canvas::WidgetsBelowCanvas;
+use crate::canvas::Canvas;
 use crate::command;
 use crate::dropped_files;
 use crate::export;
@@ -30,11 +29,11 @@ use crate::files;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::lesson_files::{self, FileWatcher};
 use crate::panels::{
-    assignment, branches::BranchMenu, chips, client::ClientRequestForm, code::ProgramPanel,
+    assignment, branches::BranchMenu, client::ClientRequestForm, code::ProgramPanel,
     code::reference::LanguageReferencePage, command_palette::CommandPalette, commands::CommandListPanel,
     comparison, export::ExportDialog, history, home::HomePage, inspector::Inspector, lesson, pages,
     run_summary, run_until::RunUntilDialog, settings::SettingsPanel, shopping_lists, source, toasts, top_bar,
-    verdict, violation_search, welcome,
+    welcome,
 };
 use crate::persistence::{self, StatePersister};
 use crate::server_requests::{self, ServerResponse};
@@ -44,8 +43,9 @@ use crate::state::user_lessons::UserLessonContent;
 use crate::state::{AppShellRequest, State, lesson as course};
 use crate::theme::{self, spacing};
 use crate::timeline::Timeline;
-use crate::widgets;
 use crate::within::Within;
+use cluster_pane::canvas_ui;
+use side_panel::scrollable_tab_ui;
 
 /// The width class of the window, which determines the layout. It is measured in ems, so larger text acts like a smaller window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -141,8 +141,7 @@ pub struct App {
 /// The longest press that counts as a click, in seconds. This is egui's default, to which the app adds two frame times to allow
 /// for slow frames.
 const MAX_CLICK_HOLD_SECONDS: f64 = 0.8;
-/// How far the scroll bar of a side panel's tab extends into the right margin, in points.
-const SCROLL_BAR_OVERHANG: f32 = 9.0;
+
 /// The height of the top bar in the phone layout, in points.
 const PHONE_TOP_BAR_HEIGHT: f32 = 52.0;
 /// The height of the playback bar at the bottom of the phone layout, in points.
@@ -292,51 +291,6 @@ impl App {
         let scale = preferences.text_scale * if presents { presentation::PRESENTATION_ZOOM } else { 1.0 };
         if (context.zoom_factor() - scale).abs() > 0.001 {
             context.set_zoom_factor(scale);
-        }
-    }
-
-    fn handle_shortcuts(&mut self, context: &Context) {
-        if self.panel_states.canvas.is_interacting() {
-            return;
-        }
-        let letters = self.state.saved.preferences.letter_keys;
-        let at_home = self.state.home.is_some();
-        // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
-        let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
-        let is_covered = is_covered || self.panel_states.run_index_when_reference_opened.is_some();
-        let is_overlay_open =
-            self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
-        let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
-        for command in pressed.commands {
-            match command {
-                command::Command::OpenCommandPalette => self.focus_search_or_palette(&pressed.typed),
-                // The run is hidden on the home page, so ignore commands that would affect it.
-                command if at_home && command.entry().topic != command::CommandCategory::Window => {}
-                command => self.apply_action(UiAction::Window(command)),
-            }
-        }
-        if is_overlay_open || self.panel_states.command_palette.is_open() || context.text_edit_focused() {
-            return;
-        }
-        if letters {
-            for (number, extends_selection) in pressed_node_shortcuts(context) {
-                self.state.select_node(number, extends_selection);
-            }
-        }
-        let escaped = context.input(|input| input.key_pressed(Key::Escape));
-        let chosen = self.state.selection != Selection::None || self.state.why.is_some();
-        if escaped && chosen && !egui::Popup::is_any_open(context) {
-            self.state.apply_action(UiAction::Select(Selection::None));
-        }
-    }
-
-    /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
-    /// was typed right after the shortcut, and is passed on.
-    fn focus_search_or_palette(&mut self, typed_events: &[egui::Event]) {
-        if self.state.home.is_some() && self.state.page.is_none() {
-            self.panel_states.home_page.focus_search(typed_events);
-        } else {
-            self.panel_states.command_palette.open(typed_events);
         }
     }
 
@@ -612,134 +566,7 @@ impl App {
             .frame(theme::canvas_background_frame(ui))
             .show(ui, |ui| self.center_column_ui(ui, width_class, actions));
     }
-
-    /// Shows the right panel: the inspector, or another tab that the user has opened.
-    fn side_panel_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<UiAction>) {
-        let tab = self.state.saved.layout.tab;
-        let other = !matches!(
-            tab,
-            SidePanelTab::Inspector
-                | SidePanelTab::Lesson
-                | SidePanelTab::LabSpecificViews
-                | SidePanelTab::Timeline
-        );
-        if other || width_class != WidthClass::Wide {
-            ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
-                if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
-                    let close = if other {
-                        UiAction::ShowTab(SidePanelTab::Inspector)
-                    } else {
-                        UiAction::Window(command::Command::ToggleInspector)
-                    };
-                    actions.push(close);
-                }
-            });
-        }
-        scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
-            self.side_panel_tab_ui(ui, tab, actions)
-        });
-    }
-
-    fn side_panel_tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<UiAction>) {
-        let Self { state, panel_states, .. } = self;
-        match tab {
-            SidePanelTab::Verdict => verdict::show_verdict_panel(ui, state, actions),
-            SidePanelTab::Commands => panel_states.commands_panel.show(ui, state, actions),
-            SidePanelTab::Settings => panel_states.settings_panel.show(ui, state, actions),
-            SidePanelTab::ClientRequests => panel_states.request_form.show(ui, state, actions),
-            SidePanelTab::ViolationSearch => {
-                violation_search::show_violation_search_panel(ui, state, actions)
-            }
-            SidePanelTab::CodeEditor => {
-                panel_states.code_editor.show(ui, state, actions);
-                self.save_editor_draft_if_changed();
-            }
-            SidePanelTab::Comparison => panel_states.comparison_panel.show(ui, state, actions),
-            SidePanelTab::Lesson => {
-                if let Some(open) = &state.lesson {
-                    lesson::show_lesson_sheet(ui, state, open, actions);
-                } else if let Some(telling) = state.visible_summary() {
-                    run_summary::show_run_summary_panel(ui, state, telling, actions);
-                }
-            }
-            SidePanelTab::LabSpecificViews => {
-                let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
-                ui.allocate_ui(size, |ui| {
-                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
-                });
-            }
-            SidePanelTab::Timeline => {
-                let least = crate::timeline::min_height(state.playback.timeline());
-                let height = preferred_timeline_height(state).min(ui.available_height()).max(least);
-                let size = vec2(ui.available_width(), height);
-                ui.allocate_ui(size, |ui| timeline_ui(ui, &mut panel_states.lower_panes, state, actions));
-            }
-            SidePanelTab::Inspector | SidePanelTab::Cluster => {
-                panel_states.inspector.show(ui, state, actions)
-            }
-        }
-    }
-
-    /// Shows the cluster diagram, with the row of status chips above it and the narration line below it. Those two shrink or
-    /// disappear if `rect` is short.
-    fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
-        let Self { state, panel_states, .. } = self;
-        let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
-        let area = if plain { shopping_lists::cluster_and_shopping_lists_rect(rect) } else { rect };
-        let canvas_area = if state.is_ui_element_revealed("lists") {
-            shopping_lists::area_without_list_margin(area)
-        } else {
-            area
-        };
-        let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
-        let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
-        let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
-        let is_tight = rect.height() < MIN_HEIGHT_FOR_CHIP_MARGINS;
-        let chips = if is_tight {
-            theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
-        } else {
-            chip_row_height(ui)
-        };
-        let above = if !has_chips || low && no_chips { 0.0 } else { chips };
-        let no_story = low || plain || panel_states.hides_spoilers;
-        let below = if no_story { 0.0 } else { NARRATION_HEIGHT };
-        with_clipped_ui(ui, canvas_area, "canvas", |ui| {
-            canvas_ui(ui, &mut panel_states.canvas, state, plain, [above, below], actions)
-        });
-        shopping_lists::show_shopping_lists(ui, &lists, area, |actor| {
-            panel_states.canvas.actor_centre_and_radius(actor, canvas_area)
-        });
-        let around = vec2(14.0, (chips - theme::control_height(ui)) / 2.0);
-        let chips_rect = Rect::from_min_size(rect.min, vec2(rect.width(), chips)).shrink2(around);
-        if has_chips {
-            with_clipped_ui(ui, chips_rect, "chips", |ui| {
-                chips::show_status_chip_row(ui, state, &mut panel_states.branch_picker, actions)
-            });
-        }
-        if no_story {
-            return;
-        }
-        let line = Rect::from_min_max(pos2(rect.left(), rect.bottom() - NARRATION_HEIGHT), rect.max)
-            .shrink2(vec2(16.0, 2.0));
-        with_clipped_ui(ui, line, "story", |ui| {
-            let message = match &state.preview {
-                Some((_, message)) => message.clone(),
-                None if state.is_prediction_pending() => String::new(),
-                None => state.narration_line(),
-            };
-            let label = ui.add(egui::Label::new(theme::secondary_text(ui, message)).truncate());
-            ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(egui::accesskit::Live::Polite));
-        });
-    }
 }
-
-/// The height of the narration line below the cluster.
-const NARRATION_HEIGHT: f32 = 24.0;
-/// The minimum height of the cluster diagram, in points, at which the narration line is shown below it. A shorter diagram also
-/// reserves no space for an empty row of status chips.
-const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
-/// The minimum height of the cluster diagram, in points, at which the row of status chips above it has its full margins.
-const MIN_HEIGHT_FOR_CHIP_MARGINS: f32 = 300.0;
 
 impl App {
     /// Runs a frame with crash detection, and saves any changes that it made.
@@ -818,83 +645,12 @@ impl eframe::App for App {
     }
 }
 
-/// Shows a scrollable tab, which starts at the top for each run. The scroll bar is in the margin so that it does not cover
-/// right-aligned values.
-fn scrollable_tab_ui(ui: &mut Ui, (tab, run_index): (SidePanelTab, u32), add_contents: impl FnOnce(&mut Ui)) {
-    let rect = ui.available_rect_before_wrap();
-    let wide = rect.with_max_x(rect.right() + SCROLL_BAR_OVERHANG);
-    let mut child = ui.new_child(UiBuilder::new().id_salt("scrolled").max_rect(wide));
-    child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_OVERHANG, 0.0)));
-    ScrollArea::vertical().id_salt((tab, run_index)).auto_shrink([false, false]).show(&mut child, |ui| {
-        ui.set_max_width(rect.width());
-        add_contents(ui);
-    });
-}
-
 /// Runs `add_contents` in a child UI that is clipped to `rect` and takes no space in the parent's layout.
 fn with_clipped_ui<R>(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl FnOnce(&mut Ui) -> R) -> R {
     let layout = Layout::top_down(Align::Min);
     let mut child = ui.new_child(UiBuilder::new().id_salt(id_salt).max_rect(rect).layout(layout));
     child.set_clip_rect(rect.intersect(ui.clip_rect()));
     add_contents(&mut child)
-}
-
-/// Shows the cluster diagram. `above` and `below` are the heights, in points, to keep clear at its top and bottom for the status
-/// chips and the narration line.
-fn canvas_ui(
-    ui: &mut Ui,
-    canvas: &mut Canvas,
-    state: &State,
-    is_beginner_mode: bool,
-    [above, below]: [f32; 2],
-    actions: &mut Vec<UiAction>,
-) {
-    let lab = state.lab();
-    let you = ActorId::client(1);
-    let columns = match lab.arrangement(state.playback.parameters()) {
-        sim::lab::ClusterLayout::Columns(columns) => columns,
-        sim::lab::ClusterLayout::Circle => Vec::new(),
-    };
-    let shown = canvas::CanvasInputs {
-        columns: &columns,
-        extras: LabMenuEntries { lies: lab.lies(), timers: lab.timers() },
-        preview: state.preview.as_ref().map(|(command, _)| command),
-        you: (state.actor_display_name(you) == "you").then_some(you),
-        plain: is_beginner_mode,
-        lists: state.is_ui_element_revealed("lists"),
-        keys: state.saved.preferences.letter_keys,
-        reserved: above,
-        below,
-        version_word: state.lab().about().version,
-        lens: state.causal_filter(),
-        ..canvas::CanvasInputs::new(state.displayed_view(), state.playback.timeline(), &state.selection)
-    };
-    canvas.set_lab_names(lab.names());
-    // Omit the name plates on a newcomer's screen, which stays plain and has its lists in their place.
-    let no_cast = sim::roster::Roster::default();
-    canvas.set_actor_descriptions(if is_beginner_mode || shown.lists {
-        &no_cast
-    } else {
-        state.playback.actor_roles()
-    });
-    actions.extend(canvas.show(ui, shown));
-}
-
-/// The digit keys pressed in this frame, each with whether Shift was held to extend the selection.
-fn pressed_node_shortcuts(context: &Context) -> Vec<(u16, bool)> {
-    const DIGIT_KEYS: [Key; 9] =
-        [Key::Num1, Key::Num2, Key::Num3, Key::Num4, Key::Num5, Key::Num6, Key::Num7, Key::Num8, Key::Num9];
-    context.input(|input| {
-        let pressed = input.events.iter().filter_map(|event| match event {
-            egui::Event::Key { key, physical_key, pressed: true, modifiers, .. } if !modifiers.command => {
-                let number =
-                    DIGIT_KEYS.iter().position(|number| Some(*number) == *physical_key || number == key)?;
-                Some((number as u16 + 1, modifiers.shift))
-            }
-            _ => None,
-        });
-        pressed.collect()
-    })
 }
 
 crate::deprecated::aliases!(shell);

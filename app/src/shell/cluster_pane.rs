@@ -1,0 +1,114 @@
+//! The cluster diagram, with the status chips above it and the narration line below it.
+
+use eframe::egui::{self, Rect, Ui, pos2, vec2};
+use sim::ActorId;
+
+use super::{App, chip_row_height, with_clipped_ui};
+use crate::action::UiAction;
+use crate::canvas::{self, Canvas, menu::LabMenuEntries};
+use crate::panels::{chips, shopping_lists};
+use crate::state::State;
+use crate::theme::{self, spacing};
+
+/// The height of the narration line below the cluster.
+const NARRATION_HEIGHT: f32 = 24.0;
+/// The minimum height of the cluster diagram, in points, at which the narration line is shown below it. A shorter diagram also
+/// reserves no space for an empty row of status chips.
+const MIN_HEIGHT_FOR_NARRATION: f32 = 190.0;
+/// The minimum height of the cluster diagram, in points, at which the row of status chips above it has its full margins.
+const MIN_HEIGHT_FOR_CHIP_MARGINS: f32 = 300.0;
+
+impl App {
+    /// Shows the cluster diagram, with the row of status chips above it and the narration line below it. Those two shrink or
+    /// disappear if `rect` is short.
+    pub(super) fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
+        let Self { state, panel_states, .. } = self;
+        let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
+        let area = if plain { shopping_lists::cluster_and_shopping_lists_rect(rect) } else { rect };
+        let canvas_area = if state.is_ui_element_revealed("lists") {
+            shopping_lists::area_without_list_margin(area)
+        } else {
+            area
+        };
+        let low = rect.height() < MIN_HEIGHT_FOR_NARRATION;
+        let has_chips = state.is_ui_element_revealed("chips") && !panel_states.hides_spoilers;
+        let no_chips = state.displayed_view().broken.is_empty() && state.playback.next_undo_label().is_none();
+        let is_tight = rect.height() < MIN_HEIGHT_FOR_CHIP_MARGINS;
+        let chips = if is_tight {
+            theme::control_height(ui) + if low { spacing::TIGHT_GAP } else { spacing::STANDARD_GAP }
+        } else {
+            chip_row_height(ui)
+        };
+        let above = if !has_chips || low && no_chips { 0.0 } else { chips };
+        let no_story = low || plain || panel_states.hides_spoilers;
+        let below = if no_story { 0.0 } else { NARRATION_HEIGHT };
+        with_clipped_ui(ui, canvas_area, "canvas", |ui| {
+            canvas_ui(ui, &mut panel_states.canvas, state, plain, [above, below], actions)
+        });
+        shopping_lists::show_shopping_lists(ui, &lists, area, |actor| {
+            panel_states.canvas.actor_centre_and_radius(actor, canvas_area)
+        });
+        let around = vec2(14.0, (chips - theme::control_height(ui)) / 2.0);
+        let chips_rect = Rect::from_min_size(rect.min, vec2(rect.width(), chips)).shrink2(around);
+        if has_chips {
+            with_clipped_ui(ui, chips_rect, "chips", |ui| {
+                chips::show_status_chip_row(ui, state, &mut panel_states.branch_picker, actions)
+            });
+        }
+        if no_story {
+            return;
+        }
+        let line = Rect::from_min_max(pos2(rect.left(), rect.bottom() - NARRATION_HEIGHT), rect.max)
+            .shrink2(vec2(16.0, 2.0));
+        with_clipped_ui(ui, line, "story", |ui| {
+            let message = match &state.preview {
+                Some((_, message)) => message.clone(),
+                None if state.is_prediction_pending() => String::new(),
+                None => state.narration_line(),
+            };
+            let label = ui.add(egui::Label::new(theme::secondary_text(ui, message)).truncate());
+            ui.ctx().accesskit_node_builder(label.id, |node| node.set_live(egui::accesskit::Live::Polite));
+        });
+    }
+}
+
+/// Shows the cluster diagram. `above` and `below` are the heights, in points, to keep clear at its top and bottom for the status
+/// chips and the narration line.
+pub(super) fn canvas_ui(
+    ui: &mut Ui,
+    canvas: &mut Canvas,
+    state: &State,
+    is_beginner_mode: bool,
+    [above, below]: [f32; 2],
+    actions: &mut Vec<UiAction>,
+) {
+    let lab = state.lab();
+    let you = ActorId::client(1);
+    let columns = match lab.arrangement(state.playback.parameters()) {
+        sim::lab::ClusterLayout::Columns(columns) => columns,
+        sim::lab::ClusterLayout::Circle => Vec::new(),
+    };
+    let shown = canvas::CanvasInputs {
+        columns: &columns,
+        extras: LabMenuEntries { lies: lab.lies(), timers: lab.timers() },
+        preview: state.preview.as_ref().map(|(command, _)| command),
+        you: (state.actor_display_name(you) == "you").then_some(you),
+        plain: is_beginner_mode,
+        lists: state.is_ui_element_revealed("lists"),
+        keys: state.saved.preferences.letter_keys,
+        reserved: above,
+        below,
+        version_word: state.lab().about().version,
+        lens: state.causal_filter(),
+        ..canvas::CanvasInputs::new(state.displayed_view(), state.playback.timeline(), &state.selection)
+    };
+    canvas.set_lab_names(lab.names());
+    // Omit the name plates on a newcomer's screen, which stays plain and has its lists in their place.
+    let no_cast = sim::roster::Roster::default();
+    canvas.set_actor_descriptions(if is_beginner_mode || shown.lists {
+        &no_cast
+    } else {
+        state.playback.actor_roles()
+    });
+    actions.extend(canvas.show(ui, shown));
+}

@@ -1,0 +1,71 @@
+//! Keyboard shortcuts that apply to the whole window.
+
+use eframe::egui::{self, Context, Key};
+
+use super::App;
+use crate::action::{Selection, UiAction};
+use crate::command;
+
+impl App {
+    pub(super) fn handle_shortcuts(&mut self, context: &Context) {
+        if self.panel_states.canvas.is_interacting() {
+            return;
+        }
+        let letters = self.state.saved.preferences.letter_keys;
+        let at_home = self.state.home.is_some();
+        // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
+        let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
+        let is_covered = is_covered || self.panel_states.run_index_when_reference_opened.is_some();
+        let is_overlay_open =
+            self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
+        let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
+        for command in pressed.commands {
+            match command {
+                command::Command::OpenCommandPalette => self.focus_search_or_palette(&pressed.typed),
+                // The run is hidden on the home page, so ignore commands that would affect it.
+                command if at_home && command.entry().topic != command::CommandCategory::Window => {}
+                command => self.apply_action(UiAction::Window(command)),
+            }
+        }
+        if is_overlay_open || self.panel_states.command_palette.is_open() || context.text_edit_focused() {
+            return;
+        }
+        if letters {
+            for (number, extends_selection) in pressed_node_shortcuts(context) {
+                self.state.select_node(number, extends_selection);
+            }
+        }
+        let escaped = context.input(|input| input.key_pressed(Key::Escape));
+        let chosen = self.state.selection != Selection::None || self.state.why.is_some();
+        if escaped && chosen && !egui::Popup::is_any_open(context) {
+            self.state.apply_action(UiAction::Select(Selection::None));
+        }
+    }
+
+    /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
+    /// was typed right after the shortcut, and is passed on.
+    pub(super) fn focus_search_or_palette(&mut self, typed_events: &[egui::Event]) {
+        if self.state.home.is_some() && self.state.page.is_none() {
+            self.panel_states.home_page.focus_search(typed_events);
+        } else {
+            self.panel_states.command_palette.open(typed_events);
+        }
+    }
+}
+
+/// The digit keys pressed in this frame, each with whether Shift was held to extend the selection.
+fn pressed_node_shortcuts(context: &Context) -> Vec<(u16, bool)> {
+    const DIGIT_KEYS: [Key; 9] =
+        [Key::Num1, Key::Num2, Key::Num3, Key::Num4, Key::Num5, Key::Num6, Key::Num7, Key::Num8, Key::Num9];
+    context.input(|input| {
+        let pressed = input.events.iter().filter_map(|event| match event {
+            egui::Event::Key { key, physical_key, pressed: true, modifiers, .. } if !modifiers.command => {
+                let number =
+                    DIGIT_KEYS.iter().position(|number| Some(*number) == *physical_key || number == key)?;
+                Some((number as u16 + 1, modifiers.shift))
+            }
+            _ => None,
+        });
+        pressed.collect()
+    })
+}

@@ -1,0 +1,104 @@
+//! The panel on the right, which shows the inspector or another tab.
+
+use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
+
+use super::{App, WidthClass};
+use crate::action::{SidePanelTab, UiAction};
+use crate::below_canvas::{lab_view_ui, preferred_lab_view_height, preferred_timeline_height, timeline_ui};
+use crate::command;
+use crate::panels::{lesson, run_summary, verdict, violation_search};
+use crate::widgets;
+
+/// How far the scroll bar of a side panel's tab extends into the right margin, in points.
+const SCROLL_BAR_OVERHANG: f32 = 9.0;
+
+impl App {
+    /// Shows the right panel: the inspector, or another tab that the user has opened.
+    pub(super) fn side_panel_ui(
+        &mut self,
+        ui: &mut Ui,
+        width_class: WidthClass,
+        actions: &mut Vec<UiAction>,
+    ) {
+        let tab = self.state.saved.layout.tab;
+        let other = !matches!(
+            tab,
+            SidePanelTab::Inspector
+                | SidePanelTab::Lesson
+                | SidePanelTab::LabSpecificViews
+                | SidePanelTab::Timeline
+        );
+        if other || width_class != WidthClass::Wide {
+            ui.with_layout(Layout::right_to_left(Align::Min), |ui| {
+                if widgets::icon_button(ui, crate::icons::Icon::Close, "Close", "").clicked() {
+                    let close = if other {
+                        UiAction::ShowTab(SidePanelTab::Inspector)
+                    } else {
+                        UiAction::Window(command::Command::ToggleInspector)
+                    };
+                    actions.push(close);
+                }
+            });
+        }
+        scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
+            self.side_panel_tab_ui(ui, tab, actions)
+        });
+    }
+
+    pub(super) fn side_panel_tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<UiAction>) {
+        let Self { state, panel_states, .. } = self;
+        match tab {
+            SidePanelTab::Verdict => verdict::show_verdict_panel(ui, state, actions),
+            SidePanelTab::Commands => panel_states.commands_panel.show(ui, state, actions),
+            SidePanelTab::Settings => panel_states.settings_panel.show(ui, state, actions),
+            SidePanelTab::ClientRequests => panel_states.request_form.show(ui, state, actions),
+            SidePanelTab::ViolationSearch => {
+                violation_search::show_violation_search_panel(ui, state, actions)
+            }
+            SidePanelTab::CodeEditor => {
+                panel_states.code_editor.show(ui, state, actions);
+                self.save_editor_draft_if_changed();
+            }
+            SidePanelTab::Comparison => panel_states.comparison_panel.show(ui, state, actions),
+            SidePanelTab::Lesson => {
+                if let Some(open) = &state.lesson {
+                    lesson::show_lesson_sheet(ui, state, open, actions);
+                } else if let Some(telling) = state.visible_summary() {
+                    run_summary::show_run_summary_panel(ui, state, telling, actions);
+                }
+            }
+            SidePanelTab::LabSpecificViews => {
+                let size = vec2(ui.available_width(), preferred_lab_view_height(state).max(120.0));
+                ui.allocate_ui(size, |ui| {
+                    lab_view_ui(ui, &mut panel_states.lower_panes, state, false, actions)
+                });
+            }
+            SidePanelTab::Timeline => {
+                let least = crate::timeline::min_height(state.playback.timeline());
+                let height = preferred_timeline_height(state).min(ui.available_height()).max(least);
+                let size = vec2(ui.available_width(), height);
+                ui.allocate_ui(size, |ui| timeline_ui(ui, &mut panel_states.lower_panes, state, actions));
+            }
+            SidePanelTab::Inspector | SidePanelTab::Cluster => {
+                panel_states.inspector.show(ui, state, actions)
+            }
+        }
+    }
+}
+
+/// Shows a scrollable tab, which starts at the top for each run. The scroll bar is in the margin so that it does not cover
+/// right-aligned values.
+pub(super) fn scrollable_tab_ui(
+    ui: &mut Ui,
+    (tab, run_index): (SidePanelTab, u32),
+    add_contents: impl FnOnce(&mut Ui),
+) {
+    let rect = ui.available_rect_before_wrap();
+    let wide = rect.with_max_x(rect.right() + SCROLL_BAR_OVERHANG);
+    let mut child = ui.new_child(UiBuilder::new().id_salt("scrolled").max_rect(wide));
+    child.set_clip_rect(ui.clip_rect().expand2(vec2(SCROLL_BAR_OVERHANG, 0.0)));
+    ScrollArea::vertical().id_salt((tab, run_index)).auto_shrink([false, false]).show(&mut child, |ui| {
+        ui.set_max_width(rect.width());
+        add_contents(ui);
+    });
+}
