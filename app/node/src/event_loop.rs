@@ -365,29 +365,29 @@ impl<'a> EventLoop<'a> {
         self.phase = RunPhase::Finished;
     }
 
-    /// Records misbehaviour that fails the run. `kind` is its category, `sentence` says what `node` did, and `line` is the
-    /// program output to quote.
+    /// Records misbehaviour that fails the run. `kind` is its category, `sentence` says what `node` did, and `quoted_output`
+    /// is the program output to quote.
     fn record_finding(
         &mut self,
         kind: &'static str,
         node: Option<ParticipantIndex>,
         sentence: String,
-        line: Option<String>,
+        quoted_output: Option<String>,
     ) {
-        let finding = self.new_misbehaviour_finding(kind, node, sentence, line);
+        let finding = self.new_misbehaviour_finding(kind, node, sentence, quoted_output);
         self.findings.add(finding);
     }
 
-    /// Records unusual behaviour that does not fail the run. `kind` is its category, `sentence` says what `node` did, and `line`
-    /// is the program output to quote.
+    /// Records unusual behaviour that does not fail the run. `kind` is its category, `sentence` says what `node` did, and
+    /// `quoted_output` is the program output to quote.
     fn record_warning(
         &mut self,
         kind: &'static str,
         node: Option<ParticipantIndex>,
         sentence: String,
-        line: Option<String>,
+        quoted_output: Option<String>,
     ) {
-        let finding = self.new_misbehaviour_finding(kind, node, sentence, line);
+        let finding = self.new_misbehaviour_finding(kind, node, sentence, quoted_output);
         self.warnings.add(finding);
     }
 
@@ -396,10 +396,10 @@ impl<'a> EventLoop<'a> {
         kind: &'static str,
         node: Option<ParticipantIndex>,
         sentence: String,
-        line: Option<String>,
+        quoted_output: Option<String>,
     ) -> MisbehaviourFinding {
         let node = node.map(|node| self.participant_names[node as usize].clone());
-        MisbehaviourFinding { kind, node, at: self.elapsed_ns() as f64 / 1e9, sentence, line, times: 1 }
+        MisbehaviourFinding { kind, node, at: self.elapsed_ns() as f64 / 1e9, sentence, line: quoted_output, times: 1 }
     }
 
     fn on_program_event(&mut self, event: ProgramEvent, on_progress: &mut dyn FnMut(RunProgressEvent<'_>)) {

@@ -39,7 +39,7 @@ impl FinishedRun {
         }
         write_history(&imported, OutputFormat::JsonLines, writer)?;
         for (index, message) in self.messages().iter().enumerate() {
-            write_message(message, self.message_log.bodies.get(index), writer)?;
+            write_message(message, self.message_log.json_bodies.get(index), writer)?;
         }
         Ok(())
     }

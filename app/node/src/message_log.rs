@@ -57,7 +57,7 @@ pub(crate) struct MessageLog {
     pub records: Vec<MessageRecord>,
     /// The JSON body of each message in `records`, at the same index. Later messages have no entry once the bodies reach their
     /// total size limit.
-    pub bodies: Vec<String>,
+    pub json_bodies: Vec<String>,
     body_bytes: usize,
     pub type_names: Vec<String>,
     type_index_by_name: BTreeMap<String, u32>,
@@ -77,7 +77,7 @@ impl MessageLog {
         let type_names = vec!["message".to_owned()];
         Self {
             records: Vec::new(),
-            bodies: Vec::new(),
+            json_bodies: Vec::new(),
             body_bytes: 0,
             type_names,
             type_index_by_name: BTreeMap::new(),
@@ -98,16 +98,16 @@ impl MessageLog {
     /// Stores the body of the message that is about to be sent, unless the log has reached its limit on messages or on total body
     /// size.
     pub(crate) fn record_outgoing_message_body(&mut self, body: &Value) {
-        if self.bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
+        if self.json_bodies.len() < self.max_records && self.body_bytes < MAX_TOTAL_BODY_BYTES {
             let text = body.to_string();
             self.body_bytes += text.len();
-            self.bodies.push(text);
+            self.json_bodies.push(text);
         }
     }
 
     /// Returns a warning that says how many messages and bodies were recorded, or `None` if the log's limits left nothing out.
     pub(crate) fn describe_unlogged_messages(&self) -> Option<String> {
-        let (sent, records, bodies) = (self.traffic_counts.all.sent, self.records.len(), self.bodies.len());
+        let (sent, records, bodies) = (self.traffic_counts.all.sent, self.records.len(), self.json_bodies.len());
         ((bodies as u64) < sent).then(|| {
             format!(
                 "the saved run has {records} of the {sent} messages, and the bodies of the first {bodies}"

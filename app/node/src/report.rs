@@ -242,12 +242,12 @@ impl FinishedRun {
 /// workload, or a success fraction (`availability`) below the configured target.
 fn availability_findings(
     config: &RunConfig,
-    functions: &BTreeMap<&str, RequestStats>,
+    stats_by_type: &BTreeMap<&str, RequestStats>,
     availability: f64,
     duration_ns: u64,
 ) -> Vec<MisbehaviourFinding> {
     let mut sentences = Vec::new();
-    for (name, function) in functions {
+    for (name, function) in stats_by_type {
         let RequestStats { ok, failed, unknown, refused, .. } = function;
         if *ok == 0 {
             let is_chance_plausible = *refused && failed + unknown < MAX_CONSECUTIVE_BENIGN_REJECTIONS;

@@ -75,9 +75,9 @@ pub(crate) fn stats_by_operation_type(requests: &[RequestRecord]) -> BTreeMap<&'
 /// Maelstrom. The `commit_offsets` entry is removed, and each commit that did not succeed turns a successful poll into one with
 /// an unknown outcome.
 pub(crate) fn merge_commit_stats_into_polls(
-    functions: &BTreeMap<&'static str, RequestStats>,
+    stats_by_type: &BTreeMap<&'static str, RequestStats>,
 ) -> BTreeMap<&'static str, RequestStats> {
-    let mut operations = functions.clone();
+    let mut operations = stats_by_type.clone();
     if let (Some(commits), Some(polls)) = (operations.remove("commit_offsets"), operations.get_mut("poll")) {
         let uncommitted = polls.ok.min(commits.failed + commits.unknown);
         polls.ok -= uncommitted;

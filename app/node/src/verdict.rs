@@ -36,17 +36,17 @@ pub(crate) fn required_guarantees(workload: Workload) -> Vec<Guarantee> {
 
 pub(crate) fn check_history(
     config: &RunConfig,
-    record: &HistoryRecorder,
+    recorder: &HistoryRecorder,
     interrupted: &AtomicBool,
 ) -> HistoryCheckResult {
     let workload = config.workload;
     let Ok(model) = workload.model_name().parse() else { return HistoryCheckResult::default() };
-    let (text, lines) = record.checkable_text_with_line_numbers();
+    let (text, lines) = recorder.checkable_text_with_line_numbers();
     let options =
         HistoryReadOptions { format: Some(Format::Edn), model: Some(model), ..HistoryReadOptions::default() };
     let open =
         |why: String| HistoryCheckResult { undecided_reason: Some(why), ..HistoryCheckResult::default() };
-    if record.requests.is_empty() {
+    if recorder.requests.is_empty() {
         return open("no requests were sent".to_owned());
     }
     let imported = match read_history_from_bytes("the history", text.as_bytes(), &options) {
@@ -62,15 +62,15 @@ pub(crate) fn check_history(
         }
         guarantees
     };
-    let mut checking = match HistoryCheck::new(
+    let mut checker = match HistoryCheck::new(
         imported.clone(),
         &HistoryCheckOptions { guarantees, ..HistoryCheckOptions::default() },
     ) {
-        Ok(checking) => checking,
+        Ok(checker) => checker,
         Err(error) => return open(error.to_string()),
     };
-    run_checker_until_time_limit(&mut checking, interrupted);
-    let mut guarantee_results = checking.guarantee_results();
+    run_checker_until_time_limit(&mut checker, interrupted);
+    let mut guarantee_results = checker.guarantee_results();
     let interval =
         guarantee_results.iter_mut().find(|claim| claim.guarantee == Guarantee::CounterWithinBounds);
     if let Some(witness) = interval.and_then(|claim| claim.witness.as_mut()) {
@@ -91,9 +91,9 @@ pub(crate) fn check_history(
 }
 
 /// Runs a checker until it finishes, reaches the time limit or is interrupted.
-pub(crate) fn run_checker_until_time_limit(checking: &mut HistoryCheck, interrupted: &AtomicBool) {
+pub(crate) fn run_checker_until_time_limit(checker: &mut HistoryCheck, interrupted: &AtomicBool) {
     let (started, was_interrupted) = (Instant::now(), interrupted.load(Ordering::Relaxed));
-    while !checking.advance(CHECKER_STEPS_PER_SLICE) {
+    while !checker.advance(CHECKER_STEPS_PER_SLICE) {
         // An interrupt during the run still gets a verdict. Only an interrupt during checking cancels it.
         let ends = !was_interrupted && interrupted.load(Ordering::Relaxed);
         if ends || started.elapsed() > CHECK_TIME_LIMIT {

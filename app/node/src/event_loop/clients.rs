@@ -28,7 +28,7 @@ const MIN_ACHIEVED_RATE_FRACTION: f64 = 0.75;
 
 /// The state of one client.
 pub(super) struct ClientState {
-    participant: ParticipantIndex,
+    participant_index: ParticipantIndex,
     process_id: u64,
     workload_client: WorkloadClient,
     /// For the Kafka workload, the client's read offset in each log that is assigned to it.
@@ -54,7 +54,7 @@ pub(super) struct PendingRequest {
 }
 
 impl ClientState {
-    pub(super) fn new(config: &RunConfig, client_index: u32, participant: ParticipantIndex) -> Self {
+    pub(super) fn new(config: &RunConfig, client_index: u32, participant_index: ParticipantIndex) -> Self {
         let short = |number: u32| u16::try_from(number).unwrap_or(u16::MAX);
         let workload_client = WorkloadClient::with_options(
             config.workload,
@@ -64,7 +64,7 @@ impl ClientState {
         )
         .without_zero_writes();
         Self {
-            participant,
+            participant_index,
             process_id: client_index.into(),
             workload_client,
             consumer: KafkaConsumer::default(),
@@ -165,7 +165,7 @@ impl EventLoop<'_> {
         let now = self.elapsed_ns();
         let worker = &mut self.clients[client_index];
         worker.sent_message_count += 1;
-        let (message_id, name) = (worker.sent_message_count, worker.participant);
+        let (message_id, name) = (worker.sent_message_count, worker.participant_index);
         // A client's process changes after an unknown outcome, but final reads must still cover every node.
         let node = (if is_final_read { client_index as u64 } else { worker.process_id }
             % self.nodes.len() as u64) as ParticipantIndex;
@@ -321,7 +321,7 @@ impl EventLoop<'_> {
         let worker = &mut self.clients[client_index];
         let asker = ClientIdentity {
             process_id: worker.process_id,
-            name: &self.participant_names[worker.participant as usize],
+            name: &self.participant_names[worker.participant_index as usize],
             is_final_read: pending.is_final_read,
         };
         self.history.record_completion(now, asker, pending.history_index, &pending.request, answer);

@@ -93,11 +93,11 @@ impl EventLoop<'_> {
             };
             let is_stuck = node.unterminated_message.is_some() || program.is_awaiting_input_without_output();
             awaited.stuck_since = is_stuck.then(|| awaited.stuck_since.unwrap_or(now));
-            let is_late =
+            let has_timed_out =
                 Duration::from_nanos(now.saturating_sub(awaited.sent_at)) >= self.config.limits.start;
-            if is_late || awaited.stuck_since.is_some_and(|since| since + STUCK_NODE_GRACE_NS <= now) {
+            if has_timed_out || awaited.stuck_since.is_some_and(|since| since + STUCK_NODE_GRACE_NS <= now) {
                 let reply_type = awaited.reply_type;
-                self.report_missing_reply(node_index, reply_type, is_late, on_progress);
+                self.report_missing_reply(node_index, reply_type, has_timed_out, on_progress);
                 return self.end_run_early("a node failed to start");
             }
         }
@@ -107,7 +107,7 @@ impl EventLoop<'_> {
         &mut self,
         node_index: ParticipantIndex,
         reply_type: &str,
-        is_late: bool,
+        has_timed_out: bool,
         on_progress: &mut dyn FnMut(RunProgressEvent<'_>),
     ) {
         if let Some(output) = self.nodes[node_index as usize].unterminated_message.take() {
@@ -121,7 +121,7 @@ impl EventLoop<'_> {
                 "left {reply_type} in its output buffer until its standard input was closed. Flush standard \
                  output after every message"
             )
-        } else if is_late {
+        } else if has_timed_out {
             format!("did not reply with {reply_type} within {} s", self.config.limits.start.as_secs_f64())
         } else {
             format!("did not reply with {reply_type}, and is waiting for its next message")
