@@ -24,7 +24,7 @@ const MAX_STEPS_PER_SHRINK_TRIAL: u64 = 100_000;
 
 /// A running check of whether a subset of the operations still violates the guarantee.
 enum ShrinkTrial {
-    Replay(Box<(HistoryReplayer, History)>),
+    IncrementalCheck(Box<(HistoryReplayer, History)>),
     OrderSearch(Box<dyn Decider>, u64),
 }
 
@@ -35,7 +35,7 @@ pub struct CounterexampleSearch {
     consistency_options: ConsistencyOptions,
     violation_position: u64,
     has_several_keys: bool,
-    expected_totals: ExpectedAggregates,
+    expected_aggregates: ExpectedAggregates,
     candidate_operations: ProofCandidateOperations<Any>,
     shrinker: ProofShrinker,
     running_shrink_trial: Option<ShrinkTrial>,
@@ -59,7 +59,7 @@ impl CounterexampleSearch {
         history: &History,
         position: u64,
         suspects: &CounterexampleShrinkStart,
-        expected_totals: ExpectedAggregates,
+        expected_aggregates: ExpectedAggregates,
     ) -> Self {
         let candidate_operations: Vec<Operation> =
             history.operations().iter().map_while(|one| one.as_of_position(position)).collect();
@@ -85,7 +85,7 @@ impl CounterexampleSearch {
             consistency_options: options.clone(),
             violation_position: position,
             has_several_keys,
-            expected_totals,
+            expected_aggregates,
             shrinker: ProofShrinker::new(keep, |position| candidate_operations.is_read_only(position)),
             candidate_operations,
             running_shrink_trial: None,
@@ -177,7 +177,7 @@ impl CounterexampleSearch {
                 watch = watch.with_known_ambiguous_writers(&timeless.ambiguous_writers);
                 history = timeless.history_if_changed.unwrap_or(history);
             }
-            ShrinkTrial::Replay(Box::new((HistoryReplayer::new(watch, &history), history)))
+            ShrinkTrial::IncrementalCheck(Box::new((HistoryReplayer::new(watch, &history), history)))
         });
     }
 
@@ -237,7 +237,7 @@ impl CounterexampleSearch {
             of: pool.len() as u64,
             minimal: self.shrinker.is_minimal && self.is_finished,
             whys: Vec::new(),
-            expected_aggregates: self.expected_totals,
+            expected_aggregates: self.expected_aggregates,
             model: Some(self.model),
         }
     }
@@ -251,7 +251,7 @@ fn advance_shrink_trial(
     steps_left: &mut u64,
 ) -> Option<Option<bool>> {
     match trial {
-        ShrinkTrial::Replay(trial) => {
+        ShrinkTrial::IncrementalCheck(trial) => {
             let (replay, history) = &mut **trial;
             let is_violated = |replay: &HistoryReplayer| {
                 matches!(replay.checker.status_at(guarantee, u64::MAX), GuaranteeStatus::Broken { .. })

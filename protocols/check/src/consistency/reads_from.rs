@@ -520,24 +520,24 @@ impl ReadsFromGraph {
     }
 
     /// Adds what an operation read and wrote to its session's causal past.
-    fn extend_causal_past(&mut self, session: u32, step: SessionOperation, position: u64) {
+    fn extend_causal_past(&mut self, session: u32, operation: SessionOperation, position: u64) {
         let mut past = std::mem::take(&mut self.session_by_process[session as usize].causal_past);
         let held = past.entry_count();
-        if let Some(ReadSource::Write(seen)) = step.read_source {
+        if let Some(ReadSource::Write(seen)) = operation.read_source {
             self.join_write_into_clock(&mut past, seen);
-            if let Some(write) = self.writes.get_mut(step.own_write_id as usize) {
+            if let Some(write) = self.writes.get_mut(operation.own_write_id as usize) {
                 write.causal_past.join(&past);
                 write.write_replaced_by_cas = seen;
             }
         }
-        if step.own_write_id != NO_INDEX {
-            self.try_mark_write_took_effect(step.own_write_id, step.op_index, position);
-            past.raise_to_at_least(session, self.writes[step.own_write_id as usize].sequence_number);
+        if operation.own_write_id != NO_INDEX {
+            self.try_mark_write_took_effect(operation.own_write_id, operation.op_index, position);
+            past.raise_to_at_least(session, self.writes[operation.own_write_id as usize].sequence_number);
         }
         self.count_clock_entries_against_limit(past.entry_count() - held, position);
         let session = &mut self.session_by_process[session as usize];
         session.causal_past = past;
-        session.completed_operations.push(step);
+        session.completed_operations.push(operation);
     }
 
     /// Finds the source of `value`, which the operation at `observer_op_index` read. If exactly one write can have produced it,

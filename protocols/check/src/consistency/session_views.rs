@@ -172,13 +172,13 @@ impl SessionViewChecker {
             })
     }
 
-    /// Adds `step`, a completed operation of `session`, to that session's ordering constraints. Records a violation at `position`
+    /// Adds `operation`, a completed operation of `session`, to that session's ordering constraints. Records a violation at `position`
     /// if they can no longer be satisfied.
     pub(super) fn check_operation(
         &mut self,
         reads_from: &ReadsFromGraph,
         session: u32,
-        step: SessionOperation,
+        operation: SessionOperation,
         position: u64,
         violations: &mut FirstViolationByGuarantee,
     ) {
@@ -189,20 +189,20 @@ impl SessionViewChecker {
             self.constraints_by_session.resize_with(session as usize + 1, SessionOrderConstraints::default);
         }
         let mut view = std::mem::take(&mut self.constraints_by_session[session as usize]);
-        let holds = match step.read_source {
+        let holds = match operation.read_source {
             Some(ReadSource::Initial) => reads_from
-                .latest_write_per_session(step.key_id, &view.writes_before_last_operation, step.own_write_id)
+                .latest_write_per_session(operation.key_id, &view.writes_before_last_operation, operation.own_write_id)
                 .next()
                 .is_none(),
             Some(ReadSource::Write(observed_write)) => {
-                self.try_add_read_constraints(reads_from, &mut view, step, observed_write)
+                self.try_add_read_constraints(reads_from, &mut view, operation, observed_write)
             }
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => true,
         };
         if !holds {
             violations.record(self.guarantee, position, CounterexampleShrinkStart::ShrinkFromAllOperations);
         }
-        let observed_write = match step.read_source {
+        let observed_write = match operation.read_source {
             Some(ReadSource::Initial) => Some(None),
             Some(ReadSource::Write(observed_write)) => Some(Some(observed_write)),
             Some(ReadSource::NeverWritten | ReadSource::Ambiguous) | None => None,
@@ -210,14 +210,14 @@ impl SessionViewChecker {
         if let Some(observed_write) = observed_write {
             self.vector_clock_entry_count += view.writes_before_last_operation.entry_count();
             view.reads.push(SessionRead {
-                key_id: step.key_id,
+                key_id: operation.key_id,
                 observed_write,
-                cas_write_id: step.own_write_id,
+                cas_write_id: operation.own_write_id,
                 preceding_writes: view.writes_before_last_operation.clone(),
             });
         }
-        if step.own_write_id != NO_INDEX {
-            let write = reads_from.write_by_id(step.own_write_id);
+        if operation.own_write_id != NO_INDEX {
+            let write = reads_from.write_by_id(operation.own_write_id);
             if self.guarantee == Guarantee::Pram {
                 view.extra_predecessors_by_writer
                     .entry(session)
@@ -236,13 +236,13 @@ impl SessionViewChecker {
         }
     }
 
-    /// Adds to `view` the write orderings that follow from `step` having read `observed_write`. Returns false if they contradict
+    /// Adds to `view` the write orderings that follow from `operation` having read `observed_write`. Returns false if they contradict
     /// the existing ones, which is a violation.
     fn try_add_read_constraints(
         &self,
         reads_from: &ReadsFromGraph,
         view: &mut SessionOrderConstraints,
-        step: SessionOperation,
+        operation: SessionOperation,
         observed_write: u32,
     ) -> bool {
         let was_in_view = reads_from.clock_includes_write(&view.writes_before_last_operation, observed_write);
@@ -254,9 +254,9 @@ impl SessionViewChecker {
         let mut found = false;
         for other in view.last_reads.writes_to_check_read_against(
             reads_from,
-            step.key_id,
+            operation.key_id,
             &view.writes_before_last_operation,
-            step.own_write_id,
+            operation.own_write_id,
         ) {
             if other == observed_write {
                 continue;
@@ -277,10 +277,10 @@ impl SessionViewChecker {
         }
         view.last_reads.record_observed_write(
             reads_from,
-            step.key_id,
+            operation.key_id,
             observed_write,
             &view.writes_before_last_operation,
-            step.own_write_id,
+            operation.own_write_id,
         );
         true
     }

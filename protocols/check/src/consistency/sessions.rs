@@ -54,11 +54,11 @@ struct ObservedWritesOfKey {
 
 impl ObservedWritesOfKey {
     /// Among the writes by `session` to this key, the newest that the observing session had read before it made its own write
-    /// with sequence number `before_own_write`. Pass `NO_INDEX` to consider all its reads so far.
-    fn newest_seen_before_own_write(&self, session: u32, before_own_write: u32) -> Option<WriteObservation> {
+    /// with sequence number `own_sequence_number`. Pass `NO_INDEX` to consider all its reads so far.
+    fn newest_seen_before_own_write(&self, session: u32, own_sequence_number: u32) -> Option<WriteObservation> {
         let observations = self.observations_by_writer.get(&session)?;
         let within =
-            observations.partition_point(|observation| observation.observer_write_count < before_own_write);
+            observations.partition_point(|observation| observation.observer_write_count < own_sequence_number);
         within.checked_sub(1).map(|last| observations[last])
     }
 }

@@ -163,9 +163,9 @@ fn value_in_prose(value: &Value) -> String {
     }
 }
 
-/// The verb that describes appending `piece`: "add" if it is a word in a space-separated list, otherwise "append".
-fn prose_verb_for_append(piece: &Value) -> &'static str {
-    if is_space_separated_append_list(piece) { "add" } else { "append" }
+/// The verb that describes appending `appended_value`: "add" if it is a word in a space-separated list, otherwise "append".
+fn prose_verb_for_append(appended_value: &Value) -> &'static str {
+    if is_space_separated_append_list(appended_value) { "add" } else { "append" }
 }
 
 fn has_definite_outcome(operation: &Operation) -> bool {

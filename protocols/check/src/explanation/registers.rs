@@ -16,16 +16,16 @@ type ProofOpsWithCalls<'n> = &'n [(&'n Operation, Option<RegisterCall>)];
 
 impl ViolationExplainer<'_> {
     pub(super) fn explain_register_violation(&self) -> HeadlineAndReasons {
-        let needed: Vec<(&Operation, Option<RegisterCall>)> = self
+        let necessary_ops: Vec<(&Operation, Option<RegisterCall>)> = self
             .necessary_operations
             .iter()
             .map(|operation| (*operation, model_call_unless_failed(&KEY_VALUE_MODEL, operation)))
             .collect();
-        self.explain_impossible_operation(&needed)
-            .or_else(|| self.explain_observed_failed_write(&needed))
-            .or_else(|| self.explain_cas_succeeding_twice(&needed))
-            .or_else(|| self.explain_stale_read(&needed))
-            .or_else(|| self.explain_missing_append(&needed))
+        self.explain_impossible_operation(&necessary_ops)
+            .or_else(|| self.explain_observed_failed_write(&necessary_ops))
+            .or_else(|| self.explain_cas_succeeding_twice(&necessary_ops))
+            .or_else(|| self.explain_stale_read(&necessary_ops))
+            .or_else(|| self.explain_missing_append(&necessary_ops))
             .unwrap_or_else(|| self.generic_explanation())
     }
 
@@ -121,8 +121,8 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation that needs just one operation, whose result is impossible whatever the others did. Returns `None` if
     /// the proof has a different form.
-    fn explain_impossible_operation(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let [(operation, Some(call))] = needed else { return None };
+    fn explain_impossible_operation(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+        let [(operation, Some(call))] = necessary_ops else { return None };
         let client_name = self.client_name(operation);
         if let RegisterCall::Mismatch { expected, seen } = call
             && expected == seen
@@ -156,18 +156,18 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation in which a client read the value of a write that failed. Returns `None` if the proof has a different
     /// form.
-    fn explain_observed_failed_write(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let (failed, _) = needed.iter().find(|(operation, call)| {
+    fn explain_observed_failed_write(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+        let (failed, _) = necessary_ops.iter().find(|(operation, call)| {
             call.is_none()
                 || (operation.outcome == Outcome::Failed
                     && matches!(call, Some(RegisterCall::Mismatch { .. } | RegisterCall::Refused { .. })))
         })?;
         let value = model_call_ignoring_outcome(&KEY_VALUE_MODEL, failed)?.written_value()?.clone();
-        let (reader, call) = needed
+        let (reader, call) = necessary_ops
             .iter()
             .filter_map(|(operation, call)| Some((operation, call.as_ref()?)))
             .find(|(operation, call)| operation.id != failed.id && call.observed_value() == Some(&value))?;
-        if needed.len() != 2 || self.is_value_written(&value) {
+        if necessary_ops.len() != 2 || self.is_value_written(&value) {
             return None;
         }
         let headline = format!(
@@ -184,8 +184,8 @@ impl ViolationExplainer<'_> {
 
     /// Explains a violation in which two compare-and-sets both succeeded in replacing a value that was written only once. Returns
     /// `None` if the proof has a different form.
-    fn explain_cas_succeeding_twice(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let swaps: Vec<(&Operation, &Value)> = needed
+    fn explain_cas_succeeding_twice(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+        let swaps: Vec<(&Operation, &Value)> = necessary_ops
             .iter()
             .filter_map(|(operation, call)| match call {
                 Some(RegisterCall::Cas { from, .. }) if operation.outcome == Outcome::Ok => {
@@ -195,7 +195,7 @@ impl ViolationExplainer<'_> {
             })
             .collect();
         let [(first, value), (second, other)] = swaps.as_slice() else { return None };
-        if value != other || needed.len() != 2 {
+        if value != other || necessary_ops.len() != 2 {
             return None;
         }
         let (one, two) = (self.client_name(first), self.client_name(second));
@@ -218,15 +218,15 @@ impl ViolationExplainer<'_> {
     }
 
     /// Explains a read of a value that was known to have been overwritten: a stale read or a lost write.
-    fn explain_stale_read(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let simple = needed.iter().all(|(_, call)| !matches!(call, None | Some(RegisterCall::Append(_))));
-        if !simple || !(2..=4).contains(&needed.len()) {
+    fn explain_stale_read(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+        let simple = necessary_ops.iter().all(|(_, call)| !matches!(call, None | Some(RegisterCall::Append(_))));
+        if !simple || !(2..=4).contains(&necessary_ops.len()) {
             return None;
         }
-        let (latest, Some(call)) = needed.last()? else { return None };
+        let (latest, Some(call)) = necessary_ops.last()? else { return None };
         let old = call.observed_value()?;
         let shows = |call: &RegisterCall| call.written_value().or_else(|| call.observed_value()).cloned();
-        let (earlier, earlier_call) = needed
+        let (earlier, earlier_call) = necessary_ops
             .iter()
             .filter_map(|(operation, call)| Some((*operation, call.as_ref()?)))
             .filter(|(operation, call)| {
@@ -243,7 +243,7 @@ impl ViolationExplainer<'_> {
         let because = if *old == Value::Nil {
             format!("No client deleted {new_value}, so either the write was lost or the read was stale.")
         } else {
-            match self.explain_why_value_is_older(needed, old, earlier)? {
+            match self.explain_why_value_is_older(necessary_ops, old, earlier)? {
                 Some(order_of_values) => format!("{order_of_values}, and no client wrote {old_value} again."),
                 None if new == Value::Nil => {
                     format!("The value {old_value} had been deleted and was not written again.")
@@ -257,8 +257,8 @@ impl ViolationExplainer<'_> {
     }
 
     /// Explains a read of an append-only value that lacks an acknowledged append: a stale read or a lost write.
-    fn explain_missing_append(&self, needed: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
-        let (latest, Some(call @ RegisterCall::Read(Some(seen)))) = needed.last()? else { return None };
+    fn explain_missing_append(&self, necessary_ops: ProofOpsWithCalls<'_>) -> Option<HeadlineAndReasons> {
+        let (latest, Some(call @ RegisterCall::Read(Some(seen)))) = necessary_ops.last()? else { return None };
         let only_grew = self.proof.operations.iter().all(|operation| {
             matches!(
                 model_call_ignoring_outcome(&KEY_VALUE_MODEL, operation),
@@ -277,7 +277,7 @@ impl ViolationExplainer<'_> {
                 operation.outcome == Outcome::Ok && operation.precedes_in_real_time(latest) && lacks(piece);
             counts.then(|| self.describe_value(operation, piece))
         };
-        let (earlier, earlier_call, piece) = needed
+        let (earlier, earlier_call, piece) = necessary_ops
             .iter()
             .filter_map(|(operation, call)| Some((*operation, call.as_ref()?)))
             .filter_map(|(operation, call)| Some((operation, call, added(operation, call)?)))
@@ -298,7 +298,7 @@ impl ViolationExplainer<'_> {
     /// writes, or `newer` is a compare-and-set that replaced `value`.
     fn explain_why_value_is_older(
         &self,
-        needed: ProofOpsWithCalls<'_>,
+        necessary_ops: ProofOpsWithCalls<'_>,
         value: &Value,
         newer: &Operation,
     ) -> Option<Option<String>> {
@@ -310,7 +310,7 @@ impl ViolationExplainer<'_> {
             operation.precedes_in_real_time(newer)
                 && (call.observed_value() == Some(value) || call.written_value() == Some(value))
         };
-        let known = needed.iter().filter_map(|(operation, call)| Some((*operation, call.clone()?)));
+        let known = necessary_ops.iter().filter_map(|(operation, call)| Some((*operation, call.clone()?)));
         let all = self
             .proof
             .operations

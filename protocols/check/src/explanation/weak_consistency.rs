@@ -18,14 +18,14 @@ pub(crate) fn format_duration(duration: u64, is_nanos: bool) -> String {
     }
 }
 
-/// A sentence that reports how stale the reads were at worst: by `versions` versions, and by the time `max_lag`. That time is in
+/// A sentence that reports how stale the reads were at worst: by `max_versions_behind` versions, and by the time `max_lag`. That time is in
 /// nanoseconds if `is_nanos`, and otherwise a number of events.
-pub(crate) fn describe_staleness(versions: u64, max_lag: u64, is_nanos: bool) -> String {
-    match versions {
+pub(crate) fn describe_staleness(max_versions_behind: u64, max_lag: u64, is_nanos: bool) -> String {
+    match max_versions_behind {
         0 => "No read was stale.".to_string(),
         _ => format!(
             "Reads were stale by at most {versions} and {duration}.",
-            versions = count_with_noun(versions, "version"),
+            versions = count_with_noun(max_versions_behind, "version"),
             duration = format_duration(max_lag, is_nanos)
         ),
     }
@@ -100,8 +100,8 @@ impl<'a> ViolationExplainer<'a> {
     }
 
     /// The headline for a read of a value that no successful write accounts for, or `None` if the proof shows something else.
-    /// `last` is the proof's necessary operation that completed last.
-    fn unwritten_value_headline(&self, last: &Operation) -> Option<String> {
+    /// `last_operation` is the proof's necessary operation that completed last.
+    fn unwritten_value_headline(&self, last_operation: &Operation) -> Option<String> {
         if matches!(self.proof.guarantee, Guarantee::CounterWithinBounds | Guarantee::BalanceConservation) {
             return None;
         }
@@ -129,11 +129,11 @@ impl<'a> ViolationExplainer<'a> {
         }
         self.is_read_of_unwritten_value().then(|| match self.is_register_history() {
             true => {
-                format!("{}, but no client had tried to write that value.", self.observation_clause(last))
+                format!("{}, but no client had tried to write that value.", self.observation_clause(last_operation))
             }
             false => format!(
                 "{}, but the additions in the history cannot account for that result.",
-                self.observation_clause(last)
+                self.observation_clause(last_operation)
             ),
         })
     }
@@ -160,43 +160,43 @@ impl<'a> ViolationExplainer<'a> {
         })
     }
 
-    /// Among the operations necessary for the violation, the last one invoked before `last` that satisfies `predicate`.
+    /// Among the operations necessary for the violation, the last one invoked before `last_operation` that satisfies `predicate`.
     fn latest_matching_before(
         &self,
-        last: &Operation,
+        last_operation: &Operation,
         predicate: impl Fn(&Operation) -> bool,
     ) -> Option<&'a Operation> {
         let earlier = self
             .necessary_operations
             .iter()
             .copied()
-            .filter(|one| one.invoked < last.invoked && one.id != last.id);
+            .filter(|one| one.invoked < last_operation.invoked && one.id != last_operation.id);
         earlier.filter(|one| predicate(one)).max_by_key(|one| one.invoked)
     }
 
     pub(super) fn weak_consistency_headline(&self) -> String {
-        let Some(last) = self.last_completed_operation() else {
+        let Some(last_operation) = self.last_completed_operation() else {
             return format!("The history violates {}.", guarantee_name_in_prose(self.proof.guarantee));
         };
-        if let Some(headline) = self.unwritten_value_headline(last) {
+        if let Some(headline) = self.unwritten_value_headline(last_operation) {
             return headline;
         }
         // The anomaly is in what a client read, even if a write completed last.
         let shows = |one: &&&Operation| self.observed_value(one).is_some();
-        let last = match self.proof.guarantee {
+        let last_operation = match self.proof.guarantee {
             Guarantee::Pram | Guarantee::Causal | Guarantee::WeakCausal | Guarantee::CausalConvergence => {
                 let all =
                     self.necessary_operations.iter().filter(|one| has_definite_outcome(one)).filter(shows);
-                all.max_by_key(|one| one.completed).copied().unwrap_or(last)
+                all.max_by_key(|one| one.completed).copied().unwrap_or(last_operation)
             }
-            _ => last,
+            _ => last_operation,
         };
-        let read = self.observation_clause(last);
-        let own = |one: &Operation| one.process == last.process;
+        let read = self.observation_clause(last_operation);
+        let own = |one: &Operation| one.process == last_operation.process;
         let writes = |one: &Operation| self.written_value(one).is_some() && one.outcome == Outcome::Ok;
         match self.proof.guarantee {
             Guarantee::ReadYourWrites => {
-                match self.latest_matching_before(last, |one| own(one) && writes(one)) {
+                match self.latest_matching_before(last_operation, |one| own(one) && writes(one)) {
                     Some(write) => {
                         format!("{read} after its own {} had been acknowledged.", self.request_phrase(write))
                     }
@@ -205,8 +205,8 @@ impl<'a> ViolationExplainer<'a> {
             }
             Guarantee::MonotonicReads => {
                 match self
-                    .latest_matching_before(last, |one| own(one) && self.observed_value(one).is_some())
-                    .zip(self.describe_observed_value(last))
+                    .latest_matching_before(last_operation, |one| own(one) && self.observed_value(one).is_some())
+                    .zip(self.describe_observed_value(last_operation))
                 {
                     Some((before, second_read)) => {
                         format!(
@@ -225,11 +225,11 @@ impl<'a> ViolationExplainer<'a> {
             }
             Guarantee::Pram => format!(
                 "{read}. No order that preserves each client's write order explains what {} saw.",
-                self.client_name(last)
+                self.client_name(last_operation)
             ),
             Guarantee::Causal => format!(
                 "{read}. No order of the writes that respects causality explains what {} saw.",
-                self.client_name(last)
+                self.client_name(last_operation)
             ),
             Guarantee::WeakCausal => format!("{read}, although a newer write causally precedes that read."),
             Guarantee::CausalConvergence => format!(
@@ -240,8 +240,8 @@ impl<'a> ViolationExplainer<'a> {
                     "{read}. No total order that preserves each client's own order explains every response."
                 )
             }
-            Guarantee::RegularRegister | Guarantee::BoundedStaleness => self.stale_read_headline(last, &read),
-            Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => self.lost_write_headline(last, &read),
+            Guarantee::RegularRegister | Guarantee::BoundedStaleness => self.stale_read_headline(last_operation, &read),
+            Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement => self.lost_write_headline(last_operation, &read),
             Guarantee::Convergent => self.divergence_headline(),
             Guarantee::CounterWithinBounds => match self.proof.expected_aggregates.counter_read_bounds {
                 Some((least, most)) if least == most => {
@@ -252,7 +252,7 @@ impl<'a> ViolationExplainer<'a> {
                 }
                 None => format!("{read}, which does not match the additions."),
             },
-            Guarantee::BalanceConservation => self.balance_conservation_headline(last),
+            Guarantee::BalanceConservation => self.balance_conservation_headline(last_operation),
             _ => self.generic_violation_headline(&read),
         }
     }
@@ -264,14 +264,14 @@ impl<'a> ViolationExplainer<'a> {
         format!("{read_clause}. Together with the other operations in the proof, this violates {guarantee}.")
     }
 
-    fn stale_read_headline(&self, last: &Operation, read_clause: &str) -> String {
+    fn stale_read_headline(&self, last_operation: &Operation, read_clause: &str) -> String {
         let newer: Vec<&Operation> = self
             .necessary_operations
             .iter()
             .copied()
             .filter(|one| {
-                one.precedes_in_real_time(last)
-                    && self.written_value(one).is_some_and(|value| self.observed_value(last) != Some(value))
+                one.precedes_in_real_time(last_operation)
+                    && self.written_value(one).is_some_and(|value| self.observed_value(last_operation) != Some(value))
             })
             .collect();
         match newer.as_slice() {
@@ -289,19 +289,19 @@ impl<'a> ViolationExplainer<'a> {
         }
     }
 
-    fn lost_write_headline(&self, last: &Operation, read_clause: &str) -> String {
-        let seen = self.observed_value(last);
+    fn lost_write_headline(&self, last_operation: &Operation, read_clause: &str) -> String {
+        let seen = self.observed_value(last_operation);
         let missing = |one: &Operation| {
             one.outcome == Outcome::Ok
-                && one.precedes_in_real_time(last)
+                && one.precedes_in_real_time(last_operation)
                 && self.written_value(one).is_some_and(|value| match &seen {
                     Some(Value::List(items)) => !items.contains(&value),
                     seen => *seen != Some(value),
                 })
         };
-        match self.latest_matching_before(last, missing) {
+        match self.latest_matching_before(last_operation, missing) {
             Some(write) if self.proof.guarantee == Guarantee::NoLostWrite => {
-                let before = self.latest_matching_before(last, |one| {
+                let before = self.latest_matching_before(last_operation, |one| {
                     write.precedes_in_real_time(one) && self.observed_value(one).is_some()
                 });
                 let reads = before.map_or_else(
@@ -350,7 +350,7 @@ impl<'a> ViolationExplainer<'a> {
         }
     }
 
-    fn balance_conservation_headline(&self, last: &Operation) -> String {
+    fn balance_conservation_headline(&self, last_operation: &Operation) -> String {
         let sum = |operation: &Operation| match operation.output.first() {
             Some(value) => {
                 let balances = BankModel::parse_balances(operation, value).unwrap_or_default();
@@ -359,18 +359,18 @@ impl<'a> ViolationExplainer<'a> {
             None => 0_i128,
         };
         let total = self.proof.expected_aggregates.bank_total.unwrap_or_default();
-        match self.latest_matching_before(last, |one| one.function == "read") {
+        match self.latest_matching_before(last_operation, |one| one.function == "read") {
             Some(first) => format!(
                 "{} read a total balance of {}, but {} read a total of {}. Money was created or destroyed.",
                 self.client_name(first),
                 sum(first),
-                self.client_name(last),
-                sum(last)
+                self.client_name(last_operation),
+                sum(last_operation)
             ),
             None => format!(
                 "{} read a total balance of {}, but the initial total was {total}. Money was created or destroyed.",
-                self.client_name(last),
-                sum(last)
+                self.client_name(last_operation),
+                sum(last_operation)
             ),
         }
     }

@@ -82,11 +82,11 @@ impl<M: Model> SequentialConsistencySearch<M> {
         search
     }
 
-    fn group_operations_into_sessions(&mut self, history: &History, skipped_count: usize) {
+    fn group_operations_into_sessions(&mut self, history: &History, initial_write_count: usize) {
         let mut by_process: BTreeMap<u64, usize> = BTreeMap::new();
         // The last operation of each process. An indeterminate operation must not be followed by another.
         let mut last: BTreeMap<u64, u32> = BTreeMap::new();
-        for (op_index, operation) in history.operations().iter().enumerate().skip(skipped_count) {
+        for (op_index, operation) in history.operations().iter().enumerate().skip(initial_write_count) {
             let answered = matches!(operation.outcome, Outcome::Ok | Outcome::Failed);
             let call = if answered {
                 model_call_unless_failed(&self.model, operation)
