@@ -40,14 +40,14 @@ impl WidgetsBelowCanvas {
     }
 
     /// Keeps the timeline's visible range in step with shareable URLs. If a URL that was just opened specifies a range, both this
-    /// timeline and `other`'s show it. The range that the user chose in this timeline is stored in `state` for new URLs.
-    pub(crate) fn sync_time_range_with_url(&mut self, other: &mut WidgetsBelowCanvas, state: &mut State) {
+    /// timeline and `compared`'s show it. The range that the user chose in this timeline is stored in `state` for new URLs.
+    pub(crate) fn sync_time_range_with_url(&mut self, compared: &mut WidgetsBelowCanvas, state: &mut State) {
         let viewing = &mut state.linkable_view;
         if let (true, Some(range)) =
             (std::mem::take(&mut viewing.is_linked_range_pending), viewing.timeline_range)
         {
             self.timeline.request_visible_range(range);
-            other.timeline.request_visible_range(range);
+            compared.timeline.request_visible_range(range);
         }
         viewing.timeline_range = self.timeline.user_chosen_range();
     }

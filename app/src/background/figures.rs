@@ -62,9 +62,9 @@ impl BackgroundFigureComputation {
         }
     }
 
-    /// Blocks until the figure is complete. `on_progress` is called periodically and can return false to stop early.
-    pub fn run_to_completion(&mut self, mut on_progress: impl FnMut(&FigureComputation) -> bool) {
-        while !self.computation.is_done() && on_progress(&self.computation) {
+    /// Blocks until the figure is complete. `should_continue` is called periodically and can return false to stop early.
+    pub fn run_to_completion(&mut self, mut should_continue: impl FnMut(&FigureComputation) -> bool) {
+        while !self.computation.is_done() && should_continue(&self.computation) {
             #[cfg(not(target_arch = "wasm32"))]
             if let Some(workers) = &self.workers {
                 workers.wait_for_result(&mut self.computation);

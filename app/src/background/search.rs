@@ -237,7 +237,7 @@ mod inner {
     impl SearchRunner {
         /// Prepares a search that advances whenever its status is polled. The second argument, the time limit, is ignored in a
         /// browser, where the search runs until it finishes or is stopped.
-        pub(super) fn start(search: FailureSearch, _: Option<f64>) -> Self {
+        pub(super) fn start(search: FailureSearch, _time_limit_seconds: Option<f64>) -> Self {
             Self { search, time_slicer: TimeSlicer::default(), is_stopped: false }
         }
 

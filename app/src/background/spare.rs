@@ -22,12 +22,12 @@ impl Default for TimeSlicer {
 }
 
 impl TimeSlicer {
-    /// Calls `work_step` repeatedly until it returns true (all done) or this frame's slice is used up.
-    pub fn run_slice(&mut self, mut work_step: impl FnMut() -> bool) {
+    /// Calls `advance_and_check_done` repeatedly until it returns true (all done) or this frame's slice is used up.
+    pub fn run_slice(&mut self, mut advance_and_check_done: impl FnMut() -> bool) {
         let began = js_sys::Date::now();
         let slice_ms = (began - self.last_slice_ended_at_ms)
             .within(SLICE_DURATION_RANGE_MS[0], SLICE_DURATION_RANGE_MS[1]);
-        while !work_step() && js_sys::Date::now() - began < slice_ms {}
+        while !advance_and_check_done() && js_sys::Date::now() - began < slice_ms {}
         self.last_slice_ended_at_ms = js_sys::Date::now();
     }
 }

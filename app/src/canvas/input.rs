@@ -531,8 +531,8 @@ fn command_targets_actor(command: &Command, actor: ActorId) -> bool {
     *selector == ActorSelector::Actor(actor)
 }
 
-fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayNames, cast: &Roster) {
-    let name = capitalized(&cast.kind_name_and_id(actor.id));
+fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayNames, roster: &Roster) {
+    let name = capitalized(&roster.kind_name_and_id(actor.id));
     let headline = match actor.status {
         ActorStatus::Down => format!("{name} is down"),
         ActorStatus::NotStarted => format!("{name} has not been started"),

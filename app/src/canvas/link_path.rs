@@ -105,7 +105,7 @@ impl LinkPath {
     }
 
     /// The route's straight segments, each with the fraction of the route at which it starts.
-    fn segments(&self) -> impl Iterator<Item = (f32, [Pos2; 2])> {
+    fn segments_with_start_fractions(&self) -> impl Iterator<Item = (f32, [Pos2; 2])> {
         let count = if self.is_straight() { 1 } else { CURVE_SEGMENT_COUNT };
         (0..count).map(move |piece| {
             let (from, to) = (f32::from(piece) / f32::from(count), f32::from(piece + 1) / f32::from(count));
@@ -116,13 +116,13 @@ impl LinkPath {
     /// Returns where this path first crosses `polyline`, as a fraction of the path from 0 to 1, or `None` if they do not cross.
     pub fn first_intersection(&self, polyline: &[Pos2]) -> Option<f32> {
         let count = if self.is_straight() { 1.0 } else { f32::from(CURVE_SEGMENT_COUNT) };
-        self.segments()
+        self.segments_with_start_fractions()
             .find_map(|(from, piece)| Some(from + partition::first_intersection(piece, polyline)? / count))
     }
 
     /// The distance from `point` to the route.
     pub fn distance_to(&self, point: Pos2) -> f32 {
-        self.segments()
+        self.segments_with_start_fractions()
             .map(|(_, piece)| partition::distance_to_segment(point, piece))
             .fold(f32::MAX, f32::min)
     }

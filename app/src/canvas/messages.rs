@@ -28,12 +28,12 @@ impl CanvasPainter<'_> {
         self.to_screen * pos_in_scene
     }
 
-    /// Paints a link. `is_crossed` highlights it, to show that the partition line that the user is drawing crosses it.
-    pub fn paint_link(&mut self, link: &DrawnLink, is_crossed: bool) {
+    /// Paints a link. `is_crossed_by_drag` highlights it, to show that the partition line that the user is drawing crosses it.
+    pub fn paint_link(&mut self, link: &DrawnLink, is_crossed_by_drag: bool) {
         let route = link.route.in_screen_space(self.to_screen);
         let line = route.polyline_points();
         let palette = self.palette;
-        let (width, colour) = match (is_crossed, link.selected) {
+        let (width, colour) = match (is_crossed_by_drag, link.selected) {
             (true, _) => (spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
             _ if link.cut == [true, true] => (spacing::HAIRLINE_WIDTH, palette.faded_colour(palette.link)),
             (_, true) => {
@@ -227,7 +227,7 @@ impl CanvasPainter<'_> {
         }
     }
 
-    fn paint_message_dot(&mut self, message: &DrawnMessage, flight: &InFlightMessageView, is_crowded: bool) {
+    fn paint_message_dot(&mut self, message: &DrawnMessage, flight: &InFlightMessageView, is_compact: bool) {
         let at = self.scene_to_screen(message.at);
         let colour = primitives::role_colour(self.palette, message.rank);
         let colour = if flight.routine { self.palette.faded_colour(colour) } else { colour };
@@ -240,7 +240,7 @@ impl CanvasPainter<'_> {
         if !self.painter.clip_rect().expand(MESSAGE_TAIL_LENGTH).contains(at) {
             return;
         }
-        if !is_crowded {
+        if !is_compact {
             self.paint_message_tail(
                 message,
                 at,
@@ -250,7 +250,7 @@ impl CanvasPainter<'_> {
             );
         }
         let inside = if flight.asks { colour } else { self.palette.canvas };
-        let radius = if is_crowded { MESSAGE_DOT_RADIUS * 0.7 } else { MESSAGE_DOT_RADIUS };
+        let radius = if is_compact { MESSAGE_DOT_RADIUS * 0.7 } else { MESSAGE_DOT_RADIUS };
         primitives::push_outlined_dot(&mut self.shapes, at, radius, colour, inside);
         if message.place == DeliveryState::Held {
             self.icons.push((Icon::Hand, at - vec2(0.0, 10.0), 12.0, self.palette.text));

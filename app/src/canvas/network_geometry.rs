@@ -247,16 +247,16 @@ pub struct FirstMessageTimeByLink {
 }
 
 impl FirstMessageTimeByLink {
-    /// Records the first-message times of any messages added to `story` since the last call. If `story` has fewer messages than
+    /// Records the first-message times of any messages added to `timeline` since the last call. If `timeline` has fewer messages than
     /// before, it is treated as a new run and scanned from the start.
-    pub fn scan_new_messages(&mut self, story: &TimelineData) {
-        if story.arrows.len() < self.scanned_message_count {
+    pub fn scan_new_messages(&mut self, timeline: &TimelineData) {
+        if timeline.arrows.len() < self.scanned_message_count {
             *self = Self::default();
         }
-        for arrow in story.arrows.range(self.scanned_message_count..story.arrows.len()) {
+        for arrow in timeline.arrows.range(self.scanned_message_count..timeline.arrows.len()) {
             self.since.entry(ordered_pair(arrow.from, arrow.to)).or_insert(arrow.sent);
         }
-        self.scanned_message_count = story.arrows.len();
+        self.scanned_message_count = timeline.arrows.len();
     }
 }
 

@@ -317,13 +317,13 @@ impl<'a> CanvasPainter<'a> {
     pub fn paint_state_change_pulse(
         &mut self,
         position: &ActorPosition,
-        story: &TimelineData,
+        timeline: &TimelineData,
         now: sim::Time,
     ) {
         if self.still || self.plain {
             return;
         }
-        let Some(band) = story.state_period_at(position.actor, now) else { return };
+        let Some(band) = timeline.state_period_at(position.actor, now) else { return };
         let age = now.since(band.from);
         if band.from == sim::Time::ZERO || age >= STATE_CHANGE_PULSE_DURATION {
             return;
@@ -386,12 +386,12 @@ pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
 }
 
 /// Returns an actor's name for screen readers, like [`accessible_name`], but takes its role's title from the lab's `names`.
-/// `off_label` is the status given for a node that has never been started.
+/// `unstarted_label` is the status given for a node that has never been started.
 pub(super) fn accessible_name_for_lab(
     actor: &ActorView,
     version_word: &str,
     names: DisplayNames,
-    off_label: &str,
+    unstarted_label: &str,
 ) -> String {
     if actor.id.is_client() {
         let mut name = format!("Client {}", actor.id);
@@ -403,7 +403,7 @@ pub(super) fn accessible_name_for_lab(
     let mut name = format!("Node {}", actor.id);
     match (actor.status, actor.role) {
         (ActorStatus::Down, _) => name.push_str(", down"),
-        (ActorStatus::NotStarted, _) => name.extend([", ", off_label]),
+        (ActorStatus::NotStarted, _) => name.extend([", ", unstarted_label]),
         (status, role) => {
             if let Some(role) = role {
                 let stale = if actor.stale { "stale " } else { "" };

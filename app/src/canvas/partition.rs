@@ -255,10 +255,10 @@ pub fn partition_boundary_curves(
     near_runs.filter(|line| line.len() > 2).map(|line| smooth_polyline(&line)).collect()
 }
 
-/// Splits `line` into the runs of points that satisfy `is_near`, merging runs that are less than `max_gap` apart along the line.
+/// Splits `line` into the runs of points that satisfy `should_keep`, merging runs that are less than `max_gap` apart along the line.
 fn polyline_sections_matching(
     line: &[Pos2],
-    is_near: impl Fn(&Pos2) -> bool,
+    should_keep: impl Fn(&Pos2) -> bool,
     max_gap: f32,
 ) -> Vec<Vec<Pos2>> {
     let mut parts: Vec<Vec<Pos2>> = Vec::new();
@@ -268,7 +268,7 @@ fn polyline_sections_matching(
         if let Some(last) = aside.last().or(parts.last().and_then(|part| part.last())) {
             gap_length += last.distance(*at);
         }
-        if !is_near(at) {
+        if !should_keep(at) {
             aside.push(*at);
             continue;
         }
