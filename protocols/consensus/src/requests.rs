@@ -65,9 +65,9 @@ pub struct WorkloadGenerator {
 impl WorkloadGenerator {
     /// Generates a random get, put or compare-and-set for the client `me`, in the proportions given by `mix`. A compare-and-set
     /// becomes a put if the client knows no value for the key.
-    pub fn next_request(&mut self, mix: WorkloadMix, me: ActorId, mut draw: KeyedRng) -> StoreRequest {
-        let kind = draw.random_range(0..100);
-        let key: Arc<str> = key_name(draw.random_range(0..u64::from(mix.keys.max(1))), mix.keys).into();
+    pub fn next_request(&mut self, mix: WorkloadMix, me: ActorId, mut rng: KeyedRng) -> StoreRequest {
+        let kind = rng.random_range(0..100);
+        let key: Arc<str> = key_name(rng.random_range(0..u64::from(mix.keys.max(1))), mix.keys).into();
         let operation = if kind < mix.reads {
             Operation::Get { key }
         } else {
@@ -203,8 +203,8 @@ fn compare_and_set(key: Arc<str>, from: &str, to: &str) -> Result<Operation, Str
     Ok(Operation::Cas { key, from, to: require_non_empty(to)? })
 }
 
-fn parse_key_value(word: &str, usage: &str) -> Result<(Arc<str>, Arc<str>), String> {
-    let (key, value) = word.split_once('=').ok_or_else(|| format!("expected a command such as “{usage}”"))?;
+fn parse_key_value(argument: &str, usage: &str) -> Result<(Arc<str>, Arc<str>), String> {
+    let (key, value) = argument.split_once('=').ok_or_else(|| format!("expected a command such as “{usage}”"))?;
     Ok((require_non_empty(key)?, require_non_empty(value)?))
 }
 

@@ -18,11 +18,11 @@ pub(crate) fn last_log_positions(last: u64, count: u64) -> RangeInclusive<u64> {
     last.saturating_sub(count) + 1..=last.max(4)
 }
 
-/// Creates a grid with no rows yet and one column for each log index in `columns`. `corner` is the text of the top-left cell, and
+/// Creates a grid with no rows yet and one column for each log index in `columns`. `corner_label` is the text of the top-left cell, and
 /// `focused_column` is the log index to keep in view.
-pub(crate) fn empty_log_grid(corner: &str, columns: &RangeInclusive<u64>, focused_column: u64) -> Grid {
+pub(crate) fn empty_log_grid(corner_label: &str, columns: &RangeInclusive<u64>, focused_column: u64) -> Grid {
     let focused_column = Some(focused_column.saturating_sub(*columns.start()) as usize);
-    Grid { focused_column, ..Grid::with_columns(corner, columns.clone()) }
+    Grid { focused_column, ..Grid::with_columns(corner_label, columns.clone()) }
 }
 
 /// Adds a note to `panel` that describes the run's first violation, if there is one.

@@ -37,19 +37,19 @@ fn parse_impl_aliases(input: ParseStream<'_>) -> syn::Result<TokenStream> {
     Ok(quote!(impl #generics #self_type #where_clause { #members }))
 }
 
-/// Parses one `OLD => new;` line of `renamed!`, and returns the code for its deprecated alias. `prefix` is the path to the new
+/// Parses one `OLD => new;` line of `renamed!`, and returns the code for its deprecated alias. `path_prefix` is the path to the new
 /// name: `Self::` in an `impl` block, and otherwise empty.
-fn parse_deprecated_alias(input: ParseStream<'_>, prefix: &TokenStream) -> syn::Result<TokenStream> {
+fn parse_deprecated_alias(input: ParseStream<'_>, path_prefix: &TokenStream) -> syn::Result<TokenStream> {
     let attributes = input.call(syn::Attribute::parse_outer)?;
     let old: DeprecatedItem = input.parse()?;
     input.parse::<Token![=>]>()?;
     let new: Ident = input.parse()?;
     input.parse::<Token![;]>()?;
     let item = match old {
-        DeprecatedItem::Function(signature) => forwarding_function(&signature, &quote!(#prefix #new))?,
-        DeprecatedItem::Constant(name, value_type) => quote!(pub const #name: #value_type = #prefix #new;),
+        DeprecatedItem::Function(signature) => forwarding_function(&signature, &quote!(#path_prefix #new))?,
+        DeprecatedItem::Constant(name, value_type) => quote!(pub const #name: #value_type = #path_prefix #new;),
         DeprecatedItem::Struct(name) => quote!(pub type #name = #new;),
-        DeprecatedItem::Import(name) => quote!(pub use self::#new as #name;),
+        DeprecatedItem::Reexport(name) => quote!(pub use self::#new as #name;),
         DeprecatedItem::UnitVariant(name) => quote!(pub const #name: Self = Self::#new;),
     };
     let note = format!("renamed to `{new}`");
@@ -67,7 +67,7 @@ enum DeprecatedItem {
     Function(Box<Signature>),
     Constant(Ident, Box<Type>),
     Struct(Ident),
-    Import(Ident),
+    Reexport(Ident),
     UnitVariant(Ident),
 }
 
@@ -85,7 +85,7 @@ impl Parse for DeprecatedItem {
             return Ok(Self::Struct(input.parse()?));
         }
         if input.parse::<Option<Token![use]>>()?.is_some() {
-            return Ok(Self::Import(input.parse()?));
+            return Ok(Self::Reexport(input.parse()?));
         }
         Ok(Self::UnitVariant(input.parse()?))
     }

@@ -12,7 +12,7 @@ use syn::{DeriveInput, Expr, Field, Ident, Lit, LitStr, Token, Type};
 #[derive(Clone, Copy)]
 enum CountOrDurationLiteral {
     Count(i64),
-    Span(u64),
+    DurationNanos(u64),
 }
 
 impl Parse for CountOrDurationLiteral {
@@ -34,7 +34,7 @@ impl Parse for CountOrDurationLiteral {
             "s" => 1_000_000_000,
             _ => return Err(wrong()),
         };
-        digits.checked_mul(nanos).map(CountOrDurationLiteral::Span).ok_or_else(wrong)
+        digits.checked_mul(nanos).map(CountOrDurationLiteral::DurationNanos).ok_or_else(wrong)
     }
 }
 
@@ -42,14 +42,14 @@ impl CountOrDurationLiteral {
     fn parameter_value_tokens(self) -> TokenStream {
         match self {
             CountOrDurationLiteral::Count(count) => quote!(::sim::ParameterValue::Count(#count)),
-            CountOrDurationLiteral::Span(nanos) => quote!(::sim::ParameterValue::Span(::sim::Span(#nanos))),
+            CountOrDurationLiteral::DurationNanos(nanos) => quote!(::sim::ParameterValue::Span(::sim::Span(#nanos))),
         }
     }
 
     fn bare_literal_tokens(self) -> TokenStream {
         match self {
             CountOrDurationLiteral::Count(count) => quote!(#count),
-            CountOrDurationLiteral::Span(nanos) => quote!(::sim::Span(#nanos)),
+            CountOrDurationLiteral::DurationNanos(nanos) => quote!(::sim::Span(#nanos)),
         }
     }
 }
@@ -150,7 +150,7 @@ fn generate_parameter(
 fn generate_lab_settings_impl(
     type_name: &Ident,
     all_fields: &[(&Ident, &Field)],
-    potholes: Option<&TokenStream>,
+    potholes_type: Option<&TokenStream>,
 ) -> TokenStream {
     let has = |wanted: &str, ty: &str| {
         let is_type = |field: &Field| matches!(&field.ty, Type::Path(it) if it.path.segments.last().is_some_and(|last| last.ident == ty));
@@ -162,7 +162,7 @@ fn generate_lab_settings_impl(
         has_both.then(|| quote!(fn #method(&self) -> (::sim::Span, ::sim::Span) { (self.#min, self.#max) }))
     };
     let (latency, sync_latency) = (range(quote!(latency), "latency"), range(quote!(sync_latency), "sync"));
-    let potholes = potholes.map(|it| quote!(const POTHOLES: &'static [::sim::lab::Pothole] = #it::ALL;));
+    let potholes = potholes_type.map(|it| quote!(const POTHOLES: &'static [::sim::lab::Pothole] = #it::ALL;));
     let quiet = has("load", "bool").then(|| {
         quote!(
             const QUIET: &'static [&'static str] = &["load=off"];

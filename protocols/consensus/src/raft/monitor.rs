@@ -195,10 +195,10 @@ impl Monitor {
 
     // --- elections ---
 
-    fn on_became_candidate(&mut self, node: ActorId, term: Term, transfer: bool, report: &mut MonitorReport) {
+    fn on_became_candidate(&mut self, node: ActorId, term: Term, is_transfer: bool, report: &mut MonitorReport) {
         let record = self.tracked_node_mut(node);
         let before = std::mem::replace(&mut record.term, term);
-        record.is_transfer_election = transfer;
+        record.is_transfer_election = is_transfer;
         let had_rivals =
             self.candidates_by_term.get(&before).is_some_and(|all| all.len() > 1 && all.contains(&node));
         report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SometimesSplitVote);
@@ -301,11 +301,11 @@ impl Monitor {
         }
     }
 
-    fn on_truncated(&mut self, node: ActorId, from: EntryId, last: EntryId, report: &mut MonitorReport) {
+    fn on_truncated(&mut self, node: ActorId, from: EntryId, last_removed: EntryId, report: &mut MonitorReport) {
         report.violation_if(self.tracked_node_mut(node).is_leader, LeaderAppendOnly, || {
             format!("{node} deleted {} from its own log while it was the leader", describe_entry(from))
         });
-        self.drop_entries(node, from.index, last.index, report);
+        self.drop_entries(node, from.index, last_removed.index, report);
         self.tracked_node_mut(node).last_entry = EntryId { term: Term(0), index: from.index.previous() };
     }
 
@@ -319,19 +319,19 @@ impl Monitor {
         self.tracked_node_mut(node).is_leader = false;
     }
 
-    /// Brings the monitor's record of the entries that `node` holds after index `base` into line with `log`, its actual log. Sets
-    /// the recorded commit index to `base`.
-    fn resync_with_log(&mut self, node: ActorId, base: LogIndex, log: &Log, report: &mut MonitorReport) {
+    /// Brings the monitor's record of the entries that `node` holds after `base_index` into line with `log`, its actual log. Sets
+    /// the recorded commit index to `base_index`.
+    fn resync_with_log(&mut self, node: ActorId, base_index: LogIndex, log: &Log, report: &mut MonitorReport) {
         let last = self.tracked_node_mut(node).last_entry.index.max(log.last_entry_id().index);
         // Compare index by index, so that an entry that the node still holds never counts as lost.
-        for index in base.next().through(last) {
+        for index in base_index.next().through(last) {
             if self.version_held_by(node, index).map(|version| &version.entry) != log.get(index) {
                 self.drop_entries(node, index, index, report);
             }
             self.record_held_entry(node, index, log, report);
         }
         let record = self.tracked_node_mut(node);
-        (record.commit_index, record.last_entry) = (base, log.last_entry_id());
+        (record.commit_index, record.last_entry) = (base_index, log.last_entry_id());
     }
 
     /// Records that a node has installed a snapshot, and so holds all committed entries up to `last`.
@@ -425,9 +425,9 @@ impl Monitor {
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()
     }
 
-    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `counted` is true if the node
+    /// Records that `node` has committed its entry at `index`, and checks State Machine Safety. `by_replica_count` is true if the node
     /// committed it as leader, by counting replicas.
-    fn record_commit(&mut self, node: ActorId, index: LogIndex, counted: bool, report: &mut MonitorReport) {
+    fn record_commit(&mut self, node: ActorId, index: LogIndex, by_replica_count: bool, report: &mut MonitorReport) {
         let term = self.tracked_node_mut(node).term;
         let Some(versions) = self.entries_by_index.get(index.0 - 1) else { return };
         let Some(mine) = versions.iter().position(|version| version.is_held_by(node)) else { return };
@@ -439,7 +439,7 @@ impl Monitor {
             let sentence = format!("{node} applied {own} at index {index}, but another node applied {other}");
             report.violation(StateMachineSafety, sentence);
         }
-        report.goal_reached_if(counted && here.entry.term < term, SometimesOldTermEntryCommit);
+        report.goal_reached_if(by_replica_count && here.entry.term < term, SometimesOldTermEntryCommit);
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);

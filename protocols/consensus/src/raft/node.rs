@@ -390,11 +390,11 @@ impl RaftNode {
         }
     }
 
-    /// Stops counting entries after `last_kept` as durable or about to be durable, because they are being replaced.
-    fn lower_durable_index(&mut self, last_kept: LogIndex) {
-        self.durable_index = self.durable_index.min(last_kept);
+    /// Stops counting entries after `last_retained` as durable or about to be durable, because they are being replaced.
+    fn lower_durable_index(&mut self, last_retained: LogIndex) {
+        self.durable_index = self.durable_index.min(last_retained);
         for sync in &mut self.pending_syncs {
-            sync.durable_up_to = sync.durable_up_to.min(last_kept);
+            sync.durable_up_to = sync.durable_up_to.min(last_retained);
         }
     }
 

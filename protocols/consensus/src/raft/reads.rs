@@ -52,9 +52,9 @@ impl RaftNode {
     }
 
     /// Whether the leader has a valid lease, so that no other leader can have been elected.
-    fn has_valid_lease(leader: &LeaderState, committed: LogIndex, context: &mut Context<'_>) -> bool {
+    fn has_valid_lease(leader: &LeaderState, commit_index: LogIndex, context: &mut Context<'_>) -> bool {
         let uses_leases = context.settings().reads == ReadMode::LeaderLease;
-        if !uses_leases || leader.lease_given_away || committed < leader.start {
+        if !uses_leases || leader.lease_given_away || commit_index < leader.start {
             return false;
         }
         let trusts_wall = context.settings().potholes.lease_under_drift;

@@ -10,17 +10,17 @@ use syn::{Error, Expr, Ident, LitStr, Token, parenthesized};
 /// The parsed arguments of an attribute such as `#[guarantees("linearizable", despite(Delay, Partition))]`: the guarantees that a
 /// lab claims, and optionally the faults that they tolerate.
 pub struct GuaranteesAttribute {
-    ids: Vec<LitStr>,
+    guarantee_ids: Vec<LitStr>,
     tolerated_faults: Option<Vec<Expr>>,
 }
 
 impl Parse for GuaranteesAttribute {
     fn parse(input: ParseStream<'_>) -> syn::Result<Self> {
-        let mut guarantees = Self { ids: Vec::new(), tolerated_faults: None };
+        let mut guarantees = Self { guarantee_ids: Vec::new(), tolerated_faults: None };
         while !input.is_empty() {
             let span = input.span();
             if input.peek(LitStr) {
-                guarantees.ids.push(input.parse()?);
+                guarantees.guarantee_ids.push(input.parse()?);
             } else if input.parse::<Ident>().is_ok_and(|word| word == "despite") {
                 let list;
                 parenthesized!(list in input);
@@ -250,8 +250,8 @@ impl<'a> ProtocolItemGenerator<'a> {
             faults,
         );
         let claims = match (guarantees, self.options.get("claims")) {
-            (Some(GuaranteesAttribute { ids, .. }), _) => {
-                quote!(vec![#(::sim::lab::GuaranteeClaim::always(#ids, &Self::faults(parameters))),*])
+            (Some(GuaranteesAttribute { guarantee_ids, .. }), _) => {
+                quote!(vec![#(::sim::lab::GuaranteeClaim::always(#guarantee_ids, &Self::faults(parameters))),*])
             }
             (None, Some(claims)) => quote!(#claims(&Self::settings(parameters))),
             (None, None) => quote!(Vec::new()),

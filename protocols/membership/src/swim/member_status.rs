@@ -63,9 +63,9 @@ impl MembershipEntry {
         Self { word, number: 1, reported_by: member, died: None, suspected_by, changed_in_protocol_period: 0 }
     }
 
-    /// Applies an update received in protocol period `period`. A higher incarnation wins. At the same incarnation, dead
+    /// Applies an update received in protocol period `period_number`. A higher incarnation wins. At the same incarnation, dead
     /// overrides suspect, and suspect overrides alive.
-    pub fn apply_update(&mut self, update: MembershipUpdate, period: u64) -> MembershipUpdateEffect {
+    pub fn apply_update(&mut self, update: MembershipUpdate, period_number: u64) -> MembershipUpdateEffect {
         let MembershipUpdate { word, number, by, .. } = update;
         if word == MemberStatus::Dead {
             self.died = self.died.max(Some(number));
@@ -73,7 +73,7 @@ impl MembershipEntry {
         if (number, word) > (self.number, self.word) {
             self.suspected_by = (word == MemberStatus::Suspect).then_some(by).into_iter().collect();
             (self.word, self.number, self.reported_by) = (word, number, by);
-            self.changed_in_protocol_period = period;
+            self.changed_in_protocol_period = period_number;
             return MembershipUpdateEffect::EntryChanged;
         }
         let same = (number, word) == (self.number, self.word);
@@ -100,11 +100,11 @@ impl MembershipEntry {
         (self.changed_in_protocol_period, self.suspected_by.len() as u64)
     }
 
-    /// Whether the listed member is suspected, and its suspicion timeout has expired by protocol period number `period`.
-    pub fn has_suspicion_expired(&self, period: u64, settings: &Settings) -> bool {
+    /// Whether the listed member is suspected, and its suspicion timeout has expired by protocol period `period_number`.
+    pub fn has_suspicion_expired(&self, period_number: u64, settings: &Settings) -> bool {
         let others = self.suspected_by.len().saturating_sub(1);
         self.word == MemberStatus::Suspect
-            && period - self.changed_in_protocol_period >= settings.suspicion_timeout_periods(others)
+            && period_number - self.changed_in_protocol_period >= settings.suspicion_timeout_periods(others)
     }
 }
 
