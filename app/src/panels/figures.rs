@@ -501,12 +501,12 @@ fn show_comparison_table(
 }
 
 /// Shows three cells: the reference value, the simulated value and their relative difference.
-fn show_comparison_cells(ui: &mut Ui, pair: Option<&ReferenceComparison>) {
+fn show_comparison_cells(ui: &mut Ui, comparison: Option<&ReferenceComparison>) {
     let told = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), format_three_significant_figures);
     let soft = theme::palette(ui).soft;
-    show_right_aligned(ui, theme::mono_text(told(pair.and_then(|pair| pair.published))).color(soft));
-    show_right_aligned(ui, theme::mono_text(told(pair.and_then(|pair| pair.ours))));
-    let words = pair.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
+    show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.published))).color(soft));
+    show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.ours))));
+    let words = comparison.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
         let sign = if by > 0.0 { "+" } else { "" };
         format!("{sign}{:.0} %", by * 100.0)
     });

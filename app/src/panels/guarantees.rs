@@ -70,9 +70,9 @@ impl GuaranteeRow {
         }
     }
 
-    fn from_invariant(playback: &Playback, invariant: &Invariant, standing: InvariantStatus) -> Self {
+    fn from_invariant(playback: &Playback, invariant: &Invariant, status: InvariantStatus) -> Self {
         let id = invariant.name;
-        let violation = standing.broken.map(|(event, violated_at, text)| GuaranteeViolation {
+        let violation = status.broken.map(|(event, violated_at, text)| GuaranteeViolation {
             event,
             violated_at,
             description: text.to_string(),
@@ -152,7 +152,7 @@ pub(super) fn guarantee_rows(playback: &Playback) -> Vec<GuaranteeRow> {
         .invariant_statuses()
         .into_iter()
         .filter(|(invariant, _)| invariant.mode == InvariantMode::Always && !is_claimed(invariant.name))
-        .map(|(invariant, standing)| GuaranteeRow::from_invariant(playback, invariant, standing));
+        .map(|(invariant, status)| GuaranteeRow::from_invariant(playback, invariant, status));
     let mut rows = dedup_by_title(claimed.chain(invariants));
     rows.sort_by_key(|row| (row.applicability, row.violation.is_none()));
     rows

@@ -203,34 +203,34 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
 
 fn show_check_result(
     ui: &mut Ui,
-    claim: &GuaranteeResult,
+    result: &GuaranteeResult,
     is_required: bool,
     is_selected: bool,
     actions: &mut Vec<UiAction>,
 ) {
-    let verdict = match claim.holds {
+    let verdict = match result.holds {
         Some(true) => Verdict::Holds,
         Some(false) if !is_required => Verdict::NotGuaranteed,
         Some(false) => Verdict::Violated,
         None => Verdict::Undecided,
     };
-    let name = describe_standard_guarantee(claim.guarantee.name());
+    let name = describe_standard_guarantee(result.guarantee.name());
     let status = if verdict == Verdict::Undecided { " (undecided)" } else { "" };
     if widgets::guarantee_status_row(ui, verdict, &format!("{}{status}", name.title))
         .on_hover_text(name.definition)
         .clicked()
     {
-        actions.push(UiAction::History(action::ImportedHistoryAction::Choose(claim.guarantee)));
+        actions.push(UiAction::History(action::ImportedHistoryAction::Choose(result.guarantee)));
     }
     if !is_selected {
         return;
     }
     ui.label(theme::secondary_text(ui, name.definition));
-    if let Some(evidence) = &claim.evidence {
+    if let Some(evidence) = &result.evidence {
         consistency_models::show_counterexample_text(ui, evidence);
     }
-    let witness = claim.witness.as_ref().map(|witness| witness.sentence.as_str());
-    if let Some(told) = witness.or(claim.undecided.as_deref()) {
+    let witness = result.witness.as_ref().map(|witness| witness.sentence.as_str());
+    if let Some(told) = witness.or(result.undecided.as_deref()) {
         ui.label(theme::secondary_text(ui, told));
     }
 }

@@ -115,7 +115,7 @@ struct LessonStepRenderer<'a> {
 }
 
 impl LessonStepRenderer<'_> {
-    fn show(&self, ui: &mut Ui, height: f32, has_header: bool, actions: &mut Vec<UiAction>) {
+    fn show(&self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
         let active_lesson = self.active_lesson;
         let row = theme::control_height(ui) + spacing::STANDARD_GAP;
         let id = bottom_sheet_height_id(active_lesson, phase_ordinal(active_lesson.phase()));
@@ -125,8 +125,8 @@ impl LessonStepRenderer<'_> {
         if ui.data_mut(|data| std::mem::replace(data.get_temp_mut_or(page, id), id)) != id {
             area = area.vertical_scroll_offset(0.0);
         }
-        let scrolled = area.max_height((height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
-            if has_header {
+        let scrolled = area.max_height((available_height - row).max(40.0)).auto_shrink([false, true]).show(ui, |ui| {
+            if shows_header {
                 self.show_header(ui);
             }
             self.show_step_text(ui, actions);

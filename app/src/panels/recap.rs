@@ -70,9 +70,9 @@ pub(super) fn show_path_summary_toggle(ui: &mut Ui, active_lesson: &ActiveLesson
     }
 }
 
-/// Shows the takeaway and the glossary terms of each lesson on the learning path that the lesson `review` revises.
-pub(super) fn show_learning_path_summary(ui: &mut Ui, review: &Lesson, actions: &mut Vec<UiAction>) {
-    for lesson in lessons::lessons_on_learning_path(&review.path)
+/// Shows the takeaway and the glossary terms of each lesson on the learning path that `review_lesson` revises.
+pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, actions: &mut Vec<UiAction>) {
+    for lesson in lessons::lessons_on_learning_path(&review_lesson.path)
         .into_iter()
         .filter(|lesson| !lesson.is_review_lesson())
     {

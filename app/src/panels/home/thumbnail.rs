@@ -39,7 +39,7 @@ const MAX_DRAWN_LINKS: usize = 60;
 /// The parts of a cluster's state that a thumbnail shows.
 struct ThumbnailScene {
     view: ClusterView,
-    columns: Vec<Vec<ActorId>>,
+    actor_columns: Vec<Vec<ActorId>>,
     /// The pairs of actors that have exchanged a message.
     linked_pairs: Vec<(ActorId, ActorId)>,
 }
@@ -135,7 +135,7 @@ impl ThumbnailScene {
     }
 
     fn from_playback(playback: &Playback) -> Self {
-        let columns = match playback.lab().arrangement(playback.parameters()) {
+        let actor_columns = match playback.lab().arrangement(playback.parameters()) {
             sim::lab::ClusterLayout::Columns(columns) => columns,
             sim::lab::ClusterLayout::Circle => Vec::new(),
         };
@@ -149,7 +149,7 @@ impl ThumbnailScene {
         }
         let mut view = playback.view().clone();
         view.strips.clear();
-        Self { view, columns, linked_pairs: pairs.iter().copied().collect() }
+        Self { view, actor_columns, linked_pairs: pairs.iter().copied().collect() }
     }
 
     fn draw(&self, size: Vec2, palette: &Palette) -> ThumbnailDrawing {
@@ -159,10 +159,10 @@ impl ThumbnailScene {
         let room = size / scale;
         let mut actors: Vec<ActorId> = self.view.actors.iter().map(|actor| actor.id).collect();
         actors.sort_unstable();
-        let arrangement = if self.columns.is_empty() {
+        let arrangement = if self.actor_columns.is_empty() {
             ActorLayout::new(&actors, room, 0.0)
         } else {
-            ActorLayout::in_columns(&actors, &self.columns, room, CROWN_HEIGHT)
+            ActorLayout::in_columns(&actors, &self.actor_columns, room, CROWN_HEIGHT)
         };
         let place =
             |actor: ActorId| arrangement.position_of(actor).map(|position| scale_point(position.at, scale));

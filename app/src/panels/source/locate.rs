@@ -83,15 +83,15 @@ pub fn find_pothole_lines(files: &[SourceFile], id: &str) -> Vec<SourcePosition>
     by_rank.concat()
 }
 
-/// Finds the lines of protocol code that satisfy `matches`, leaving out tests. Only files that contain `needle` are read.
+/// Finds the lines of protocol code that satisfy `matches`, leaving out tests. Only files that contain `required_text` are read.
 fn find_protocol_lines(
     files: &[SourceFile],
-    needle: &str,
+    required_text: &str,
     matches: &dyn Fn(&TokenizedLine) -> bool,
 ) -> Vec<SourcePosition> {
     let mut found = Vec::new();
     for (file_index, source) in files.iter().enumerate() {
-        if !source.text.contains(needle)
+        if !source.text.contains(required_text)
             || NON_PROTOCOL_PATH_FRAGMENTS.split(' ').any(|name| source.path.contains(name))
         {
             continue;

@@ -200,9 +200,9 @@ impl SourceBrowser {
         browser
     }
 
-    fn go_to_match(&mut self, position: usize) {
-        self.current_match_index = position;
-        self.open_file(self.matches.get(position).map_or(0, |position| position.file_index));
+    fn go_to_match(&mut self, match_index: usize) {
+        self.current_match_index = match_index;
+        self.open_file(self.matches.get(match_index).map_or(0, |position| position.file_index));
     }
 
     fn open_file(&mut self, file_index: usize) {
@@ -221,8 +221,8 @@ impl SourceBrowser {
             .map(|position| position.line_index)
     }
 
-    /// Shows the file menu, the match navigation and the listing, which extends down to the y coordinate `bottom`.
-    fn show(&mut self, ui: &mut Ui, bottom: f32) {
+    /// Shows the file menu, the match navigation and the listing, which extends down to `listing_bottom_y`.
+    fn show(&mut self, ui: &mut Ui, listing_bottom_y: f32) {
         ui.horizontal_wrapped(|ui| {
             let is_compact = ui.max_rect().width() < MIN_WINDOW_SIDE_FOR_MARGINS;
             self.show_file_menu(ui);
@@ -232,7 +232,7 @@ impl SourceBrowser {
             self.show_match_navigation(ui);
         });
         let top = ui.cursor().top() + spacing::TIGHT_GAP;
-        let rect = Rect::from_x_y_ranges(ui.max_rect().x_range(), top..=bottom.max(top + MIN_LISTING_HEIGHT));
+        let rect = Rect::from_x_y_ranges(ui.max_rect().x_range(), top..=listing_bottom_y.max(top + MIN_LISTING_HEIGHT));
         self.listing.show(ui, rect);
     }
 
