@@ -31,15 +31,15 @@ fn push_fetch_result(context: &Context, result: ServerResponse) {
     context.request_repaint();
 }
 
-/// Whether the app must wait for the texts in [`crate::reading`] before it starts, because `link` or the saved state opens a
-/// lesson that has not been downloaded. Starting without the text would lose the learner's place in the lesson.
-pub fn must_await_lesson_download(link: &str) -> bool {
+/// Whether the app must wait for the texts in [`crate::reading`] before it starts, because `startup_link` or the saved state
+/// opens a lesson that has not been downloaded. Starting without the text would lose the learner's place in the lesson.
+pub fn must_await_lesson_download(startup_link: &str) -> bool {
     let saved = Here::default()
         .read(STATE_STORAGE_KEY)
         .and_then(|text| SavedState::from_json(&text).ok())
         .unwrap_or_default();
     saved.lesson.is_some_and(|(name, _)| deferred::is_lesson_text_missing(&name, saved.folder.as_ref()))
-        || deferred::is_linked_lesson_awaiting_download(link)
+        || deferred::is_linked_lesson_awaiting_download(startup_link)
 }
 
 pub use inner::{fetch_hosted_file, submit_assignment};
@@ -58,7 +58,7 @@ mod inner {
     }
 
     /// Reports that assignments can only be submitted from a browser.
-    pub fn submit_assignment(context: &Context, _: &str, _: &str) {
+    pub fn submit_assignment(context: &Context, _student_name: &str, _solution_link: &str) {
         push_fetch_result(
             context,
             ServerResponse::Said(
@@ -90,9 +90,9 @@ mod inner {
     }
 
     /// Submits a solution link under the student's name.
-    pub fn submit_assignment(context: &Context, name: &str, link: &str) {
+    pub fn submit_assignment(context: &Context, student_name: &str, solution_link: &str) {
         let context = context.clone();
-        let body = serde_json::json!({ "name": name, "link": link }).to_string();
+        let body = serde_json::json!({ "name": student_name, "link": solution_link }).to_string();
         spawn_local(async move {
             let said = match send_request("hand-in", Some(body)).await {
                 Ok((_, said)) => String::from_utf8_lossy(&said).into_owned(),

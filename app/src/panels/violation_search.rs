@@ -85,7 +85,7 @@ fn show_pothole_demo_cards(ui: &mut Ui, state: &State, actions: &mut Vec<UiActio
 fn show_enable_pothole_button(
     ui: &mut Ui,
     state: &State,
-    (index, bug): (usize, &PotholeDemo),
+    (demo_index, bug): (usize, &PotholeDemo),
     actions: &mut Vec<UiAction>,
 ) {
     let run = state.playback.run();
@@ -95,7 +95,7 @@ fn show_enable_pothole_button(
         let button = Button::secondary(if again { "Start over" } else { "Plant this bug" }).show(ui);
         ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name("Plant this bug")));
         if button.clicked() {
-            actions.push(UiAction::Search(action::ViolationSearchAction::Ready(index)));
+            actions.push(UiAction::Search(action::ViolationSearchAction::Ready(demo_index)));
         }
         return;
     }

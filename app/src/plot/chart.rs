@@ -68,7 +68,7 @@ pub struct Series<'a> {
 pub type ProvenanceByCurve<'a> = &'a [(&'a str, CurveDataSource)];
 
 impl Series<'_> {
-    fn provenance(&self, sources: ProvenanceByCurve<'_>) -> Option<CurveDataSource> {
+    fn data_source(&self, sources: ProvenanceByCurve<'_>) -> Option<CurveDataSource> {
         sources.iter().find(|(name, _)| *name == self.name).map(|(_, provenance)| *provenance)
     }
 }
@@ -458,7 +458,7 @@ impl Chart<'_> {
     pub fn reference_legend_entries(&self, sources: ProvenanceByCurve<'_>) -> Vec<String> {
         let references = self.series.iter().filter(|series| series.published);
         let groups = provenance::group_by_provenance(
-            references.map(|series| (series.name, series.provenance(sources))),
+            references.map(|series| (series.name, series.data_source(sources))),
         );
         let entry = |(source, names): &(Option<CurveDataSource>, Vec<&str>)| match groups.len() {
             1 => reference_curve_label(*source),
@@ -531,7 +531,7 @@ impl Chart<'_> {
     fn accessible_summary_with_provenance(&self, sources: ProvenanceByCurve<'_>) -> String {
         let of = |series: &Series<'_>| {
             let whose = if series.published {
-                reference_curve_label(series.provenance(sources))
+                reference_curve_label(series.data_source(sources))
             } else {
                 "simulated".to_owned()
             };
@@ -573,7 +573,7 @@ impl Chart<'_> {
         let series = |series: &Series<'_>| {
             let value = series_value_at(series, x)?;
             let whose = if series.published {
-                format!(", {}", reference_curve_label(series.provenance(sources)))
+                format!(", {}", reference_curve_label(series.data_source(sources)))
             } else {
                 String::new()
             };

@@ -72,14 +72,14 @@ impl App {
     }
 }
 
-/// Shows the cluster diagram. `above` and `below` are the heights, in points, to keep clear at its top and bottom for the status
+/// Shows the cluster diagram. `top_inset` and `bottom_inset` are the heights, in points, to keep clear for the status
 /// chips and the narration line.
 pub(super) fn canvas_ui(
     ui: &mut Ui,
     canvas: &mut Canvas,
     state: &State,
     is_beginner_mode: bool,
-    [above, below]: [f32; 2],
+    [top_inset, bottom_inset]: [f32; 2],
     actions: &mut Vec<UiAction>,
 ) {
     let lab = state.lab();
@@ -96,8 +96,8 @@ pub(super) fn canvas_ui(
         plain: is_beginner_mode,
         lists: state.is_ui_element_revealed("lists"),
         keys: state.saved.preferences.letter_keys,
-        reserved: above,
-        below,
+        reserved: top_inset,
+        below: bottom_inset,
         version_word: state.lab().about().version,
         lens: state.causal_filter(),
         ..canvas::CanvasInputs::new(state.displayed_view(), state.playback.timeline(), &state.selection)

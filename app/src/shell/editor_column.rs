@@ -223,17 +223,17 @@ impl App {
     }
 }
 
-/// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `size`. Dragging it or
-/// pressing the arrow keys sets `chosen_size`, and a double click resets it. `name` is its label for screen readers.
-fn resize_handle_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mut Option<f32>) {
+/// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `pane_size`. Dragging it
+/// or pressing the arrow keys sets `chosen_size`, and a double click resets it. `label` is its name for screen readers.
+fn resize_handle_ui(ui: &Ui, label: &str, line: Rect, pane_size: f32, chosen_size: &mut Option<f32>) {
     let (axis, cursor, [grow, shrink]) = if line.width() == 0.0 {
         (Vec2::X, CursorIcon::ResizeHorizontal, [Key::ArrowLeft, Key::ArrowRight])
     } else {
         (Vec2::Y, CursorIcon::ResizeVertical, [Key::ArrowUp, Key::ArrowDown])
     };
     let reach = if axis == Vec2::X { DIVIDER_GRAB_DISTANCE } else { spacing::TIGHT_GAP };
-    let response = ui.interact(line.expand2(axis * reach), Id::unique(name), Sense::click_and_drag());
-    widgets::set_accessible_name(ui, &response, Role::Splitter, name);
+    let response = ui.interact(line.expand2(axis * reach), Id::unique(label), Sense::click_and_drag());
+    widgets::set_accessible_name(ui, &response, Role::Splitter, label);
     if response.hovered() || response.dragged() {
         ui.ctx().set_cursor_icon(cursor);
     }
@@ -242,7 +242,7 @@ fn resize_handle_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mu
     }
     let before = *chosen_size;
     if let Some(pointer) = response.interact_pointer_pos().filter(|_| response.dragged()) {
-        *chosen_size = Some(size + (line.min - pointer).dot(axis));
+        *chosen_size = Some(pane_size + (line.min - pointer).dot(axis));
     } else if response.double_clicked() {
         *chosen_size = None;
     } else if response.has_focus() {
@@ -254,7 +254,7 @@ fn resize_handle_ui(ui: &Ui, name: &str, line: Rect, size: f32, chosen_size: &mu
         ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
         let steps = ui.input(|input| input.num_presses(grow) as f32 - input.num_presses(shrink) as f32);
         if steps != 0.0 {
-            *chosen_size = Some(size + steps * DIVIDER_ARROW_KEY_STEP);
+            *chosen_size = Some(pane_size + steps * DIVIDER_ARROW_KEY_STEP);
         }
     }
     if *chosen_size != before {
