@@ -127,10 +127,10 @@ fn parse_rule_card_cached(
     card
 }
 
-/// Returns the definition of a glossary term. `built_in` is the compiled-in definition. It is empty in the web app, which uses
+/// Returns the definition of a glossary term. `built_in_definition` is empty in the web app, which uses
 /// the downloaded definition instead.
-pub(crate) fn glossary_definition(term: &str, built_in: &'static str) -> &'static str {
-    built_in_or_downloaded_text(built_in, "term/", term)
+pub(crate) fn glossary_definition(term: &str, built_in_definition: &'static str) -> &'static str {
+    built_in_or_downloaded_text(built_in_definition, "term/", term)
 }
 
 /// A text file from the `app` folder that is compiled into the desktop app but downloaded by the web app. Create one with

@@ -27,24 +27,24 @@ pub fn export_title(run: &Run) -> String {
     format!("{}, seed {}", run.lab().about().title, run.seed)
 }
 
-/// Renders `part` of a run in the given format and returns the file's contents.
+/// Renders the selected part of a run in the given format and returns the file's contents.
 ///
 /// # Errors
 /// Returns a message that says why the part cannot be exported in this format and what to do instead.
 pub fn render_export(
     source: &ExportSource<'_>,
-    part: &ExportSelection,
+    selection: &ExportSelection,
     format: ExportFormat,
     theme: Theme,
 ) -> Result<Vec<u8>, String> {
     let text = match format {
         ExportFormat::Svg => {
-            svg::export_svg(source, part, &svg_diagram_style(Palette::for_theme(theme == Theme::Dark)))
+            svg::export_svg(source, selection, &svg_diagram_style(Palette::for_theme(theme == Theme::Dark)))
         }
-        ExportFormat::Png => return render_timeline_png(source, part, theme),
-        ExportFormat::Shiviz => shiviz::export_shiviz(source, part),
-        ExportFormat::Perfetto => perfetto::export_perfetto(source, part),
-        ExportFormat::Mermaid => mermaid::export_mermaid(source, part),
+        ExportFormat::Png => return render_timeline_png(source, selection, theme),
+        ExportFormat::Shiviz => shiviz::export_shiviz(source, selection),
+        ExportFormat::Perfetto => perfetto::export_perfetto(source, selection),
+        ExportFormat::Mermaid => mermaid::export_mermaid(source, selection),
     };
     text.map(String::into_bytes).map_err(|refused| refused.to_string())
 }
@@ -104,16 +104,16 @@ fn svg_diagram_style(palette: &Palette) -> DiagramStyle {
 /// Renders only the timeline as a PNG, as it appears in the app.
 fn render_timeline_png(
     source: &ExportSource<'_>,
-    part: &ExportSelection,
+    selection: &ExportSelection,
     theme: Theme,
 ) -> Result<Vec<u8>, String> {
     let story = &source.trace.story;
     let chosen;
-    let story = if part.actors.is_empty() {
+    let story = if selection.actors.is_empty() {
         story
     } else {
         let mut filtered: TimelineData = story.clone();
-        filtered.lanes.retain(|lane| part.actors.contains(&lane.actor));
+        filtered.lanes.retain(|lane| selection.actors.contains(&lane.actor));
         chosen = filtered;
         &chosen
     };
@@ -126,9 +126,9 @@ fn render_timeline_png(
         proof: source.proof,
         broken_at: source.broken_at,
         version_word: source.version,
-        lens: part.cone.as_ref().map(CausalFilter::Causes),
+        lens: selection.cone.as_ref().map(CausalFilter::Causes),
         bare: true,
-        ..timeline::TimelineInputs::new(story, RunPosition::end_of(part.to), part.to, &Selection::None)
+        ..timeline::TimelineInputs::new(story, RunPosition::end_of(selection.to), selection.to, &Selection::None)
     };
     let mut timeline = Timeline::default();
     timeline.set_lab_names(source.trace.names());
@@ -137,7 +137,7 @@ fn render_timeline_png(
         |ui| {
             let ground = Frame::new().fill(theme::palette(ui).canvas);
             ground.show(ui, |ui| {
-                timeline.zoom_to_range(&shown, part.from, part.to);
+                timeline.zoom_to_range(&shown, selection.from, selection.to);
                 timeline.show(ui, shown);
             });
         },

@@ -61,19 +61,19 @@ pub(crate) fn run_screenshot_command(
 }
 
 /// Opens the side-by-side comparison that `--beside` describes.
-fn start_comparison(state: &mut State, variation: &str) -> Result<(), CliError> {
+fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), CliError> {
     let wrong = || {
         CliError::Other(format!(
             "--beside {}: expected SETTING=VALUE or a lab's ID",
-            truncate_for_error_message(variation)
+            truncate_for_error_message(setting_or_lab_id)
         ))
     };
     state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
-        link_params::parse_run_variation(variation).ok_or_else(wrong)?,
+        link_params::parse_run_variation(setting_or_lab_id).ok_or_else(wrong)?,
     )));
     if state.beside.is_none() {
         let why = state.toasts.visible_toasts().last().map_or_else(String::new, |toast| toast.text.clone());
-        return Err(CliError::Other(format!("--beside {}: {why}", truncate_for_error_message(variation))));
+        return Err(CliError::Other(format!("--beside {}: {why}", truncate_for_error_message(setting_or_lab_id))));
     }
     state.finish_background_work();
     Ok(())

@@ -192,8 +192,8 @@ impl SweepWorkerPool {
 }
 
 /// Runs one seed. A panic is a bug in the lab or in Potholes; it is reported with its seed, and the sweep continues.
-fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
-    let was_rerun_to_check_determinism = index.is_multiple_of(DETERMINISM_CHECK_SEED_INTERVAL);
+fn run_seed(plan: &SweepPlan, seed_index: u64, seed: u64) -> CompletedSeed {
+    let was_rerun_to_check_determinism = seed_index.is_multiple_of(DETERMINISM_CHECK_SEED_INTERVAL);
     let worked = catch_unwind(AssertUnwindSafe(|| {
         let run = plan.run_for_seed(seed);
         let mut result = sweep::execute_run_for_sweep(&run);
@@ -227,7 +227,7 @@ fn run_seed(plan: &SweepPlan, index: u64, seed: u64) -> CompletedSeed {
             open: None,
         }
     });
-    CompletedSeed { seed_index: index, result, was_rerun_to_check_determinism }
+    CompletedSeed { seed_index, result, was_rerun_to_check_determinism }
 }
 
 fn internal_bug_violation(
@@ -355,9 +355,9 @@ fn violated_property_id(violation: &SweepViolationRecord) -> &'static str {
 }
 
 /// Returns the text that reports nondeterminism or a panic, as `(name of the check, description of the failure)`. Returns `None`
-/// if `id` is an ordinary guarantee or invariant.
-fn internal_bug_labels(lab: &dyn Lab, id: &str) -> Option<(&'static str, &'static str)> {
-    match id {
+/// if `invariant_id` is an ordinary guarantee or invariant.
+fn internal_bug_labels(lab: &dyn Lab, invariant_id: &str) -> Option<(&'static str, &'static str)> {
+    match invariant_id {
         DETERMINISM_INVARIANT_ID => Some(("Determinism", "Two runs with the same seed differ")),
         NO_PANIC_INVARIANT_ID if ::run::is_third_party_lab(lab) => Some(("No panics", "The lab panicked")),
         NO_PANIC_INVARIANT_ID => Some(("No panics", "Potholes panicked")),

@@ -13,9 +13,9 @@ use crate::number_format::format_number;
 pub(super) const NO_VIOLATION_VERDICT: &str = "No guarantee is violated.";
 
 /// The verdict when the guarantees with these titles could not be decided.
-pub(super) fn format_inconclusive_verdict(titles: &[String]) -> String {
+pub(super) fn format_inconclusive_verdict(guarantee_titles: &[String]) -> String {
     let subject =
-        if titles.len() > 2 { pluralize(titles.len() as u64, "guarantee") } else { join_and(titles) };
+        if guarantee_titles.len() > 2 { pluralize(guarantee_titles.len() as u64, "guarantee") } else { join_and(guarantee_titles) };
     format!("Inconclusive: the checker could not decide {subject}.")
 }
 
@@ -32,19 +32,19 @@ pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
 }
 
 /// Adds a guarantee's `title` and `alias` (null if it has none) to a JSON object.
-pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, id: &str) {
-    object["title"] = guarantees::describe_guarantee(lab, id).title.into();
-    object["alias"] = lab.names().get(NameKind::Guarantee, id).and_then(Name::alias_word).into();
+pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, guarantee_id: &str) {
+    object["title"] = guarantees::describe_guarantee(lab, guarantee_id).title.into();
+    object["alias"] = lab.names().get(NameKind::Guarantee, guarantee_id).and_then(Name::alias_word).into();
 }
 
 /// Formats the number of operations or transactions with each outcome, such as `Operations: 8 succeeded, 1 failed`. `noun` is the
 /// singular name of what was counted. Outcomes with a count of zero are omitted.
-pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, open]: [u64; 4]) -> String {
+pub(super) fn format_outcome_counts(noun: &str, [ok, failed, unknown, in_progress]: [u64; 4]) -> String {
     let parts = [
         (ok, "succeeded"),
         (failed, "failed"),
         (unknown, "with an unknown outcome"),
-        (open, "still in progress"),
+        (in_progress, "still in progress"),
     ];
     let parts: Vec<String> = parts
         .iter()

@@ -49,7 +49,7 @@ pub(super) fn unit_vector(five_degree_steps: i32) -> Vec2 {
 
 pub(super) struct IconPen<'a> {
     painter: &'a Painter,
-    origin: Pos2,
+    screen_top_left: Pos2,
     points_per_grid_unit: f32,
     pub colour: Color32,
     /// The stroke width, in points.
@@ -61,7 +61,7 @@ impl<'a> IconPen<'a> {
         let points_per_grid_unit = square.width() / ICON_GRID_SIZE;
         Self {
             painter,
-            origin: square.min,
+            screen_top_left: square.min,
             points_per_grid_unit,
             colour,
             stroke_width: (2.0 * points_per_grid_unit).max(1.3),
@@ -78,7 +78,7 @@ impl<'a> IconPen<'a> {
     }
 
     fn grid_to_screen(&self, [x, y]: [f32; 2]) -> Pos2 {
-        self.origin + Vec2::new(x, y) * self.points_per_grid_unit
+        self.screen_top_left + Vec2::new(x, y) * self.points_per_grid_unit
     }
 
     fn draw_round_joint(&self, at: Pos2) {

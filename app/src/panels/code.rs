@@ -103,13 +103,13 @@ impl ProgramPanel {
         }
     }
 
-    /// Shows the program editor and its buttons. `is_in_sheet` is true in the phone layout, where the panel gets a button that
+    /// Shows the program editor and its buttons. If `is_phone_layout` is true, the panel gets a button that
     /// opens the log and has no button to hide it.
     pub(crate) fn show_editor(
         &mut self,
         ui: &mut Ui,
         state: &State,
-        is_in_sheet: bool,
+        is_phone_layout: bool,
         actions: &mut Vec<UiAction>,
     ) {
         let Some(running) = state.program_text() else {
@@ -126,7 +126,7 @@ impl ProgramPanel {
             if let Some(reason) = state.playback.stop_reason() {
                 ui.label(sim::kit::capitalized(reason));
             }
-            if is_in_sheet && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
+            if is_phone_layout && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
                 self.is_log_open = !self.is_log_open;
             }
             return;
@@ -134,7 +134,7 @@ impl ProgramPanel {
         let mut buffer = self.take_or_reload_buffer(ui.ctx(), state, running);
         let has_title = ui.available_height() >= MIN_HEIGHT_FOR_TITLE;
         if has_title {
-            self.show_title_row(ui, is_in_sheet, actions);
+            self.show_title_row(ui, is_phone_layout, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
@@ -144,7 +144,7 @@ impl ProgramPanel {
                 Popup::menu(&more).show(|ui| {
                     request = show_program_menu(ui, state, &buffer, actions).or(request);
                     if !has_title {
-                        self.show_header_links(ui, is_in_sheet, actions);
+                        self.show_header_links(ui, is_phone_layout, actions);
                     }
                 });
                 if buffer.is_modified() && widgets::text_link(ui, "Discard my changes").clicked() {
@@ -202,23 +202,23 @@ impl ProgramPanel {
         EditorBuffer { base_program_text: running_program.to_owned(), draft_storage_key, text, syntax_error }
     }
 
-    fn show_title_row(&mut self, ui: &mut Ui, is_in_sheet: bool, actions: &mut Vec<UiAction>) {
+    fn show_title_row(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
         ui.horizontal(|ui| {
             ui.label(theme::heading_text("Your program"));
             ui.label(theme::secondary_text(ui, "in Rhai"));
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-                if !is_in_sheet
+                if !is_phone_layout
                     && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
                 {
                     actions.push(UiAction::Window(Command::ToggleInspector));
                 }
-                self.show_header_links(ui, is_in_sheet, actions);
+                self.show_header_links(ui, is_phone_layout, actions);
             });
         });
     }
 
-    fn show_header_links(&mut self, ui: &mut Ui, is_in_sheet: bool, actions: &mut Vec<UiAction>) {
-        if is_in_sheet && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
+    fn show_header_links(&mut self, ui: &mut Ui, is_phone_layout: bool, actions: &mut Vec<UiAction>) {
+        if is_phone_layout && Button::secondary("Log").selected(self.is_log_open).show(ui).clicked() {
             self.is_log_open = !self.is_log_open;
         }
         let reference = widgets::text_link(ui, "Rhai reference");
@@ -338,8 +338,8 @@ fn show_program_menu(
     save.clicked().then_some(EditorButtonAction::SaveToFile)
 }
 
-fn editor_hint_text(state: &State, is_running: bool) -> String {
-    if !is_running {
+fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
+    if !shows_running_program {
         return "The nodes are still running the previous version. Press “Run it” to apply your changes."
             .to_owned();
     }

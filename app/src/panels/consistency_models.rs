@@ -172,15 +172,15 @@ impl ConsistencyModelsPage {
 
 /// Returns the time of a violation, which is when the last of its counterexample's operations completed, or `None` if none of
 /// them did.
-fn violation_time(story: &sim::TimelineData, proof: &[OperationId]) -> Option<Time> {
-    let of = |id: &OperationId| story.operations.get(usize::try_from(id.0).ok()?);
-    proof.iter().filter_map(of).filter_map(|operation| operation.completed).max()
+fn violation_time(timeline: &sim::TimelineData, counterexample_operations: &[OperationId]) -> Option<Time> {
+    let of = |id: &OperationId| timeline.operations.get(usize::try_from(id.0).ok()?);
+    counterexample_operations.iter().filter_map(of).filter_map(|operation| operation.completed).max()
 }
 
 /// Returns the consistency models for one kind of history (transactions or single-object operations). Strict serializability is
 /// always included, because it is the strongest model for both kinds.
-fn models_in_scope(scope: ModelHistoryKind) -> ModelSet {
-    let shown = |model: &Model| model.history_kind() == scope || *model == Model::StrictSerializable;
+fn models_in_scope(history_kind: ModelHistoryKind) -> ModelSet {
+    let shown = |model: &Model| model.history_kind() == history_kind || *model == Model::StrictSerializable;
     Model::ALL.into_iter().filter(shown).collect()
 }
 
@@ -472,24 +472,24 @@ fn show_model_explanation(ui: &mut Ui, state: &State, selected: Option<&Consiste
 }
 
 /// Shows a counterexample to a consistency model as text: the anomaly, the operations involved and why they violate the model.
-pub fn show_counterexample_text(ui: &mut Ui, evidence: &check::check::Counterexample) {
+pub fn show_counterexample_text(ui: &mut Ui, counterexample: &check::check::Counterexample) {
     /// The maximum number of operations listed as text. Any further ones appear only on the timeline.
     const MAX_OPERATIONS_LISTED_AS_TEXT: usize = 12;
     theme::verdict_frame(ui, Verdict::Violated).show(ui, |ui| {
         ui.set_width(ui.available_width());
-        ui.label(theme::body_text(sim::kit::capitalized(&evidence.sentence)));
-        for shown in evidence.operations.iter().take(MAX_OPERATIONS_LISTED_AS_TEXT) {
+        ui.label(theme::body_text(sim::kit::capitalized(&counterexample.sentence)));
+        for shown in counterexample.operations.iter().take(MAX_OPERATIONS_LISTED_AS_TEXT) {
             ui.horizontal_wrapped(|ui| {
                 let name = shown.name.as_deref().unwrap_or(&shown.client);
                 ui.label(theme::secondary_text(ui, name));
                 ui.label(theme::mono_text(shown.label.as_str()));
             });
         }
-        if evidence.operations.len() > MAX_OPERATIONS_LISTED_AS_TEXT {
-            let more = evidence.operations.len() - MAX_OPERATIONS_LISTED_AS_TEXT;
+        if counterexample.operations.len() > MAX_OPERATIONS_LISTED_AS_TEXT {
+            let more = counterexample.operations.len() - MAX_OPERATIONS_LISTED_AS_TEXT;
             ui.label(theme::secondary_text(ui, format!("and {more} more on the timeline")));
         }
-        for line in &evidence.because {
+        for line in &counterexample.because {
             ui.label(theme::body_text(line.as_str()));
         }
     });
