@@ -195,17 +195,17 @@ macro_rules! aliases {
     } };
     (functions::autoscaler) => { sim::renamed! {
         struct Scaler => Autoscaler;
-        fn wish(counted_instances: u64, ready_instances: u64, usage_hundredths: u64, target_percent: u64) -> u64 => desired_instance_count;
+        fn wish(current_instances: u64, ready_instances: u64, total_utilisation_percent: u64, target_percent: u64) -> u64 => desired_instance_count;
         impl Autoscaler {
             fn note(&mut self, count: u64, now: Time) => record_concurrency;
             fn computed(&mut self, span: Span) => add_cpu_time;
-            fn sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact => take_sample;
+            fn sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact => recompute_desired_instances;
         }
     } };
     (functions::client) => { sim::renamed! {
         use Verb => UserCommand;
         impl Client {
-            fn open(&self) -> (u32, Option<(String, ActorId)>) => pending_summary;
+            fn open(&self) -> (u32, Option<(String, ActorId)>) => unanswered_request_summary;
             fn surge(&self) -> u32 => load_surge_factor;
         }
         impl UserCommand {
@@ -272,8 +272,8 @@ macro_rules! aliases {
         impl FaasPlatform {
             fn store(&self) -> &DurableOrderStore => order_store;
             fn seats(&self) -> &[InstanceSlotState] => instance_slots;
-            fn task(&self, slot: InstanceSlotState) -> Option<&InvocationTask> => task_in_slot;
-            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_processing_order;
+            fn task(&self, slot: InstanceSlotState) -> Option<&InvocationTask> => in_flight_task;
+            fn holder(&self, order: OrderId) -> Option<ActorId> => instance_assigned_to_order;
             fn instances(&self) -> u32 => running_instance_count;
             fn waiting(&self) -> u32 => waiting_task_count;
         }
@@ -287,12 +287,12 @@ macro_rules! aliases {
         impl ScalingMode { Requests => OnDemand; }
         impl Settings {
             fn seats(&self) -> impl Iterator<Item = ActorId> + use<> => instance_nodes;
-            fn office(&self) -> ActorId => back_office_client;
+            fn office(&self) -> ActorId => direct_database_client;
             fn is_scaled(&self) -> bool => uses_autoscaler;
             fn handling(&self) -> Span => query_cpu_time;
             fn silence(&self) -> Span => invocation_result_timeout;
-            fn suffices(&self) -> bool => has_enough_capacity;
-            fn is_patient(&self) -> bool => timeouts_allow_progress;
+            fn suffices(&self) -> bool => has_capacity_for_peak_load;
+            fn is_patient(&self) -> bool => client_timing_permits_liveness;
             fn recovery(&self) -> Span => max_client_recovery_time;
         }
     } };
@@ -300,8 +300,8 @@ macro_rules! aliases {
         struct Letter => QueuedOrder;
         struct Store => DurableOrderStore;
         use Write => OrderStoreDiskWrite;
-        struct Disk => BufferedOrderStore;
-        impl BufferedOrderStore {
+        struct Disk => InMemoryOrderStore;
+        impl InMemoryOrderStore {
             fn send(&self, to: ActorId, message: Message, context: &mut Context<'_>) => send_when_durable;
         }
     } };

@@ -10,6 +10,13 @@ use std::collections::VecDeque;
 /// does not stop instances. Kubernetes uses 5 minutes of samples, taken every 15 seconds.
 const SCALE_DOWN_WINDOW_SAMPLES: usize = 20;
 
+/// The number of requests that are running or waiting for an instance, and when that number was recorded.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+struct ConcurrencyGauge {
+    request_count: u64,
+    recorded_at: Time,
+}
+
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Autoscaler {
     /// The number of instances to run: the highest count that any recent sample asked for.
@@ -18,33 +25,33 @@ pub struct Autoscaler {
     last_sample_at: Time,
     /// The time that requests have spent running or waiting since the last sample, summed over all of them, in
     /// nanoseconds. Dividing it by the elapsed time gives the mean concurrency.
-    request_nanos_since_sample: u64,
-    /// The current number of concurrent requests, and when it was recorded.
-    concurrency_reading: (u64, Time),
+    summed_request_nanos: u64,
+    current_concurrency: ConcurrencyGauge,
     /// The CPU time that functions have used since the last sample.
     cpu_time_since_sample: Span,
     /// The number of instances that each recent load measurement called for, oldest first. The platform runs the
     /// maximum, so that a brief dip in load stops no instance.
     recent_desired_counts: VecDeque<u32>,
     /// The mean number of concurrent requests at each recent sample, in hundredths, oldest first.
-    recent_load_hundredths: VecDeque<u64>,
+    recent_concurrency_hundredths: VecDeque<u64>,
 }
 
-/// Kubernetes' scaling rule: returns `counted_instances` × utilisation / `target_percent`, rounded up, or
-/// `counted_instances` if utilisation is within 10 % of the target. Utilisation is `usage_hundredths` (100 per fully
-/// busy instance) divided by `ready_instances`.
+/// Kubernetes' scaling rule: returns `current_instances` × mean utilisation / `target_percent`, rounded up, or
+/// `current_instances` if the mean is within 10 % of the target. The mean is `total_utilisation_percent` (100 for each fully busy
+/// instance) divided by `ready_instances`, those that have finished starting. `current_instances` is the same number, except that
+/// the `count_starting` bug adds the instances that are still starting.
 pub fn desired_instance_count(
-    counted_instances: u64,
+    current_instances: u64,
     ready_instances: u64,
-    usage_hundredths: u64,
+    total_utilisation_percent: u64,
     target_percent: u64,
 ) -> u64 {
     let target_usage = ready_instances.max(1) * target_percent;
     // Usage within 10 % of the target causes no change.
-    if (target_usage * 9..=target_usage * 11).contains(&(usage_hundredths * 10)) {
-        return counted_instances;
+    if (target_usage * 9..=target_usage * 11).contains(&(total_utilisation_percent * 10)) {
+        return current_instances;
     }
-    (counted_instances.max(1) * usage_hundredths).div_ceil(target_usage)
+    (current_instances.max(1) * total_utilisation_percent).div_ceil(target_usage)
 }
 
 impl Autoscaler {
@@ -52,15 +59,21 @@ impl Autoscaler {
     /// load that would keep them at the target utilisation.
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
-        let recent_load_hundredths = [u64::from(wanted) * settings.target].into();
-        Self { wanted, recent_desired_counts: [wanted].into(), recent_load_hundredths, ..Self::default() }
+        let recent_concurrency_hundredths = [u64::from(wanted) * settings.target].into();
+        Self {
+            wanted,
+            recent_desired_counts: [wanted].into(),
+            recent_concurrency_hundredths,
+            ..Self::default()
+        }
     }
 
     /// Records that the number of concurrent requests is `count` from `now` on.
     pub fn record_concurrency(&mut self, count: u64, now: Time) {
-        let (before, since) = std::mem::replace(&mut self.concurrency_reading, (count, now));
-        let added = before.saturating_mul(now.since(since).0);
-        self.request_nanos_since_sample = self.request_nanos_since_sample.saturating_add(added);
+        let gauge = ConcurrencyGauge { request_count: count, recorded_at: now };
+        let previous = std::mem::replace(&mut self.current_concurrency, gauge);
+        let added = previous.request_count.saturating_mul(now.since(previous.recorded_at).0);
+        self.summed_request_nanos = self.summed_request_nanos.saturating_add(added);
     }
 
     /// The number of instances that the latest load measurement alone called for. The platform runs more if another
@@ -78,22 +91,27 @@ impl Autoscaler {
     /// Measures the load since the previous sample and recomputes `self.wanted`, the number of instances to run. Returns a
     /// [`Fact::Scales`] with the load and that number. `ready` counts the instances that have started, and `starting` those still
     /// warming up.
-    pub fn take_sample(&mut self, ready: u32, starting: u32, now: Time, settings: &Settings) -> Fact {
-        self.record_concurrency(self.concurrency_reading.0, now);
+    pub fn recompute_desired_instances(
+        &mut self,
+        ready: u32,
+        starting: u32,
+        now: Time,
+        settings: &Settings,
+    ) -> Fact {
+        self.record_concurrency(self.current_concurrency.request_count, now);
         let elapsed = now.since(self.last_sample_at).0.max(1);
-        let load = self.request_nanos_since_sample.saturating_mul(100) / elapsed;
+        let load = self.summed_request_nanos.saturating_mul(100) / elapsed;
         let computed = self.cpu_time_since_sample.0.saturating_mul(100) / elapsed;
-        (self.last_sample_at, self.request_nanos_since_sample, self.cpu_time_since_sample) =
-            (now, 0, Span::ZERO);
+        (self.last_sample_at, self.summed_request_nanos, self.cpu_time_since_sample) = (now, 0, Span::ZERO);
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };
         let desired = desired_instance_count(counted.into(), ready.into(), measured, settings.target);
         let clamped = u32::try_from(desired.clamp(1, settings.instances.into())).unwrap_or(1);
         push_bounded(&mut self.recent_desired_counts, clamped, SCALE_DOWN_WINDOW_SAMPLES);
-        push_bounded(&mut self.recent_load_hundredths, load, SCALE_DOWN_WINDOW_SAMPLES);
+        push_bounded(&mut self.recent_concurrency_hundredths, load, SCALE_DOWN_WINDOW_SAMPLES);
         self.wanted = self.recent_desired_counts.iter().copied().max().unwrap_or(1);
-        let most = self.recent_load_hundredths.iter().copied().max().unwrap_or(0);
+        let most = self.recent_concurrency_hundredths.iter().copied().max().unwrap_or(0);
         Fact::Scales { wanted: self.wanted, load, most }
     }
 }

@@ -2,7 +2,7 @@
 //! is the back office, which counts orders by querying the database directly.
 
 use super::message::{DatabaseQuery, DatabaseResponse, MALFORMED_PAYLOAD_PREFIX, Message, OrderPayload};
-use super::names::reword_trace_text;
+use super::names::request_label_for_display;
 use super::{Context, DATABASE_NODE, Event, Fact, OrderId, PLATFORM_NODE, ServerlessLab, Settings, Timer};
 use crate::calls;
 use sim::client::{excerpt, unique_value};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 const PLACE_ORDER_PERCENT: u64 = 40;
 /// How far back the background workload looks: each lookup picks at random among this many of the client's latest
 /// orders.
-const LOOKUP_WINDOW_ORDERS: u32 = 8;
+const MAX_ORDERS_TO_LOOK_BACK: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 enum ShopRequest {
@@ -48,7 +48,7 @@ impl open_loop::Request for ShopRequest {
     }
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {
-        let text = reword_trace_text(&self.label());
+        let text = request_label_for_display(&self.label());
         let (function, key, input) = match self {
             Self::PlaceOrder { order, item_name } => ("put", order.to_string(), Some(item_name.to_value())),
             Self::FindOrder(order) => ("get", order.to_string(), None),
@@ -59,7 +59,10 @@ impl open_loop::Request for ShopRequest {
 
     fn send(&self, request: u64, timeout: Span, context: &mut Context<'_>) {
         context.rule("request", || {
-            format!("sends the request “{}” and will retry after {timeout}", reword_trace_text(&self.label()))
+            format!(
+                "sends the request “{}” and will retry after {timeout}",
+                request_label_for_display(&self.label())
+            )
         });
         let message = match self.clone() {
             Self::PlaceOrder { order, item_name } => Message::Order { request, order, word: item_name },
@@ -69,6 +72,10 @@ impl open_loop::Request for ShopRequest {
         context.send(self.target_node(), message);
     }
 }
+
+type RequestCount = u32;
+/// The label of a client's oldest unanswered request, and the node to which it was sent.
+type OldestRequest = (String, ActorId);
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Client {
@@ -83,7 +90,7 @@ impl Client {
     }
 
     /// Returns the number of unanswered requests, and the label and destination node of the oldest, if any.
-    pub fn pending_summary(&self) -> (u32, Option<(String, ActorId)>) {
+    pub fn unanswered_request_summary(&self) -> (RequestCount, Option<OldestRequest>) {
         let mut pending = self.open_loop_client.pending();
         let count = u32::try_from(pending.len()).unwrap_or(u32::MAX);
         (count, pending.next().map(|request| (request.label(), request.target_node())))
@@ -147,12 +154,12 @@ impl Client {
     fn next_workload_request(&mut self, context: &mut Context<'_>) -> ShopRequest {
         let client = context.me();
         let &Settings { clients, bad, .. } = context.settings();
-        if client == context.settings().back_office_client() {
+        if client == context.settings().direct_database_client() {
             return ShopRequest::CountOrders;
         }
         let mut draw = context.new_rng();
         if self.placed_order_count > 0 && draw.random_below(100) >= PLACE_ORDER_PERCENT {
-            let back = draw.random_range(0..self.placed_order_count.min(LOOKUP_WINDOW_ORDERS));
+            let back = draw.random_range(0..self.placed_order_count.min(MAX_ORDERS_TO_LOOK_BACK));
             return ShopRequest::FindOrder(OrderId { number: self.placed_order_count - back, client });
         }
         let order = self.allocate_order_id(client);

@@ -5,7 +5,7 @@
 //! idle timeout, because a frozen or stopped instance never closes them.
 
 use super::settings::INSTANCE_POOL_SIZE;
-use super::store::{BufferedOrderStore, DurableOrderStore, OrderStoreDiskWrite};
+use super::store::{DurableOrderStore, InMemoryOrderStore, OrderStoreDiskWrite};
 use super::{Context, DatabaseQuery, DatabaseResponse, Event, Fact, Message, Timer};
 use sim::prelude::*;
 use std::collections::VecDeque;
@@ -20,28 +20,29 @@ type ClientConnectionCount = u32;
 struct QueryRequest {
     sender: ActorId,
     request_id: u64,
-    /// The index, from 0, of the order that this query stores among the orders that the sending instance was given, or
-    /// 0 for a lookup or a count. The reply repeats it, so that the sender can ignore stale replies.
-    order_index: u32,
+    /// The order's position in the batch that the sending instance is processing, counted from 0. It is 0 for a lookup or a
+    /// count. The reply repeats it, so that the sender can ignore stale replies.
+    index_in_batch: u32,
     statement: DatabaseQuery,
 }
 
 impl QueryRequest {
     fn build_reply(&self, answer: DatabaseResponse) -> Message {
-        Message::Answer { number: self.request_id, part: self.order_index, answer }
+        Message::Answer { number: self.request_id, part: self.index_in_batch, answer }
     }
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Database {
-    order_store: BufferedOrderStore,
+    order_store: InMemoryOrderStore,
     /// The number of connections that each instance keeps open for itself under the `pool_per_instance` pothole.
-    private_pool_sizes: SortedMap<ActorId, u32>,
+    dedicated_connections_by_instance: SortedMap<ActorId, u32>,
     executing_queries_by_id: SortedMap<u64, QueryRequest>,
     /// Queries from instances that are waiting for a pooled connection.
     queries_awaiting_connection: VecDeque<QueryRequest>,
     last_query_id: u64,
-    /// The connections in use as last reported in a fact: (by function instances, by other clients).
+    /// The numbers of connections in use that the database last wrote to the run's trace: those of function instances, then those
+    /// of other clients. It writes them again only when they change.
     last_traced_connection_counts: (InstanceConnectionCount, ClientConnectionCount),
 }
 
@@ -49,7 +50,7 @@ impl Database {
     pub fn start(store: &DurableOrderStore, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Serves { database: true });
         let last_query_id = recovery.first_request_number();
-        Self { order_store: BufferedOrderStore::new(store), last_query_id, ..Self::default() }
+        Self { order_store: InMemoryOrderStore::new(store), last_query_id, ..Self::default() }
     }
 
     pub fn order_store(&self) -> &DurableOrderStore {
@@ -57,8 +58,8 @@ impl Database {
     }
 
     /// The number of connections that `instance` keeps open for itself under the `pool_per_instance` bug, or 0 if none.
-    fn private_pool_size(&self, instance: ActorId) -> u32 {
-        self.private_pool_sizes.get(&instance).copied().unwrap_or(0)
+    fn dedicated_connection_count(&self, instance: ActorId) -> u32 {
+        self.dedicated_connections_by_instance.get(&instance).copied().unwrap_or(0)
     }
 
     /// The instance or client that sent each query that the database is executing.
@@ -68,7 +69,7 @@ impl Database {
 
     /// The number of connections that `actor` holds, either in its own pool or for a running query.
     pub fn connections_held_by(&self, actor: ActorId) -> u32 {
-        match self.private_pool_size(actor) {
+        match self.dedicated_connection_count(actor) {
             0 => u32::from(self.running_query_senders().any(|sender| sender == actor)),
             own => own,
         }
@@ -76,14 +77,16 @@ impl Database {
 
     /// The number of running queries that have borrowed a connection from the pool that all function instances share.
     fn shared_connections_in_use(&self) -> u32 {
-        let is_pooled = |from: &ActorId| from.is_node() && !self.private_pool_sizes.contains_key(from);
+        let is_pooled =
+            |from: &ActorId| from.is_node() && !self.dedicated_connections_by_instance.contains_key(from);
         saturating_u32(self.running_query_senders().filter(is_pooled).count())
     }
 
     /// The number of connections in use, as (by function instances, by other clients).
     pub fn connection_counts(&self) -> (InstanceConnectionCount, ClientConnectionCount) {
         let others = SortedSet::from_iter(self.running_query_senders().filter(|from| from.is_client()));
-        let functions = self.private_pool_sizes.values().sum::<u32>() + self.shared_connections_in_use();
+        let functions =
+            self.dedicated_connections_by_instance.values().sum::<u32>() + self.shared_connections_in_use();
         (functions, saturating_u32(others.len()))
     }
 
@@ -96,7 +99,7 @@ impl Database {
         match event {
             Event::Message { from: sender, message: Message::Query { number, part, ask } } => {
                 context.simulate_processing_time(context.settings().query_cpu_time());
-                let query = QueryRequest { sender, request_id: number, order_index: part, statement: ask };
+                let query = QueryRequest { sender, request_id: number, index_in_batch: part, statement: ask };
                 self.handle_new_query(query, context);
             }
             Event::Timer(Timer::Query(request_id)) => {
@@ -105,7 +108,7 @@ impl Database {
             }
             Event::Timer(Timer::Unheard(number)) => {
                 let instance = ActorId::node(number);
-                if let Some(held) = self.private_pool_sizes.remove(&instance) {
+                if let Some(held) = self.dedicated_connections_by_instance.remove(&instance) {
                     context.rule("connect", || {
                         let connections = pluralize(held.into(), "connection");
                         format!("closes {instance}'s {connections}, unused for {CONNECTION_IDLE_TIMEOUT}")
@@ -128,7 +131,7 @@ impl Database {
         let (slots, pool) = (context.settings().slots, context.settings().pool);
         let free = slots.saturating_sub(functions + others);
         if from.is_node() && !context.settings().potholes.pool_per_instance {
-            self.private_pool_sizes.remove(&from);
+            self.dedicated_connections_by_instance.remove(&from);
             let used = self.shared_connections_in_use();
             if used >= pool {
                 context.rule("connect", || {
@@ -142,16 +145,16 @@ impl Database {
                 format!("lends {from} a pooled connection, because the pool has {used} of {pool} in use")
             });
         } else if from.is_node() {
-            if self.private_pool_size(from) == 0 && free > 0 {
+            if self.dedicated_connection_count(from) == 0 && free > 0 {
                 let size = INSTANCE_POOL_SIZE.min(free);
-                self.private_pool_sizes.insert(from, size);
+                self.dedicated_connections_by_instance.insert(from, size);
                 context.rule("connect", || {
                     let (left, size) = (free - size, pluralize(size.into(), "connection"));
                     format!("gives {from} its own pool of {size}, which leaves {left} of {slots} free")
                 });
             }
             context.set_timer(Timer::Unheard(from.number()), CONNECTION_IDLE_TIMEOUT);
-            if self.private_pool_size(from) == 0 {
+            if self.dedicated_connection_count(from) == 0 {
                 return self.refuse_connection(&query, context);
             }
         } else if free == 0 && !self.running_query_senders().any(|sender| sender == from) {

@@ -2,7 +2,7 @@
 
 use super::database::saturating_u32;
 use super::message::MALFORMED_PAYLOAD_PREFIX;
-use super::names::reword_trace_text;
+use super::names::request_label_for_display;
 use super::{Order, OrderId, OrderPayload};
 use sim::kit::ordinal;
 use sim::prelude::*;
@@ -58,8 +58,8 @@ pub enum Fact {
     #[values(u32::from(*database))]
     #[minor]
     Serves { database: bool },
-    /// A function instance entered the lifecycle state `life`. Changes between busy and idle are reported as [`Fact::Works`]
-    /// instead.
+    /// A function instance changed state, as when it begins or ends a cold start or is stopped. The field `life` holds the new
+    /// state. A warm instance's frequent switches between busy and idle have their own variant, [`Fact::Works`].
     #[says("instance {me} {}", match life { InstanceState::NotRunning => "is not running", InstanceState::ColdStarting => "begins a cold start", InstanceState::Busy => "is busy", InstanceState::IdleAndWarm => "is frozen" })]
     #[values(life.label())]
     #[role(life.display_role())]
@@ -139,7 +139,7 @@ pub enum Fact {
     #[says("{me} receives the error {}", if *full { "429 (too many requests)" } else { "500 (function error)" })]
     #[values(if *full { 429u32 } else { 500 })]
     TurnedAway { full: bool },
-    #[says("{me} gives up on the request “{}”", reword_trace_text(text))]
+    #[says("{me} gives up on the request “{}”", request_label_for_display(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     #[says("{me}'s request rate {}", match times {

@@ -12,7 +12,8 @@ const POISON_ORDER_BAR_LABELS: &[&str] = &[
     "dead letters (whole batch fails)",
     "dead letters (one order fails)",
 ];
-const MAX_STARTUP_INTERVALS: u32 = 6;
+/// The longest instance start-up time that the “Autoscaler overshoot” figure plots, in autoscaler sampling intervals.
+const MAX_SAMPLES_PER_COLD_START: u32 = 6;
 
 sim::figures! {
     /// A function receives a batch of ten orders, one of which is malformed. An order is dead-lettered after
@@ -26,7 +27,7 @@ sim::figures! {
         x: Axis::categories("case", POISON_ORDER_BAR_LABELS),
         y: Axis::linear("orders", ""),
         published: &[bars!("orders" => 50.0, 14.0, 10.0, 1.0)],
-        ours: FigureMethod::Computed { names: &["orders"], parts: 2, part: poison_order_points },
+        ours: FigureMethod::Computed { names: &["orders"], parts: 2, part: poison_batch_delivery_counts },
         tolerance: "equal",
     }
 
@@ -53,33 +54,37 @@ sim::figures! {
         ],
         ours: FigureMethod::Computed {
             names: &["starting ones counted", "ready ones counted"],
-            parts: MAX_STARTUP_INTERVALS,
-            part: autoscaler_overshoot_points,
+            parts: MAX_SAMPLES_PER_COLD_START,
+            part: instances_after_load_doubles,
         },
         tolerance: "equal",
     }
 }
 
-/// Runs a batch of ten orders, the last of them malformed, and returns two chart points: the numbers of deliveries and
-/// of dead letters. The whole batch fails if `part_index` is 0, and otherwise only that order.
-fn poison_order_points(part_index: u32) -> Vec<CurvePoint> {
+/// Runs a batch of ten orders, the last of them malformed, and returns two chart points: the numbers of deliveries and of dead
+/// letters. The figure calls it once for each case that it compares. If `failure_mode_index` is 0, the malformed order fails the
+/// whole batch; if it is 1, that order fails alone.
+fn poison_batch_delivery_counts(failure_mode_index: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
         .set("load=off runs=5")
-        .set(if part_index == 0 { "whole_batch=on" } else { "whole_batch=off" })
+        .set(if failure_mode_index == 0 { "whole_batch=on" } else { "whole_batch=off" })
         .commands(["1ms order c1 milk"; 9])
         .command("1ms order c1 bad")
         .measure(Span::secs(40), measure);
-    vec![(0, f64::from(part_index), measures.given), (0, f64::from(part_index + 2), measures.set_aside)]
+    vec![
+        (0, f64::from(failure_mode_index), measures.given),
+        (0, f64::from(failure_mode_index + 2), measures.set_aside),
+    ]
 }
 
 /// Returns two chart points that show how many instances the autoscaler asks for after the load doubles: one if it counts
-/// instances that are still starting, and one if it counts only ready ones. New instances take `part_index + 1` sampling
+/// instances that are still starting, and one if it counts only ready ones. New instances take `startup_time_index + 1` sampling
 /// intervals to start.
-fn autoscaler_overshoot_points(part_index: u32) -> Vec<CurvePoint> {
+fn instances_after_load_doubles(startup_time_index: u32) -> Vec<CurvePoint> {
     let ready = 2;
     let sample = |counted| desired_instance_count(counted, ready, 400, 100);
-    let counting_starting = (0..=part_index).fold(ready, |all, _| sample(all));
-    let samples = f64::from(part_index + 1);
+    let counting_starting = (0..=startup_time_index).fold(ready, |all, _| sample(all));
+    let samples = f64::from(startup_time_index + 1);
     vec![(0, samples, counting_starting as f64), (1, samples, sample(ready) as f64)]
 }
 

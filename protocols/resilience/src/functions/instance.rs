@@ -118,12 +118,13 @@ impl FunctionInstance {
         self.set_state(InstanceState::Busy, context);
         context.report_fact(Fact::Runs { orders, cold });
         context.set_timer(Timer::FunctionTimeout, limit);
-        self.run_next_step(context);
+        self.process_lookup_or_next_order(context);
     }
 
-    /// Spends the CPU time for the lookup or the batch's next order, then sends its database query. If no order is
-    /// left, sends the batch's result to the platform instead.
-    fn run_next_step(&mut self, context: &mut Context<'_>) {
+    /// Advances the current invocation, which either looks up one order or stores a batch of them. It simulates the function's
+    /// computation for one order as a delay, and then queries the database, unless the order is malformed or time has run out. If
+    /// the batch has no order left, it sends the result to the platform instead.
+    fn process_lookup_or_next_order(&mut self, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         let ask = match (&work.task, work.current_order()) {
             (InvocationTask::Find { order, .. }, _) => Some(DatabaseQuery::Find(*order)),
@@ -147,7 +148,7 @@ impl FunctionInstance {
             Some(ask) => context.send(DATABASE_NODE, Message::Query { number, part, ask }),
             None => {
                 context.rule("fail", || "cannot process the order because it is malformed".to_owned());
-                self.fail_current_step(context);
+                self.fail_lookup_or_current_order(context);
             }
         }
     }
@@ -155,14 +156,14 @@ impl FunctionInstance {
     fn on_query_result(&mut self, answer: DatabaseResponse, context: &mut Context<'_>) {
         let Some(work) = &mut self.invocation else { return };
         match (&work.task, answer) {
-            (_, DatabaseResponse::ConnectionRefused) => self.fail_current_step(context),
+            (_, DatabaseResponse::ConnectionRefused) => self.fail_lookup_or_current_order(context),
             (InvocationTask::Find { known, .. }, DatabaseResponse::Found { word }) => {
                 let word = word.or_else(|| known.clone());
                 self.finish_invocation(InvocationResult::Found { word }, context);
             }
             _ => {
                 work.current_order_index += 1;
-                self.run_next_step(context);
+                self.process_lookup_or_next_order(context);
             }
         }
     }
@@ -170,7 +171,7 @@ impl FunctionInstance {
     /// Handles a refused database connection or a malformed order. A lookup fails. An order fails its whole batch, is
     /// reported as failed on its own, or is wrongly reported as processed, depending on the retry policy and the
     /// injected bugs.
-    fn fail_current_step(&mut self, context: &mut Context<'_>) {
+    fn fail_lookup_or_current_order(&mut self, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let Some(work) = &mut self.invocation else { return };
         let Some(order) = work.current_order().map(|order| order.id) else {
@@ -195,7 +196,7 @@ impl FunctionInstance {
             work.failed_orders.push(order);
         }
         work.current_order_index += 1;
-        self.run_next_step(context);
+        self.process_lookup_or_next_order(context);
     }
 
     /// Aborts the invocation at its time limit. The function cannot report which orders it finished, so the timeout

@@ -51,11 +51,10 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     faults.with(&[FaultClass::Verb("surge c1 10x 2s")])
 }
 
-/// The guarantees that the lab claims under these settings.
-///
-/// An accepted order is never lost: it is queued, dead-lettered or stored, and a lookup finds it. Clients other than functions
-/// get a connection, and an autoscaler tracks the load. SQS counts deliveries that no function ran, so it can dead-letter an
-/// order without an attempt. Valid orders stay out of the dead-letter queue only if timeouts do not count as failures.
+/// Returns the guarantees that the lab claims under these settings. It always claims linearizability, no lost orders, a free
+/// database connection for direct clients, and an instance count that tracks the load. It adds that orders are attempted before
+/// they are dead-lettered (unless the queue is SQS), that valid orders are never dead-lettered (unless timeouts count as
+/// failures), and liveness (if capacity and client timing allow it).
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
@@ -64,7 +63,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     claims.extend((!settings.uses_sqs()).then(|| always(TriedBeforeDeadLetter.name())));
     claims.push(always(InstanceCountTracksLoad.name()));
     claims.extend((!settings.timeout_counts_as_failure()).then(|| always(NoValidOrderDeadLettered.name())));
-    if settings.has_enough_capacity() && settings.timeouts_allow_progress() {
+    if settings.has_capacity_for_peak_load() && settings.client_timing_permits_liveness() {
         claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }
     claims
@@ -78,17 +77,17 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_kind("platform", ActorIcon::Gateway, &[PLATFORM_NODE])
         .with_kind("database", ActorIcon::Database, &[DATABASE_NODE])
         .with_kind("instance", ActorIcon::ServerlessFunction, &instances)
-        .with_kind("back office", ActorIcon::Client, &[settings.back_office_client()])
+        .with_kind("back office", ActorIcon::Client, &[settings.direct_database_client()])
         .with_group("function instances", &instances)
         .with_connections(&client_ids(settings.clients - 1), &[PLATFORM_NODE])
         .with_connections(&instances, &[PLATFORM_NODE, DATABASE_NODE])
-        .with_connections(&[settings.back_office_client()], &[DATABASE_NODE])
+        .with_connections(&[settings.direct_database_client()], &[DATABASE_NODE])
 }
 
 /// Returns how the actors are arranged on the canvas: one column each for the clients, the platform, the instances, the database
 /// and the back office (a client that queries the database directly).
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let (clients, instances) = (client_ids(settings.clients - 1), settings.instance_nodes().collect());
-    let back_office = vec![settings.back_office_client()];
+    let back_office = vec![settings.direct_database_client()];
     ClusterLayout::Columns(vec![clients, vec![PLATFORM_NODE], instances, vec![DATABASE_NODE], back_office])
 }

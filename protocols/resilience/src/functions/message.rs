@@ -32,8 +32,8 @@ pub enum InvocationTask {
     #[says("start")]
     #[named("start")]
     WarmUp,
-    /// Looks up `order` to answer the request with ID `request` from `client`. `known` is the ordered item if the order
-    /// is still in the platform's queue, and is the answer if the database does not have it.
+    /// Looks up `order` in the database, to answer the request with ID `request` from `client`. `known` is the item's name if the
+    /// order is still in the platform's queue. The function returns `known` when the database has not stored the order.
     #[says("find {order}")]
     Find { client: ActorId, request: u64, order: OrderId, known: Option<OrderPayload> },
     #[says("{}", batch_label(it))]

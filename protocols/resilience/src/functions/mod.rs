@@ -78,7 +78,7 @@ pub enum Actor {
 
 impl Actor {
     /// The in-memory copy of the node's durable state. Instances and clients have none.
-    fn store(&self) -> Option<&DurableOrderStore> {
+    fn platform_or_database_store(&self) -> Option<&DurableOrderStore> {
         self.platform().map(FaasPlatform::order_store).or(self.database().map(Database::order_store))
     }
 }
@@ -96,7 +96,7 @@ pub enum Timer {
     Again(u64),
     /// A client reaches the deadline of the request with this ID, and stops retrying it.
     GiveUp(u64),
-    /// The platform sends the queued orders whose delivery time has come to function instances.
+    /// The platform checks its queue, and invokes function instances on the orders that are due.
     #[named("poll")]
     PollQueue,
     /// The autoscaler measures the load and recomputes how many instances to run.

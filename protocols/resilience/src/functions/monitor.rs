@@ -37,7 +37,9 @@ impl sim::Monitor<ServerlessLab> for Monitor {
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
             Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
-            Fact::Scales { .. } if let Some(sentence) = describe_scaling_error(&self.settings, id, fact) => {
+            Fact::Scales { .. }
+                if let Some(sentence) = scaling_violation_message(&self.settings, id, fact) =>
+            {
                 report.violation(Invariant::InstanceCountTracksLoad, sentence);
             }
             _ => {}
@@ -62,7 +64,7 @@ impl Monitor {
 
 /// Returns a violation message if `sample` is a [`Fact::Scales`] with far too few instances for the load or far too
 /// many for its recent peak, and otherwise `None`.
-pub(super) fn describe_scaling_error(settings: &Settings, node: ActorId, sample: &Fact) -> Option<String> {
+pub(super) fn scaling_violation_message(settings: &Settings, node: ActorId, sample: &Fact) -> Option<String> {
     let Fact::Scales { wanted, load, most: peak } = *sample else { return None };
     let wanted = u64::from(wanted);
     let format_load = |load: u64| format!("{}.{} concurrent requests", load / 100, load % 100 / 10);

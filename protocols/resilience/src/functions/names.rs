@@ -4,8 +4,8 @@ use sim::names::{DisplayNames, Name};
 
 /// Converts a request's label to the wording that users see. The label itself is hashed into the trace, so changing it
 /// would change recorded runs.
-pub(super) fn reword_trace_text(text: &str) -> String {
-    DisplayNames::new(DISPLAY_NAMES).current_wording(text).into_owned()
+pub(super) fn request_label_for_display(label: &str) -> String {
+    DisplayNames::new(DISPLAY_NAMES).current_wording(label).into_owned()
 }
 
 pub(super) const DISPLAY_NAMES: &[Name] = &[

@@ -6,7 +6,7 @@ use super::autoscaler::Autoscaler;
 use super::database::saturating_u32;
 use super::message::{InvocationResult, InvocationTask, Message, Order};
 use super::settings::instance_node;
-use super::store::{BufferedOrderStore, DurableOrderStore, OrderId, OrderStoreDiskWrite};
+use super::store::{DurableOrderStore, InMemoryOrderStore, OrderId, OrderStoreDiskWrite};
 use super::{Context, Event, Fact, Timer};
 use InstanceSlotState::{Called, Idle, NotRunning, Unresponsive};
 use InvocationResult::Done;
@@ -14,12 +14,13 @@ use InvocationTask::{Find, Orders, WarmUp};
 use sim::prelude::*;
 use std::collections::VecDeque;
 
-/// The first delay before redelivering an order that was throttled or whose instance stopped responding. It doubles up
-/// to `MAX_ORDER_RETRY_BACKOFF`. AWS uses one second to five minutes.
-const INITIAL_ORDER_RETRY_BACKOFF: Span = Span::millis(50);
-/// The longest delay before redelivering an order that was throttled (found no free instance). It is also how long the
-/// platform leaves an unresponsive instance's slot unused.
-const MAX_ORDER_RETRY_BACKOFF: Span = Span::secs(5);
+/// The first delay before the platform redelivers a postponed order: one that found no free instance, or whose instance stopped
+/// responding. It doubles up to `MAX_POSTPONEMENT_DELAY`. AWS uses one second to five minutes.
+const INITIAL_POSTPONEMENT_DELAY: Span = Span::millis(50);
+/// The longest delay before the platform redelivers an order that keeps finding no free instance.
+const MAX_POSTPONEMENT_DELAY: Span = Span::secs(5);
+/// How long the platform sends no work to an unresponsive instance before it stops the instance and reuses its node.
+const UNRESPONSIVE_INSTANCE_COOLDOWN: Span = Span::secs(5);
 
 /// What the platform believes about one instance slot, which is a node that can run one function instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -30,11 +31,22 @@ pub enum InstanceSlotState {
     Called(u64),
     /// The instance is running and has no invocation.
     Idle,
-    /// The instance returned no result in time. The platform leaves the slot unused for a while, then stops it.
+    /// The instance returned no result in time. The platform sends it no work for a while, and then stops the instance, which
+    /// frees the slot.
     Unresponsive,
 }
 
+/// How many times in a row an order was rescheduled because no instance was free or its instance stopped responding. Each time
+/// doubles the next delay, but does not count as a failed attempt.
 type PostponementCount = u32;
+
+/// What the platform did with a new lookup or batch of orders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Admission {
+    Invoked,
+    Queued,
+    Throttled,
+}
 
 #[derive(Clone, Debug, Serialize)]
 struct DispatchedInvocation {
@@ -46,12 +58,12 @@ struct DispatchedInvocation {
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct FaasPlatform {
-    order_store: BufferedOrderStore,
+    order_store: InMemoryOrderStore,
     instance_slots: Vec<InstanceSlotState>,
     invocations_by_id: SortedMap<u64, DispatchedInvocation>,
-    /// The orders awaiting delivery to a function, keyed by when they are due. Each value counts how many times in a
-    /// row the order was put off without a failed attempt; each time doubles the next delay.
-    delivery_schedule: SortedMap<(Time, OrderId), PostponementCount>,
+    /// The orders that the platform has yet to send to a function, keyed by when they are due. Each value sets the order's
+    /// backoff: it counts how many times in a row the order found no free instance or an unresponsive one.
+    orders_by_due_time: SortedMap<(Time, OrderId), PostponementCount>,
     /// When the batch that is being collected is due for delivery. Orders accepted before then join it, so that one
     /// invocation can serve several.
     next_batch_due_at: Time,
@@ -72,9 +84,9 @@ impl FaasPlatform {
         let waits = store.queue.iter().filter(|(_, queued)| !queued.aside);
         let next_invocation_id = recovery.first_request_number() + 1;
         let mut platform = Self {
-            order_store: BufferedOrderStore::new(store),
+            order_store: InMemoryOrderStore::new(store),
             instance_slots: vec![NotRunning; context.settings().instances.into()],
-            delivery_schedule: waits.map(|(order, _)| ((now, *order), 0)).collect(),
+            orders_by_due_time: waits.map(|(order, _)| ((now, *order), 0)).collect(),
             next_invocation_id,
             autoscaler: Autoscaler::new(context.settings()),
             ..Self::default()
@@ -86,7 +98,7 @@ impl FaasPlatform {
         }
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
         platform.scale_to_desired_count(context);
-        platform.dispatch_tasks_and_due_orders(context);
+        platform.dispatch_pending_work(context);
         platform
     }
 
@@ -100,15 +112,15 @@ impl FaasPlatform {
         &self.instance_slots
     }
 
-    /// Returns the work that an instance in the state `slot_state` was sent and has not reported on, or `None` unless the
-    /// state is [`InstanceSlotState::Called`].
-    pub fn task_in_slot(&self, slot_state: InstanceSlotState) -> Option<&InvocationTask> {
+    /// Returns the work whose result the platform awaits from one instance, or `None` if it awaits none. `slot_state` is that
+    /// instance's entry in [`Self::instance_slots`], which holds the ID of its unanswered invocation, if there is one.
+    pub fn in_flight_task(&self, slot_state: InstanceSlotState) -> Option<&InvocationTask> {
         let Called(number) = slot_state else { return None };
         self.invocations_by_id.get(&number).map(|running| &running.task)
     }
 
     /// The instance that is processing `order`, if any.
-    pub fn instance_processing_order(&self, order: OrderId) -> Option<ActorId> {
+    pub fn instance_assigned_to_order(&self, order: OrderId) -> Option<ActorId> {
         let has = |running: &&DispatchedInvocation| running.task.orders().iter().any(|one| one.id == order);
         self.invocations_by_id.values().find(has).map(|running| instance_node(running.slot_index))
     }
@@ -144,7 +156,7 @@ impl FaasPlatform {
             Event::Synced(sync) => return self.order_store.on_synced(sync),
             _ => {}
         }
-        self.dispatch_tasks_and_due_orders(context);
+        self.dispatch_pending_work(context);
     }
 
     fn on_message(&mut self, sender: ActorId, message: Message, context: &mut Context<'_>) {
@@ -157,7 +169,7 @@ impl FaasPlatform {
                     if self.next_batch_due_at <= now {
                         self.next_batch_due_at = now + context.settings().gather;
                     }
-                    self.delivery_schedule.insert((self.next_batch_due_at, order), 0);
+                    self.orders_by_due_time.insert((self.next_batch_due_at, order), 0);
                     context.rule("accept", || {
                         let wait = self.next_batch_due_at.since(now).rounded();
                         format!("queues order {order}, whose batching window closes in {wait}")
@@ -169,7 +181,7 @@ impl FaasPlatform {
             Message::Find { request, order } => {
                 let known = self.order_store().queue.get(&order).map(|queued| queued.word.clone());
                 let task = Find { client: sender, request, order, known };
-                if !self.try_invoke_or_enqueue(task, context) {
+                if self.admit_task(task, context) == Admission::Throttled {
                     context.report_fact(Fact::Throttled { orders: 0 });
                     context.send(sender, Message::Refused { request, full: true });
                 }
@@ -183,35 +195,36 @@ impl FaasPlatform {
 
     // --- instances ---
 
-    /// Sends `task` to an instance. If none is free, queues the task when there is an autoscaler, and otherwise returns
-    /// false, which means that the task is throttled.
-    fn try_invoke_or_enqueue(&mut self, task: InvocationTask, context: &mut Context<'_>) -> bool {
+    /// Sends `task` to an instance. If none is free, the task is queued when there is an autoscaler, and is otherwise throttled.
+    fn admit_task(&mut self, task: InvocationTask, context: &mut Context<'_>) -> Admission {
         let scaled = context.settings().uses_autoscaler();
         if self.tasks_awaiting_instance.is_empty() && self.try_invoke_instance(&task, context) {
-            return true;
+            return Admission::Invoked;
         }
         context.rule("invoke", || {
             let verb = if scaled { "queues" } else { "throttles" };
             let running = self.running_instance_count();
             format!("{verb} {}, because no instance is free ({running} running)", task.describe())
         });
-        if scaled {
-            self.tasks_awaiting_instance.push_back((context.monotonic_time(), task));
+        if !scaled {
+            return Admission::Throttled;
         }
-        scaled
+        self.tasks_awaiting_instance.push_back((context.monotonic_time(), task));
+        Admission::Queued
     }
 
     /// Sends `task` to an idle instance or, if there is none and no autoscaler, starts an instance for it. Returns
     /// false if it can do neither.
     fn try_invoke_instance(&mut self, task: &InvocationTask, context: &mut Context<'_>) -> bool {
         let may_start = !context.settings().uses_autoscaler();
-        let unused = || self.first_slot_index_in(NotRunning).filter(|_| may_start);
-        let Some(slot) = self.first_slot_index_in(Idle).or_else(unused) else { return false };
+        let unused = || self.first_instance_slot_in_state(NotRunning).filter(|_| may_start);
+        let Some(slot) = self.first_instance_slot_in_state(Idle).or_else(unused) else { return false };
         self.invoke_instance_in_slot(slot, task.clone(), context);
         true
     }
 
-    fn first_slot_index_in(&self, state: InstanceSlotState) -> Option<u16> {
+    /// Returns the index of the first instance slot (a node that can run one instance) that the platform believes is in `state`.
+    fn first_instance_slot_in_state(&self, state: InstanceSlotState) -> Option<u16> {
         (0..).zip(&self.instance_slots).find(|(_, slot)| **slot == state).map(|(at, _)| at)
     }
 
@@ -254,12 +267,12 @@ impl FaasPlatform {
             return;
         }
         while self.running_instance_count() < self.autoscaler.wanted
-            && let Some(slot) = self.first_slot_index_in(NotRunning)
+            && let Some(slot) = self.first_instance_slot_in_state(NotRunning)
         {
             self.invoke_instance_in_slot(slot, WarmUp, context);
         }
         while self.running_instance_count() > self.autoscaler.wanted
-            && let Some(slot) = self.first_slot_index_in(Idle)
+            && let Some(slot) = self.first_instance_slot_in_state(Idle)
         {
             self.stop_instance(slot, context);
         }
@@ -273,7 +286,7 @@ impl FaasPlatform {
         context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
         let (starting, now) = (saturating_u32(self.warming_up_instance_count()), context.monotonic_time());
         let ready = self.running_instance_count() - starting;
-        let scales = self.autoscaler.take_sample(ready, starting, now, context.settings());
+        let scales = self.autoscaler.recompute_desired_instances(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
             let (potholes, target) = (context.settings().potholes, context.settings().target);
             context.rule("autoscale", || {
@@ -313,7 +326,7 @@ impl FaasPlatform {
                                 format!("will retry order {id} without counting the timeout as a failure")
                             });
                             let due = context.monotonic_time() + context.settings().again;
-                            self.delivery_schedule.insert((due, id), 0);
+                            self.orders_by_due_time.insert((due, id), 0);
                         }
                         _ => self.on_failed_order_attempt(id, invoked_at, context),
                     }
@@ -333,7 +346,7 @@ impl FaasPlatform {
             format!("gives up on instance {node}, which has not responded for {silence}")
         });
         context.report_fact(Fact::Silent { instance: instance_node(slot) });
-        context.set_timer(Timer::Idle(slot), MAX_ORDER_RETRY_BACKOFF);
+        context.set_timer(Timer::Idle(slot), UNRESPONSIVE_INSTANCE_COOLDOWN);
         self.set_slot_state(slot, Unresponsive);
         match task {
             WarmUp => {}
@@ -377,34 +390,34 @@ impl FaasPlatform {
             let wait = due.since(now).rounded();
             format!("will retry order {order} in {wait}, because attempt {runs} of {limit} failed")
         });
-        self.delivery_schedule.insert((due, order), 0);
+        self.orders_by_due_time.insert((due, order), 0);
     }
 
     /// Schedules an order's redelivery without counting a failed attempt. `postponements` is how many times in a row it
-    /// was already put off; each doubles the delay, up to `MAX_ORDER_RETRY_BACKOFF`.
+    /// was already put off; each doubles the delay, up to `MAX_POSTPONEMENT_DELAY`.
     fn postpone_order(&mut self, order: OrderId, postponements: u32, context: &mut Context<'_>) {
-        let wait = (INITIAL_ORDER_RETRY_BACKOFF * (1 << postponements.min(20))).min(MAX_ORDER_RETRY_BACKOFF);
-        self.delivery_schedule.insert((context.monotonic_time() + wait, order), postponements + 1);
+        let wait = (INITIAL_POSTPONEMENT_DELAY * (1 << postponements.min(20))).min(MAX_POSTPONEMENT_DELAY);
+        self.orders_by_due_time.insert((context.monotonic_time() + wait, order), postponements + 1);
     }
 
-    /// Sends the queued orders whose delivery time has come to instances, in batches, until a batch is rejected because
-    /// no instance is free. Then sets the timer for the next delivery.
+    /// Invokes instances on batches of the queued orders that are due, until a batch is rejected because no instance is free.
+    /// Then sets the timer for the next delivery.
     fn deliver_due_orders(&mut self, context: &mut Context<'_>) {
         let now = context.monotonic_time();
         let is_due = |orders: &SortedMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
-        while self.order_delivery_paused_until <= now && is_due(&self.delivery_schedule) {
+        while self.order_delivery_paused_until <= now && is_due(&self.orders_by_due_time) {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
-            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.delivery_schedule) {
-                let next = self.delivery_schedule.pop_first();
+            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.orders_by_due_time) {
+                let next = self.orders_by_due_time.pop_first();
                 taken.extend(next.map(|((_, order), before)| (order, before)));
             }
             let queue = &self.order_store().queue;
             let order = |(id, _): &(OrderId, u32)| Some(Order { id: *id, word: queue.get(id)?.word.clone() });
             let orders = taken.iter().filter_map(order).collect();
-            if self.try_invoke_or_enqueue(Orders(orders), context) {
+            if self.admit_task(Orders(orders), context) != Admission::Throttled {
                 continue;
             }
-            self.order_delivery_paused_until = now + INITIAL_ORDER_RETRY_BACKOFF;
+            self.order_delivery_paused_until = now + INITIAL_POSTPONEMENT_DELAY;
             context.report_fact(Fact::Throttled { orders: saturating_u32(taken.len()) });
             for (order, before) in taken {
                 if context.settings().potholes.throttled_is_tried || context.settings().uses_sqs() {
@@ -420,15 +433,15 @@ impl FaasPlatform {
                 }
             }
         }
-        if let Some(((at, _), _)) = self.delivery_schedule.first_key_value() {
+        if let Some(((at, _), _)) = self.orders_by_due_time.first_key_value() {
             context.set_timer(Timer::PollQueue, (*at).max(self.order_delivery_paused_until).since(now));
         }
     }
 
-    /// Gives free instances the waiting tasks and then the orders whose delivery time has come, and tells the
-    /// autoscaler the resulting load. A lookup that has waited longer than the function timeout is refused with HTTP
-    /// 429 (too many requests).
-    fn dispatch_tasks_and_due_orders(&mut self, context: &mut Context<'_>) {
+    /// Dispatches the lookups (clients' reads of an order) and order batches that are waiting for a free instance, and then
+    /// batches and dispatches the queued orders that are due. A lookup that has waited longer than the function timeout is
+    /// refused with HTTP 429 (too many requests). Finally, it tells the autoscaler the resulting load.
+    fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
         let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {

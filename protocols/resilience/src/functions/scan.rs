@@ -13,7 +13,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ServerlessLab>) -> Vec<(Inva
             violations.push((Invariant::ConnectionsNeverExhausted, sentence));
         }
     }
-    let platform = cluster.actor_state(PLATFORM_NODE).and_then(Actor::store);
+    let platform = cluster.actor_state(PLATFORM_NODE).and_then(Actor::platform_or_database_store);
     let orders = platform.into_iter().flat_map(|store| &store.queue);
     for (order, _) in orders.filter(|(_, queued)| queued.aside && is_payload_well_formed(&queued.word)) {
         let sentence = format!("order {order} is valid but was dead-lettered");

@@ -106,9 +106,11 @@ pub enum ScalingMode {
 /// How the platform's queue retries a failed order: after a backoff, or after a visibility timeout as Amazon SQS does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum QueueRetryPolicy {
-    /// Each failed order is retried with exponential backoff. A delivery that no function answered does not count.
+    /// Each failed order is retried with exponential backoff. A delivery that no function answered does not count towards the
+    /// order's attempt limit, at which it is dead-lettered.
     Backoff,
-    /// A failure returns the whole batch after the visibility timeout. Every delivery counts.
+    /// If one order fails, its whole batch is delivered again after the visibility timeout. Every unsuccessful delivery, even one
+    /// that no function ran, counts towards an order's attempt limit, at which it is dead-lettered.
     #[named("sqs")]
     SqsWholeBatchRetry,
     /// As [`QueueRetryPolicy::SqsWholeBatchRetry`], but the function reports which orders failed.
@@ -168,7 +170,7 @@ impl Settings {
     }
 
     /// The back office, which is the client that queries the database directly.
-    pub fn back_office_client(&self) -> ActorId {
+    pub fn direct_database_client(&self) -> ActorId {
         ActorId::client(self.clients)
     }
 
@@ -210,7 +212,7 @@ impl Settings {
 
     /// Returns true if the function timeout is at least twice the time that a full batch needs, and the shared database
     /// connections stay at most 80 % busy when every client sends at `CHAOS_SURGE_FACTOR` times its normal rate.
-    pub fn has_enough_capacity(&self) -> bool {
+    pub fn has_capacity_for_peak_load(&self) -> bool {
         let asked = CHAOS_SURGE_FACTOR * u64::from(self.clients) * self.query.0;
         self.limit >= self.max_order_processing_time() * (2 * u64::from(self.batch))
             && asked * 5 <= self.period.0 * 4 * u64::from(self.pool)
@@ -218,7 +220,7 @@ impl Settings {
 
     /// Returns true if the lab can guarantee progress with these client timings: the retry timeout covers a round trip,
     /// the deadline allows three attempts, and requests are at most a second apart on average.
-    pub fn timeouts_allow_progress(&self) -> bool {
+    pub fn client_timing_permits_liveness(&self) -> bool {
         let answer = self.latency_max * 2 + self.sync_max + self.query * 2;
         self.timeout >= answer && self.give_up >= self.timeout * 3 && self.period <= Span::secs(1)
     }

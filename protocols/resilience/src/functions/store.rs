@@ -63,12 +63,12 @@ impl DurableOrderStore {
 
 /// An in-memory copy of the durable state, including writes that have not been synced yet.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct BufferedOrderStore {
+pub struct InMemoryOrderStore {
     pub store: DurableOrderStore,
     unsynced_writes: UnsyncedWrites,
 }
 
-impl BufferedOrderStore {
+impl InMemoryOrderStore {
     /// Returns an in-memory copy of `store`, the state recovered from disk, with no writes waiting for a sync.
     pub fn new(store: &DurableOrderStore) -> Self {
         Self { store: store.clone(), unsynced_writes: UnsyncedWrites::default() }

@@ -40,7 +40,7 @@ fn fill_instance_view(instance: &FunctionInstance, view: &mut ActorView) {
 
 fn fill_client_view(client: &Client, view: &mut ActorView) {
     view.introduce(Role::CLIENT, "Client");
-    let (count, oldest) = client.pending_summary();
+    let (count, oldest) = client.unanswered_request_summary();
     view.add_field("open", "requests in progress", count, "");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
     view.waiting = oldest.map(|(text, target)| {
@@ -118,7 +118,7 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let believed = |at: usize| {
         let platform = platform_if_up(cluster)?;
         let entry = |text: &str, tone| TableEntry::new(text).emphasised(tone);
-        let task_label = |slot| platform.task_in_slot(slot).map_or("invoked".into(), |task| task.label());
+        let task_label = |slot| platform.in_flight_task(slot).map_or("invoked".into(), |task| task.label());
         Some(match *platform.instance_slots().get(at)? {
             InstanceSlotState::NotRunning => entry(InstanceState::NotRunning.label(), Emphasis::Faint),
             InstanceSlotState::Idle => TableEntry::new("idle"),
@@ -146,7 +146,7 @@ fn instance_states_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
 /// A table of the latest queued and dead-lettered orders, and whether the database has stored each of them anyway.
 fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
     let row = |(order, queued): (&OrderId, &QueuedOrder)| {
-        let holder = platform_if_up(cluster).and_then(|platform| platform.instance_processing_order(*order));
+        let holder = platform_if_up(cluster).and_then(|platform| platform.instance_assigned_to_order(*order));
         let place = match holder {
             _ if queued.aside => TableEntry::new("dead-lettered").emphasised(Emphasis::InTransition),
             Some(node) => TableEntry::new(format!("running on {node}")).emphasised(Emphasis::Leader),

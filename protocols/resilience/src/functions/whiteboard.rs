@@ -3,7 +3,7 @@
 
 use super::fact::{Fact, InstanceState, item_display_name};
 use super::message::{InvocationTask, is_payload_well_formed};
-use super::monitor::describe_scaling_error;
+use super::monitor::scaling_violation_message;
 use super::settings::{DATABASE_NODE, INSTANCE_POOL_SIZE, PLATFORM_NODE};
 use super::view::{database_if_up, platform_if_up};
 use super::{Actor, Database, DurableOrderStore, FunctionInstance, OrderId, ServerlessLab};
@@ -11,6 +11,7 @@ use crate::charts::{ChartTimeWindow, error_style_if};
 use sim::prelude::drawing::*;
 
 type Cluster<'a> = sim::protocol::Cluster<'a, ServerlessLab>;
+/// The events that this lab's actors reported to the trace, oldest first, each with its time and its actor.
 type TimedFacts<'a> = crate::charts::TimedFacts<'a, Fact>;
 
 /// The maximum number of instances that get their own bar in the whiteboard panel of database connections held. A note
@@ -79,7 +80,7 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
         let Fact::Scales { wanted, load, .. } = *fact else { continue };
         instances.push((at.seconds(), f64::from(wanted)));
         loads.push((at.seconds(), load as f64 / 100.0));
-        if let Some(error) = describe_scaling_error(cluster.settings, PLATFORM_NODE, fact) {
+        if let Some(error) = scaling_violation_message(cluster.settings, PLATFORM_NODE, fact) {
             errors.push((at.seconds(), f64::from(wanted)));
             let size = load.abs_diff(u64::from(wanted) * 100);
             if worst.as_ref().is_none_or(|(largest, _)| size > *largest) {
@@ -147,7 +148,7 @@ fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Pa
         };
         meters.push(meter(id, &format!("instance {id}"), value, vec![share]));
     }
-    let office = settings.back_office_client();
+    let office = settings.direct_database_client();
     let value = match is_full {
         true => (if was_refused(office) { "refused" } else { "none left" }, ItemStyle::Violation),
         false => (if others > 0 { "connected" } else { "idle" }, ItemStyle::Faint),
@@ -182,10 +183,10 @@ fn order_status_row(heading: &str, total_orders: usize, orders: &[OrderCell<'_>]
 fn orders_by_status_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let empty = DurableOrderStore::default();
     let [accepted, stored] = [PLATFORM_NODE, DATABASE_NODE]
-        .map(|node| cluster.memory_or_disk(node, Actor::store).unwrap_or(&empty));
+        .map(|node| cluster.memory_or_disk(node, Actor::platform_or_database_store).unwrap_or(&empty));
     let [mut queued, mut running, mut done, mut dead, mut valid_dead, mut lost] = [const { Vec::new() }; 6];
     if let Some(platform) = platform_if_up(cluster) {
-        let tasks = platform.instance_slots().iter().filter_map(|slot| platform.task_in_slot(*slot));
+        let tasks = platform.instance_slots().iter().filter_map(|slot| platform.in_flight_task(*slot));
         let orders = tasks.flat_map(InvocationTask::orders);
         running.extend(orders.map(|order| (order.id, &*order.word, ItemStyle::InTransition)));
     }
