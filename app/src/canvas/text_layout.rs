@@ -648,16 +648,16 @@ impl TextPlacer<'_> {
             || flight.asks && written.any(|word| flight.label.contains(word.to_string().trim()))
     }
 
-    /// Places a label (pill) for each in-flight message that `should_place` accepts. If `is_required` is true, the label is
+    /// Places a label (pill) for each in-flight message that `should_place` accepts. If `must_show` is true, the label is
     /// placed even if it overlaps something.
-    fn place_message_pills(&mut self, should_place: impl Fn(&DrawnMessage) -> bool, is_required: bool) {
+    fn place_message_pills(&mut self, should_place: impl Fn(&DrawnMessage) -> bool, must_show: bool) {
         let inputs = self.inputs;
         for (message, place) in inputs.placed.couriers.iter().zip(0usize..) {
             if matches!(message.place, DeliveryState::Waiting(_)) || !should_place(message) {
                 continue;
             }
             let Some(flight) = inputs.scene.view.flights.get(message.flight) else { continue };
-            if (flight.routine || inputs.plain && !self.concerns_client_request(flight)) && !is_required {
+            if (flight.routine || inputs.plain && !self.concerns_client_request(flight)) && !must_show {
                 continue;
             }
             let galley = self
@@ -683,7 +683,7 @@ impl TextPlacer<'_> {
             let at = message_pill_centre(&route, message, clear);
             let found = at.and_then(|at| self.nudge_to_free_space(Rect::from_center_size(at, size)));
             let anywhere = || Rect::from_center_size(inputs.to_screen * message.at, size);
-            let Some(rect) = found.or_else(|| is_required.then(anywhere)) else { continue };
+            let Some(rect) = found.or_else(|| must_show.then(anywhere)) else { continue };
             self.placed_texts
                 .things
                 .push(PaintedElement::from_rect(PaintedElementKind::Pill(flight.id), rect));

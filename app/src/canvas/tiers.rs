@@ -50,18 +50,18 @@ struct VerticalActorStack {
 /// Lays out the actors from left to right in tiers, such as clients, brokers and storage servers, with one tier per entry of
 /// `columns`. Actors in no column form a final tier. Returns `None` if they do not fit in `area`.
 pub(super) fn arrange_in_tiers(
-    measured: &NamePlatePlanner<'_>,
+    planner: &NamePlatePlanner<'_>,
     columns: &[Vec<ActorId>],
     area: Rect,
 ) -> Option<ActorLayout> {
     let mut tiers: Vec<Vec<ActorWithGroupIndex>> = Vec::new();
-    for column in columns.iter().map(Vec::as_slice).chain([measured.sorted_actor_ids]) {
+    for column in columns.iter().map(Vec::as_slice).chain([planner.sorted_actor_ids]) {
         let mut tier = Vec::new();
-        for actor in column.iter().filter(|actor| measured.sorted_actor_ids.contains(actor)) {
+        for actor in column.iter().filter(|actor| planner.sorted_actor_ids.contains(actor)) {
             if !tiers.iter().flatten().chain(&tier).any(|(placed, _)| placed == actor) {
                 tier.push((
                     *actor,
-                    measured
+                    planner
                         .actor_descriptions
                         .groups()
                         .iter()
@@ -86,7 +86,7 @@ pub(super) fn arrange_in_tiers(
                 })
             {
                 let Some(stacks) = split_into_stacks(
-                    measured,
+                    planner,
                     &tiers,
                     area,
                     TierLayoutOptions {
@@ -111,23 +111,23 @@ pub(super) fn arrange_in_tiers(
             break;
         }
     }
-    best.map(|(_, stacks)| layout_from_stacks(measured, &stacks, area))
+    best.map(|(_, stacks)| layout_from_stacks(planner, &stacks, area))
 }
 
-/// Returns a copy of the roster `cast` with a titled group, such as "storage servers", added for each tier whose nodes are all of
+/// Returns a copy of `roster` with a titled group, such as "storage servers", added for each tier whose nodes are all of
 /// one kind and whose name plates have no room to say which.
 pub(super) fn roster_with_tier_groups(
-    cast: &Roster,
+    roster: &Roster,
     columns: &[Vec<ActorId>],
     layout: &ActorLayout,
 ) -> Roster {
-    let mut titled = cast.clone();
+    let mut titled = roster.clone();
     for column in columns.iter().filter(|column| column.len() > 1 && column[0].is_node()) {
-        let part = cast.kind_of(column[0]);
+        let part = roster.kind_of(column[0]);
         let is_unnamed = |actor: &ActorId| {
-            cast.kind_of(*actor) == part
+            roster.kind_of(*actor) == part
                 && layout.name_plate_of(*actor).is_none_or(|plate| !plate.contents.has_component_name)
-                && !cast.groups().iter().any(|group| group.members.contains(actor))
+                && !roster.groups().iter().any(|group| group.members.contains(actor))
         };
         if column.iter().all(is_unnamed) {
             titled = titled.with_group(&plural(part.name), column);
@@ -139,7 +139,7 @@ pub(super) fn roster_with_tier_groups(
 /// Splits each tier of actors into vertical stacks, or returns `None` if a stack is too tall for `area`. A stack holds either
 /// whole groups of actors or part of a single group.
 fn split_into_stacks(
-    measured: &NamePlatePlanner<'_>,
+    planner: &NamePlatePlanner<'_>,
     tiers: &[Vec<ActorWithGroupIndex>],
     area: Rect,
     options: TierLayoutOptions,
@@ -181,7 +181,7 @@ fn split_into_stacks(
                 let plate = (has_component_name || !options.ids_inside_discs)
                     .then_some((side, NamePlateContents { has_component_name, has_caption }));
                 let stack = |slice: &Vec<ActorWithGroupIndex>| {
-                    try_stack_actors_vertically(measured, index, slice, plate, options.disc_radius, area)
+                    try_stack_actors_vertically(planner, index, slice, plate, options.disc_radius, area)
                 };
                 slices.iter().map(stack).collect::<Option<Vec<VerticalActorStack>>>()
             });
@@ -192,7 +192,7 @@ fn split_into_stacks(
 
 /// Stacks the actors vertically and spreads them over the available height. Returns `None` if they do not fit.
 fn try_stack_actors_vertically(
-    measured: &NamePlatePlanner<'_>,
+    planner: &NamePlatePlanner<'_>,
     tier_index: usize,
     members: &[ActorWithGroupIndex],
     plate_style: Option<(NamePlateSide, NamePlateContents)>,
@@ -204,15 +204,15 @@ fn try_stack_actors_vertically(
         let radius = if actor.is_client() { client_half_side_with_icon(radius) } else { radius };
         let mut position = ActorPosition { actor: *actor, at: Pos2::ZERO, radius };
         let name = plate_style
-            .map_or(Rect::NOTHING, |(side, form)| measured.name_plate_beside(&position, side, form).rect);
+            .map_or(Rect::NOTHING, |(side, form)| planner.name_plate_beside(&position, side, form).rect);
         let mut cell = name_plates::bounds_with_crown(&position).union(name);
         if let Some(index) = *group {
             let is_outside = |row: usize| members.get(row).is_none_or(|other| other.1 != *group);
             cell.min.y -= if is_outside(row.wrapping_sub(1)) { GROUP_TITLE_HEIGHT } else { 0.0 };
             cell.max.y += if is_outside(row + 1) { GROUP_FRAME_PADDING.y } else { 0.0 };
             // The title of a group that spans several stacks needs no room of its own.
-            let is_whole = measured.actor_descriptions.groups()[index].members.len() <= members.len();
-            let title = measured.group_title_widths[index].min(area.width() / 3.3);
+            let is_whole = planner.actor_descriptions.groups()[index].members.len() <= members.len();
+            let title = planner.group_title_widths[index].min(area.width() / 3.3);
             let margin = if is_whole {
                 GROUP_FRAME_PADDING.x.max((title - cell.width()) / 2.0)
             } else {
@@ -259,7 +259,7 @@ fn legibility_score(stacks: &[VerticalActorStack], radius: f32, area: Rect) -> f
 }
 
 fn layout_from_stacks(
-    measured: &NamePlatePlanner<'_>,
+    planner: &NamePlatePlanner<'_>,
     stacks: &[VerticalActorStack],
     area: Rect,
 ) -> ActorLayout {
@@ -280,7 +280,7 @@ fn layout_from_stacks(
             layout.spots.insert(index, position);
             layout.column_index_per_actor.insert(index, stack.tier_index as u16);
             layout.name_plates.extend(
-                stack.plate_style.map(|(side, form)| measured.name_plate_beside(&position, side, form)),
+                stack.plate_style.map(|(side, form)| planner.name_plate_beside(&position, side, form)),
             );
         }
         left += stack.bounds.width() + gap;

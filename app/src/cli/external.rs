@@ -21,23 +21,23 @@ const DISK_USE_PROBE_DURATION: Time = Time::millis(2_000);
 
 /// Makes the run's nodes execute the external program named by `--bin`, if there is one. If the run already had an external
 /// program, its node numbering and topology are kept unless the options override them.
-pub(super) fn attach_program(given: &ProgramOptions, run: &mut Run) -> Result<(), CliError> {
-    let Some(program) = &given.bin else { return Ok(()) };
+pub(super) fn attach_program(program_options: &ProgramOptions, run: &mut Run) -> Result<(), CliError> {
+    let Some(program) = &program_options.bin else { return Ok(()) };
     if run.lab_id() != "yours" {
         return Err(CliError::Other(format!(
             "--bin applies only to the lab “yours”, not to “{}”",
             run.lab_id()
         )));
     }
-    let launcher = SupervisedLauncher::new(resolve_program(program), &given.arguments)
+    let launcher = SupervisedLauncher::new(resolve_program(program), &program_options.arguments)
         .map_err(|error| CliError::Other(error.to_string().trim_end_matches('.').to_owned()))?;
     let program = program.to_string_lossy().into_owned();
     let mut description = run.parameters.code().and_then(ProgramDescription::from_source).unwrap_or_default();
-    description.topology = given.topology.unwrap_or(description.topology);
-    description.name = [std::slice::from_ref(&program), &given.arguments].concat().join(" ");
-    description.has_zero_based_ids |= given.zero_based_ids;
+    description.topology = program_options.topology.unwrap_or(description.topology);
+    description.name = [std::slice::from_ref(&program), &program_options.arguments].concat().join(" ");
+    description.has_zero_based_ids |= program_options.zero_based_ids;
     let mut options = vec!["--bin".to_owned(), program];
-    options.extend(given.arguments.iter().flat_map(|argument| ["--arg".to_owned(), argument.clone()]));
+    options.extend(program_options.arguments.iter().flat_map(|arg| ["--arg".to_owned(), arg.clone()]));
     options.extend(description.has_zero_based_ids.then(|| "--zero-based-ids".to_owned()));
     if description.topology != workload::Topology::default() {
         options.extend(["--topology".to_owned(), description.topology_name()]);
@@ -103,12 +103,12 @@ pub(super) fn warn_if_nondeterministic(run: &Run, exit_code: u8, out: &mut Conso
     if exit_code == EXIT_OK { EXIT_INCONCLUSIVE } else { exit_code }
 }
 
-/// Saves a run to `path`, with the position `shown` to open it at and the trace hash `digest`. If an external program's output
+/// Saves a run to `path`, with its `opening_position` and `trace_digest`. If an external program's output
 /// fits, it is included so that the file opens without the program.
 pub(super) fn save_run(
     run: &Run,
-    shown: RunPosition,
-    digest: u64,
+    opening_position: RunPosition,
+    trace_digest: u64,
     path: &Path,
     out: &mut Console<'_, '_>,
 ) -> Result<(), CliError> {
@@ -128,7 +128,7 @@ pub(super) fn save_run(
             ));
         }
     }
-    atomic_write::write_atomically(path, saved.to_text(Some(shown), Some(digest)))
+    atomic_write::write_atomically(path, saved.to_text(Some(opening_position), Some(trace_digest)))
 }
 
 /// The hint that a report prints instead of a link when the nodes run an external program. A link would be too long if it

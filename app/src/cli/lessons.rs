@@ -26,9 +26,9 @@ pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_, 
             write_draft_lesson(file_or_link, output.as_deref(), out)
         }
         LessonCommand::Link { file, page: page_url, present, embed } => {
-            let stage = [(*present, WindowLayoutMode::Presentation), (*embed, WindowLayoutMode::Embedded)];
-            let stage = stage.into_iter().find_map(|(asked, stage)| asked.then_some(stage));
-            print_lesson_link(file, page_url.as_deref().unwrap_or_default(), stage, out)
+            let layouts = [(*present, WindowLayoutMode::Presentation), (*embed, WindowLayoutMode::Embedded)];
+            let lecture_layout = layouts.into_iter().find_map(|(asked, layout)| asked.then_some(layout));
+            print_lesson_link(file, page_url.as_deref().unwrap_or_default(), lecture_layout, out)
         }
     }
 }
@@ -310,17 +310,17 @@ fn write_draft_lesson(
     Ok(EXIT_OK)
 }
 
-/// Prints a link that contains the lesson or assignment at `path`. If `stage` gives a window layout, the link instead opens the
+/// Prints a link that contains the lesson or assignment at `path`. If `lecture_layout` is given, the link instead opens the
 /// lesson as a presentation, which plays its run and pauses at each step.
 fn print_lesson_link(
     path: &Path,
     page_url: &str,
-    stage: Option<WindowLayoutMode>,
+    lecture_layout: Option<WindowLayoutMode>,
     out: &mut Console<'_, '_>,
 ) -> Result<u8, CliError> {
     let text = read_lesson_text(path)?;
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let fragment = match (TeachingFileKind::detect(&name, &text), stage) {
+    let fragment = match (TeachingFileKind::detect(&name, &text), lecture_layout) {
         (Some(TeachingFileKind::Assignment), Some(_)) => {
             let told = "only a lesson can be presented, and this file is an assignment";
             return Err(CliError::Other(format!("{}: {told}", path.display())));
@@ -330,11 +330,11 @@ fn print_lesson_link(
             print_assignment_warnings(path, &assignment, out);
             format!("assignment={}", link_encoding::encode_text_for_url(&assignment.text))
         }
-        (_, Some(stage)) => {
+        (_, Some(lecture_layout)) => {
             let lesson = Lesson::parse(&name, &text).map_err(CliError::from_display)?;
             let lecture = ::lessons::lecture::build_lecture(lesson)
                 .map_err(|wrong| CliError::Other(format!("{}: {wrong}", path.display())))?;
-            lecture::lecture_link(&lecture, stage)
+            lecture::lecture_link(&lecture, lecture_layout)
         }
         _ => {
             Lesson::parse(&name, &text).map_err(CliError::from_display)?;

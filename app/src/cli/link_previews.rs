@@ -40,11 +40,11 @@ impl PreviewCache {
     }
 
     /// Returns the cached result for `link`, or else runs `job` and caches its result. Returns `None` if the job fails, or if
-    /// another job is running and `should_wait` is false.
-    fn get_or_run_job(&self, link: &str, job: WorkerJob, should_wait: bool) -> Option<Vec<u8>> {
+    /// another job is running and `wait_if_busy` is false.
+    fn get_or_run_job(&self, link: &str, job: WorkerJob, wait_if_busy: bool) -> Option<Vec<u8>> {
         let result = self.cached_result(link).or_else(|| {
             let _running =
-                if should_wait { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
+                if wait_if_busy { self.job_lock.lock().ok()? } else { self.job_lock.try_lock().ok()? };
             self.cached_result(link).or_else(|| {
                 let bytes = worker::run_job_with_limits(job, PREVIEW_WORKER_LIMITS).unwrap_or_default();
                 let mut results = self.results_by_link.lock().unwrap_or_else(PoisonError::into_inner);
