@@ -420,21 +420,21 @@ impl RegisterZoneChecker {
         });
     }
 
-    /// Appends `cluster`, whose compare-and-set is now known to have taken effect, to the chain that ends in cluster `from`.
-    /// Returns true if the zone's `latest_invocation` grew. If `from` already has a successor, the error lists the conflicting
-    /// operations.
+    /// Appends `cluster`, whose compare-and-set is now known to have taken effect, to the chain that ends in cluster `chain_end`.
+    /// Returns true if the zone's `latest_invocation` grew. If `chain_end` already has a successor, the error lists the
+    /// conflicting operations.
     fn extend_cas_chain(
         &mut self,
-        from: u32,
+        chain_end: u32,
         cluster: u32,
         op_number: u32,
     ) -> Result<bool, SmallVec<[u32; 4]>> {
         let SameValueOpCluster { cas_successor_cluster, cas_chain_zone_index, index_in_cas_chain, .. } =
-            self.clusters_by_value[from as usize];
+            self.clusters_by_value[chain_end as usize];
         if cas_successor_cluster != NO_INDEX {
             return Err(sorted_suspects([self.op_proving_value_written(cas_successor_cluster), op_number]));
         }
-        self.clusters_by_value[from as usize].cas_successor_cluster = cluster;
+        self.clusters_by_value[chain_end as usize].cas_successor_cluster = cluster;
         let writer = self.clusters_by_value[cluster as usize].writer_op;
         let invoked = self.ops[writer as usize].invoked_at;
         let at = &mut self.clusters_by_value[cluster as usize];

@@ -78,13 +78,14 @@ impl DeferredGuaranteeCheck {
         })
     }
 
-    /// Runs the check for about `steps` steps. `event_positions` lists the positions of the history's events, and `is_idle` is
-    /// true if no event was added since the last call. Returns the number of unused steps, which is zero if work remains.
+    /// Runs the check for about `steps` steps. `event_positions` lists the positions of the history's events, and
+    /// `is_history_unchanged` is true if no event was added since the last call. Returns the number of unused steps, which is
+    /// zero if work remains.
     pub(super) fn advance(
         &mut self,
         history: &History,
         event_positions: &[u64],
-        is_idle: bool,
+        is_history_unchanged: bool,
         steps: u64,
     ) -> u64 {
         let mut left = steps;
@@ -107,7 +108,7 @@ impl DeferredGuaranteeCheck {
                     None if tried == event_positions.len() => return left,
                     // Restarting means re-examining everything, so wait until the run is idle or the history has
                     // doubled.
-                    None if !is_idle
+                    None if !is_history_unchanged
                         && event_positions.len() > MAX_EVENTS_FOR_EAGER_RECHECKING
                         && tried * 2 >= event_positions.len() =>
                     {

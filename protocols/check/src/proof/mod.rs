@@ -175,17 +175,17 @@ impl ProofShrinker {
     }
 
     /// Returns a mask of the operations to keep in the next attempt to reproduce the violation, or `None` when shrinking is
-    /// finished. `proof_size` returns the number of operations that the counterexample would show for a given mask.
-    pub(crate) fn next_subset_to_try(&mut self, proof_size: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
+    /// finished. `count_proof_operations` returns the number of operations that the counterexample would show for a given mask.
+    pub(crate) fn next_subset_to_try(&mut self, count_proof_operations: impl Fn(&[bool]) -> usize) -> Option<Vec<bool>> {
         if self.chunk_start >= self.removal_order.len() {
             let again = self
                 .second_pass_suspects
                 .take()
-                .filter(|_| self.is_minimal && proof_size(&self.is_operation_kept) > 2);
+                .filter(|_| self.is_minimal && count_proof_operations(&self.is_operation_kept) > 2);
             let Some(all) = again else {
                 let first = self.first_pass_result.take();
                 let better = first.filter(|(is_kept, _)| {
-                    !(self.is_minimal && proof_size(&self.is_operation_kept) < proof_size(is_kept))
+                    !(self.is_minimal && count_proof_operations(&self.is_operation_kept) < count_proof_operations(is_kept))
                 });
                 if let Some((is_kept, minimal)) = better {
                     (self.is_operation_kept, self.is_minimal) = (is_kept, minimal);
@@ -308,9 +308,9 @@ impl<M: Model> ProofCandidateOperations<M> {
     }
 
     /// Returns a mask of the operations outside `is_kept` that could help make a kept operation legal, directly or transitively,
-    /// such as the writes of a value that a kept read returned. With `include_after_forgetting`, it also covers those that could
+    /// such as the writes of a value that a kept read returned. With `also_if_result_ignored`, it also covers those that could
     /// help if a kept operation's result were ignored.
-    pub(crate) fn find_enabling_ops(&self, is_kept: &[bool], include_after_forgetting: bool) -> Vec<bool> {
+    pub(crate) fn find_enabling_ops(&self, is_kept: &[bool], also_if_result_ignored: bool) -> Vec<bool> {
         let mut helps = vec![false; self.operations.len()];
         // One representative is enough for calls that need the same token.
         let mut seen = BTreeSet::new();
@@ -326,7 +326,7 @@ impl<M: Model> ProofCandidateOperations<M> {
         for op_index in (0..is_kept.len()).filter(|op_index| is_kept[*op_index]) {
             for call in self.calls_as_completed[op_index]
                 .iter()
-                .chain(self.calls_as_invoked[op_index].iter().filter(|_| include_after_forgetting))
+                .chain(self.calls_as_invoked[op_index].iter().filter(|_| also_if_result_ignored))
             {
                 add(&mut readers, op_index, call);
             }

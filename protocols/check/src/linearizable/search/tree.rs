@@ -72,7 +72,7 @@ pub(super) struct LastEnqueuedElement {
 struct IndeterminateMultiset {
     head_call_class: u32,
     tail_multiset_id: u32,
-    size: u32,
+    op_count: u32,
 }
 
 impl SearchConfiguration {
@@ -150,15 +150,15 @@ impl ConfigurationTree {
     /// Returns the ID of the multiset made by adding `head_call_class` to the front of multiset `tail_multiset_id`, interning it
     /// if it is new.
     fn intern_multiset(&mut self, head_call_class: u32, tail_multiset_id: u32) -> u32 {
-        let size = self.indeterminate_multiset_size(tail_multiset_id) + 1;
+        let op_count = self.indeterminate_multiset_size(tail_multiset_id) + 1;
         self.indeterminate_multisets
-            .insert_full(IndeterminateMultiset { head_call_class, tail_multiset_id, size })
+            .insert_full(IndeterminateMultiset { head_call_class, tail_multiset_id, op_count })
             .0 as u32
     }
 
     /// The number of indeterminate operations in the multiset with ID `multiset`.
     pub(super) fn indeterminate_multiset_size(&self, multiset: u32) -> u32 {
-        self.indeterminate_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.size)
+        self.indeterminate_multisets.get_index(multiset as usize).map_or(0, |multiset| multiset.op_count)
     }
 
     /// The call class of each indeterminate operation in the multiset with ID `multiset`, in descending order.
@@ -194,7 +194,7 @@ impl ConfigurationTree {
             ) else {
                 return subset == NO_INDEX;
             };
-            if one.head_call_class > other.head_call_class || one.size > other.size {
+            if one.head_call_class > other.head_call_class || one.op_count > other.op_count {
                 return false;
             }
             subset = if one.head_call_class == other.head_call_class { one.tail_multiset_id } else { subset };
@@ -271,10 +271,10 @@ impl ConfigurationTree {
     }
 
     /// Whether configuration `node_id` need not be explored, because another one with the same memo key can do everything that it
-    /// can. `list_start` is any member of the circular list of configurations with that key.
-    pub(super) fn is_dominated(&self, node_id: u32, list_start: u32) -> bool {
+    /// can. `memo_list_member` is any member of the circular list of configurations with that key.
+    pub(super) fn is_dominated(&self, node_id: u32, memo_list_member: u32) -> bool {
         let node = self.node(node_id);
-        let mut next = list_start;
+        let mut next = memo_list_member;
         loop {
             let other = self.node(next);
             let mut theirs = self.early_linearized_responses(other).iter();
@@ -295,7 +295,7 @@ impl ConfigurationTree {
                 return true;
             }
             next = other.next_with_same_memo_key;
-            if next == list_start {
+            if next == memo_list_member {
                 return false;
             }
         }
@@ -321,10 +321,11 @@ impl ConfigurationTree {
         })
     }
 
-    /// Discards every configuration whose ID is greater than `last`, or all of them if it is `None`, and clears the memo table.
-    pub(super) fn discard_configurations_after(&mut self, last: Option<u32>) {
+    /// Discards every configuration whose ID is greater than `last_kept_id`, or all of them if it is `None`, and clears the memo
+    /// table.
+    pub(super) fn discard_configurations_after(&mut self, last_kept_id: Option<u32>) {
         self.memo_table = InternMap::default();
-        self.nodes.truncate(last.map_or(0, |last| last as usize + 1));
+        self.nodes.truncate(last_kept_id.map_or(0, |last_kept_id| last_kept_id as usize + 1));
         if self.nodes.is_empty() {
             self.early_linearized_responses.clear();
             self.indeterminate_multisets.clear();
