@@ -4,7 +4,7 @@
 
 macro_rules! aliases {
     (blocks) => { sim::renamed! {
-        use Blocks => PaymentLedger;
+        use Blocks => LedgerProtocol;
         use Write => DiskRecord;
         use history => merkle_log;
         use liar => byzantine;
@@ -40,18 +40,18 @@ macro_rules! aliases {
     (blocks::byzantine) => { sim::renamed! {
         use Plan => MiningStrategy;
         struct Secret => WithheldBranchState;
-        impl MiningStrategy { Steal => DoubleSpend; fn of(context: &Context<'_>) -> Self => current; }
+        impl MiningStrategy { Steal => DoubleSpend; fn of(context: &Context<'_>) -> Self => active_on_this_node; }
         impl Miner {
             fn shown(&self) -> u64 => published_chain_height;
-            fn tell_the_truth_again(&mut self, context: &mut Context<'_>) => publish_if_now_honest;
+            fn tell_the_truth_again(&mut self, context: &mut Context<'_>) => publish_withheld_blocks_if_honest;
             fn keeps_its_coin(&self, strategy: MiningStrategy, context: &Context<'_>) -> Option<Payment> => double_spend_payment;
             fn found(&mut self, strategy: MiningStrategy, context: &mut Context<'_>) => publish_or_withhold_block;
             fn race(&mut self, id: super::block::BlockId, context: &mut Context<'_>) => on_competing_block;
-            fn is_delivered(&mut self, order: u64, context: &mut Context<'_>) => on_order_delivered;
+            fn is_delivered(&mut self, order: u64, context: &mut Context<'_>) => on_goods_received;
             fn surround(&self, context: &mut Context<'_>) => launch_eclipse_attack;
         }
     } };
-    (blocks::fact) => { sim::renamed! { impl Fact { Slept => MissedBlockWhilePaused; } } };
+    (blocks::fact) => { sim::renamed! { impl Fact { Slept => MiningChanceLostToPause; } } };
     (blocks::invariants) => { sim::renamed! {
         impl Invariant {
             DeliveredIsPaid => DeliveredGoodsArePaid;
@@ -62,7 +62,7 @@ macro_rules! aliases {
             Dropped => SometimesAbandonedBlock;
             SixDropped => SometimesSixBlockReorg;
             Returned => SometimesReturnToMempool;
-            Slept => SometimesPausedMiner;
+            Slept => SometimesPauseFaultPreventsMining;
             Again => SometimesClientRetry;
             GaveUp => SometimesClientGivesUp;
         }
@@ -83,7 +83,7 @@ macro_rules! aliases {
         }
         impl SignedTreeHead {
             fn is_signed(&self) -> bool => has_valid_signature;
-            fn contradicts(&self, history: &PaymentLog) -> Option<bool> => root_differs_from_log;
+            fn contradicts(&self, history: &PaymentLog) -> Option<bool> => try_detect_conflict;
         }
     } };
     (blocks::message) => { sim::renamed! {
@@ -111,7 +111,7 @@ macro_rules! aliases {
             fn arrival(&self) -> Span => max_propagation_time;
             fn recovery(&self) -> Span => recovery_time_bound;
             fn is_patient(&self) -> bool => timing_assumptions_hold;
-            fn stands_a_thief(&self) -> bool => tolerates_double_spender;
+            fn stands_a_thief(&self) -> bool => shop_resists_double_spending;
             fn has_liars(&self) -> bool => allows_byzantine_nodes;
         }
     } };
@@ -119,7 +119,7 @@ macro_rules! aliases {
         struct Order => PurchaseOrder;
         impl Shop {
             fn read(delivered: &Arc<SortedSet<Coin>>) -> Self => from_delivered_coins;
-            fn open(&self) -> Vec<Coin> => open_order_coins;
+            fn open(&self) -> Vec<Coin> => coins_of_open_orders;
             fn take(&mut self, buyer: ActorId, request_number: u64, payment: &Payment, unsynced: UnsyncedWrites, context: &mut Context<'_>) -> bool => try_open_order;
             fn settle(&mut self, coin: Coin, answer: OrderOutcome, ledger_position: u64, unsynced: &mut UnsyncedWrites, context: &mut Context<'_>) => settle_order;
         }

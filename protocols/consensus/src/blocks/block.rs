@@ -12,7 +12,7 @@ pub const INITIAL_DIFFICULTY: u64 = 1_000;
 const RETARGET_PERIOD_BLOCKS: u64 = 8;
 /// Adjustments never raise the mining difficulty above [`INITIAL_DIFFICULTY`] times this factor, or lower it below
 /// [`INITIAL_DIFFICULTY`] divided by it.
-const MAX_DIFFICULTY_RATIO: u64 = 16;
+const MAX_FACTOR_FROM_INITIAL_DIFFICULTY: u64 = 16;
 
 /// Identifies a block by its height (from 1) and the hash of its contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -44,7 +44,14 @@ pub struct BlockTree {
     main_chain: ChunkedVec<Arc<Block>>,
     side_blocks: SortedMap<BlockId, Arc<Block>>,
     /// For each coin spent on the main chain, the height of the spending block and the payee.
-    spends_by_coin: Arc<SortedMap<Coin, (u64, ActorId)>>,
+    spends_by_coin: Arc<SortedMap<Coin, CoinSpend>>,
+}
+
+/// The height of the block that spends a coin, and who receives the coin.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+struct CoinSpend {
+    height: u64,
+    payee: ActorId,
 }
 
 /// The blocks that leave and join the main chain when a node moves to a new tip.
@@ -61,7 +68,7 @@ pub struct Reorganisation {
 impl BlockTree {
     /// Rebuilds the block tree from a persisted main chain.
     pub fn from_main_chain(main_chain: &ChunkedVec<Arc<Block>>) -> Self {
-        let spent = main_chain.iter().flat_map(|block| spend_index_entries(block)).collect();
+        let spent = main_chain.iter().flat_map(|block| coins_spent_in(block)).collect();
         Self { main_chain: main_chain.clone(), spends_by_coin: Arc::new(spent), ..Self::default() }
     }
 
@@ -117,7 +124,7 @@ impl BlockTree {
     /// Returns the height of the main-chain block that spends `coin` and who receives the coin, or `None` if it is
     /// unspent.
     pub fn spend_height_and_payee(&self, coin: &Coin) -> Option<(u64, ActorId)> {
-        self.spends_by_coin.get(coin).copied()
+        self.spends_by_coin.get(coin).map(|spend| (spend.height, spend.payee))
     }
 
     // --- new blocks ---
@@ -139,7 +146,10 @@ impl BlockTree {
         let work = u128::from(last.work) * u128::from(block_time.0 * RETARGET_PERIOD_BLOCKS) / elapsed;
         let (min, max) = (last.work / 4, last.work * 4);
         let scaled = u64::try_from(work).unwrap_or(max).clamp(min, max);
-        scaled.clamp(INITIAL_DIFFICULTY / MAX_DIFFICULTY_RATIO, INITIAL_DIFFICULTY * MAX_DIFFICULTY_RATIO)
+        scaled.clamp(
+            INITIAL_DIFFICULTY / MAX_FACTOR_FROM_INITIAL_DIFFICULTY,
+            INITIAL_DIFFICULTY * MAX_FACTOR_FROM_INITIAL_DIFFICULTY,
+        )
     }
 
     /// Builds a block on top of the main chain. `block_time` is the desired time between blocks, or `None` if the
@@ -214,7 +224,7 @@ impl BlockTree {
             self.side_blocks.insert(block.id, Arc::clone(block));
         }
         for block in &added {
-            spent.extend(spend_index_entries(block));
+            spent.extend(coins_spent_in(block));
             self.side_blocks.remove(&block.id);
             self.main_chain.push(Arc::clone(block));
         }
@@ -243,8 +253,11 @@ impl BlockTree {
     }
 }
 
-fn spend_index_entries(block: &Block) -> impl Iterator<Item = (Coin, (u64, ActorId))> {
-    block.payments.iter().map(|payment| (payment.coin, (block.id.height, payment.to)))
+fn coins_spent_in(block: &Block) -> impl Iterator<Item = (Coin, CoinSpend)> {
+    block
+        .payments
+        .iter()
+        .map(|payment| (payment.coin, CoinSpend { height: block.id.height, payee: payment.to }))
 }
 
 crate::deprecated::aliases!(blocks::block);

@@ -1,6 +1,6 @@
 //! The picture of the blockchain: every block that any node holds, as a tree whose top row is the shop's chain.
 
-use super::{Actor, Block, BlockId, Coin, Fact, Miner, Payment, PaymentLedger, Settings};
+use super::{Actor, Block, BlockId, Coin, Fact, LedgerProtocol, Miner, Payment, Settings};
 use crate::whiteboard_helpers::{self, MAX_FACTS_SCANNED};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 /// How many of the newest block heights the diagram normally shows, one per column.
 const LATEST_BLOCK_HEIGHTS_SHOWN: u64 = 12;
-/// How many block heights (columns) the diagram shows when it explains an invariant violation caused by a fork. The
-/// first is that of the last block that the branches share.
+/// How many block heights the diagram shows, one per column, when it explains an invariant violation caused by a fork. The
+/// columns start at the last block before the fork.
 const FORK_VIEW_COLUMNS: u64 = 7;
 /// The most blocks shown at one height.
 const MAX_SHOWN_BLOCKS_PER_HEIGHT: usize = 4;
@@ -22,9 +22,9 @@ type DiagramRow = u16;
 
 /// A node's main chain, read from its disk if the node is down.
 struct NodeMainChain<'a> {
-    id: ActorId,
+    node_id: ActorId,
     blocks: &'a ChunkedVec<Arc<Block>>,
-    running_miner: Option<&'a Miner>,
+    node_state_if_up: Option<&'a Miner>,
 }
 
 impl NodeMainChain<'_> {
@@ -37,64 +37,75 @@ impl NodeMainChain<'_> {
     }
 
     fn is_withholding(&self, id: BlockId) -> bool {
-        self.contains(id) && self.running_miner.is_some_and(|it| id.height > it.published_chain_height())
+        self.contains(id) && self.node_state_if_up.is_some_and(|it| id.height > it.published_chain_height())
     }
 
-    /// Returns the height of the last block that this chain shares with `other`. Returns `None` if this node is down,
-    /// or if either chain has fewer than two blocks after that (not counting this node's secret ones), as such brief
-    /// forks are normal.
+    /// Returns the height of the last block that this chain shares with `other`, if each chain has at least two blocks above that
+    /// height. Shorter forks are normal and give `None`, as does a fork deeper than [`MAX_FORK_SEARCH_DEPTH`] or this node being
+    /// down. Blocks that this node has mined but not published do not count.
     fn fork_height_with(&self, other: &Self) -> Option<u64> {
-        let top = self.running_miner?.published_chain_height().min(other.blocks.len());
+        let top = self.node_state_if_up?.published_chain_height().min(other.blocks.len());
         let is_shared = |height: &u64| self.block_id_at_height(*height) == other.block_id_at_height(*height);
         (top.saturating_sub(MAX_FORK_SEARCH_DEPTH)..=top).rfind(is_shared).filter(|height| height + 2 <= top)
     }
+}
+
+/// A node's switch to another branch. `fork_height` is the height of the last block that both branches share.
+struct BranchSwitch<'a> {
+    fork_height: u64,
+    /// The payments in the blocks that the node abandoned.
+    orphaned_payments: &'a [Payment],
 }
 
 /// The data from which the block tree is drawn.
 struct BlockTreeDiagram<'a> {
     settings: &'a Settings,
     chains: &'a [NodeMainChain<'a>],
-    shop: &'a NodeMainChain<'a>,
+    shop_chain: &'a NodeMainChain<'a>,
     /// The coins that paid for the goods that the shop has delivered. A block that pays one to somebody else is drawn
     /// as a double spend.
-    delivered_coins: &'a SortedSet<Coin>,
+    coins_for_delivered_goods: &'a SortedSet<Coin>,
     /// The recent events in which a node switched to another branch or rejected a block, newest first, each with its
     /// time and node.
-    reorg_and_reject_facts: Vec<(Time, ActorId, &'a Fact)>,
+    recent_fork_events: Vec<(Time, ActorId, &'a Fact)>,
     /// The blocks to draw, lowest first, each with its row in the diagram. Row 0 is the shop's chain.
     drawn_blocks: Vec<(&'a Block, DiagramRow)>,
-    /// If the diagram shows an invariant violation at which a node switched branches, the payments in the blocks that
-    /// the node abandoned. Otherwise empty.
+    /// The payments in the blocks that a node abandoned at the moment of the invariant violation that the diagram explains. The
+    /// list is empty if the diagram explains no violation, or if no node switched branches at that moment.
     orphaned_payments: &'a [Payment],
 }
 
-pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Panel {
+pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>) -> Panel {
     let mut chains = Vec::new();
-    let mut delivered_coins = None;
+    let mut coins_for_delivered_goods = None;
     for (id, miner, durable) in cluster.nodes_with_disks(Actor::miner) {
         let blocks = miner.map_or(&durable.blocks, |miner| miner.chain.main_chain());
-        chains.push(NodeMainChain { id, blocks, running_miner: miner });
-        delivered_coins = Some(miner.map_or(&durable.delivered, |miner| &miner.shop.delivered));
+        chains.push(NodeMainChain { node_id: id, blocks, node_state_if_up: miner });
+        coins_for_delivered_goods = Some(miner.map_or(&durable.delivered, |miner| &miner.shop.delivered));
     }
     // The shop is the last node.
-    let (Some(shop), Some(delivered_coins)) = (chains.last(), delivered_coins) else {
+    let (Some(shop_chain), Some(coins_for_delivered_goods)) = (chains.last(), coins_for_delivered_goods)
+    else {
         return Panel::new("Block tree", Diagram::Graph(Graph::default()));
     };
     let facts = past.facts((Time::ZERO, past.focus_time())).rev().take(MAX_FACTS_SCANNED);
-    let reorg_and_reject_facts =
+    let recent_fork_events =
         facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
         settings: cluster.settings,
         chains: &chains,
-        shop,
-        delivered_coins,
-        reorg_and_reject_facts,
+        shop_chain,
+        coins_for_delivered_goods,
+        recent_fork_events,
         drawn_blocks: Vec::new(),
         orphaned_payments: &[],
     };
-    let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop)).min();
-    let reorg_fork = |_| scene.highlight_reorg_at(past.focus_time()).or(fork_height);
-    let fork = past.shown_violation().and_then(reorg_fork);
+    let fork_height = chains.iter().filter_map(|chain| chain.fork_height_with(shop_chain)).min();
+    let mut fork = past.shown_violation().and(fork_height);
+    if let Some(switch) = past.shown_violation().and_then(|_| scene.branch_switch_at(past.focus_time())) {
+        fork = Some(switch.fork_height);
+        scene.orphaned_payments = switch.orphaned_payments;
+    }
     let top = chains.iter().map(|chain| chain.blocks.len()).max().unwrap_or(0);
     let latest = top.saturating_sub(LATEST_BLOCK_HEIGHTS_SHOWN - 1)..=top;
     let heights = fork.map_or(latest, |fork| fork..=top.min(fork + FORK_VIEW_COLUMNS - 1));
@@ -105,7 +116,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, PaymentLedger>, past: &Trac
     }
     let mut graph = scene.build_graph(*heights.start());
     graph.layout = if fork.is_some() { GraphLayout::FixedGrid } else { GraphLayout::GridKeepRightmost };
-    let title = format!("Block tree (the top row is the chain of the shop, {})", shop.id);
+    let title = format!("Block tree (the top row is the chain of the shop, {})", shop_chain.node_id);
     let mut panel = Panel::new(&title, Diagram::Graph(graph));
     scene.add_explanatory_notes(&mut panel, past, fork_height);
     panel
@@ -117,15 +128,14 @@ impl<'a> BlockTreeDiagram<'a> {
         self.drawn_blocks.iter().position(|(block, _)| block.id == id)
     }
 
-    /// If a node switched branches at `time`, stores the payments of the blocks that it abandoned, for highlighting,
-    /// and returns the height of the last block that both branches share. Otherwise returns `None`.
-    fn highlight_reorg_at(&mut self, time: Time) -> Option<u64> {
-        let (fork, payments) = self.reorg_and_reject_facts.iter().find_map(|(at, _, fact)| match *fact {
-            Fact::Drops { height, payments, .. } if *at == time => Some((height - 1, payments)),
+    /// Returns the switch to another branch that a node made at `time`, or `None` if no node switched then.
+    fn branch_switch_at(&self, time: Time) -> Option<BranchSwitch<'a>> {
+        self.recent_fork_events.iter().find_map(|&(at, _, fact)| match fact {
+            Fact::Drops { height, payments, .. } if at == time => {
+                Some(BranchSwitch { fork_height: height - 1, orphaned_payments: payments })
+            }
             _ => None,
-        })?;
-        self.orphaned_payments = payments;
-        Some(fork)
+        })
     }
 
     /// Chooses the blocks to draw at these heights and gives each a row. The shop's chain takes row 0. Any other block
@@ -134,20 +144,20 @@ impl<'a> BlockTreeDiagram<'a> {
         for height in heights.filter(|height| *height > 0) {
             let mut found: Vec<&'a Block> = Vec::new();
             let followed = self.chains.iter().rev().filter_map(|chain| chain.blocks.get(height - 1));
-            let miners = self.chains.iter().filter_map(|chain| chain.running_miner);
+            let miners = self.chains.iter().filter_map(|chain| chain.node_state_if_up);
             for block in followed.chain(miners.flat_map(|miner| miner.chain.side_branch_blocks_at(height))) {
                 if found.len() < MAX_SHOWN_BLOCKS_PER_HEIGHT && found.iter().all(|it| it.id != block.id) {
                     found.push(block);
                 }
             }
-            let (first, beyond_shop) = (self.drawn_blocks.len(), height > self.shop.blocks.len());
+            let (first, beyond_shop) = (self.drawn_blocks.len(), height > self.shop_chain.blocks.len());
             let is_free = |rows: &[(&Block, u16)], row| rows[first..].iter().all(|(_, taken)| *taken != row);
             let mut forks = Vec::new();
             for block in found {
                 let parent = self.drawn_block_index(block.parent).map(|index| self.drawn_blocks[index].1);
                 let is_public = !self.chains.iter().any(|chain| chain.is_withholding(block.id));
                 let inherited = parent.filter(|row| *row > 0 || beyond_shop && is_public);
-                match if self.shop.contains(block.id) { Some(0) } else { inherited } {
+                match if self.shop_chain.contains(block.id) { Some(0) } else { inherited } {
                     Some(row) if is_free(&self.drawn_blocks, row) => self.drawn_blocks.push((block, row)),
                     _ => forks.push(block),
                 }
@@ -178,9 +188,9 @@ impl<'a> BlockTreeDiagram<'a> {
 
     fn build_block_card(&self, block: &Block) -> GraphCard {
         let Block { id, miner, total, .. } = *block;
-        let shop_height = self.shop.blocks.len();
+        let shop_height = self.shop_chain.blocks.len();
         let colour = ItemStyle::series_colour_for(miner.number().into());
-        let (style, status) = if self.shop.contains(id) {
+        let (style, status) = if self.shop_chain.contains(id) {
             (colour, pluralize(shop_height + 1 - id.height, "confirmation"))
         } else if self.chains.iter().any(|chain| chain.is_withholding(id)) {
             (Pending, "secret".to_owned())
@@ -196,7 +206,7 @@ impl<'a> BlockTreeDiagram<'a> {
         let mut add_line = |text: &str, style| card.lines.push(DiagramItem::new(text, style));
         let mut rejecters = Vec::new();
         let rejection = Fact::Refuses { height: id.height, miner };
-        for (_, actor, fact) in &self.reorg_and_reject_facts {
+        for (_, actor, fact) in &self.recent_fork_events {
             if **fact == rejection && block.payments.len() > 1 && !rejecters.contains(actor) {
                 rejecters.push(*actor);
             }
@@ -212,7 +222,7 @@ impl<'a> BlockTreeDiagram<'a> {
             add_line(&format!("total work {}", block.total), Faint);
         }
         let tips = self.chains.iter().filter(|chain| chain.blocks.len() == id.height && chain.contains(id));
-        let tips: Vec<ActorId> = tips.map(|chain| chain.id).collect();
+        let tips: Vec<ActorId> = tips.map(|chain| chain.node_id).collect();
         if !tips.is_empty() {
             let who =
                 if tips.len() > 3 { pluralize(tips.len() as u64, "node") } else { join_with(&tips, ", ") };
@@ -225,7 +235,7 @@ impl<'a> BlockTreeDiagram<'a> {
     /// Whether `block` is one of the blocks that an attacker mined in secret to replace a payment to the shop, and that
     /// are now in the shop's chain.
     fn was_mined_to_double_spend(&self, block: &Block) -> bool {
-        let orphans = self.drawn_blocks.iter().filter(|(other, _)| !self.shop.contains(other.id));
+        let orphans = self.drawn_blocks.iter().filter(|(other, _)| !self.shop_chain.contains(other.id));
         let overtaken = orphans.map(|(orphan, _)| orphan.id.height + 1).max().unwrap_or(0);
         let is_root = |(root, _): &(&Block, u16)| {
             let is_theft =
@@ -233,29 +243,32 @@ impl<'a> BlockTreeDiagram<'a> {
             let is_earlier = root.miner == block.miner && root.id.height <= block.id.height;
             is_earlier && root.payments.iter().any(is_theft)
         };
-        self.shop.contains(block.id) && block.id.height <= overtaken && self.drawn_blocks.iter().any(is_root)
+        self.shop_chain.contains(block.id)
+            && block.id.height <= overtaken
+            && self.drawn_blocks.iter().any(is_root)
     }
 
     /// The drawn block of the shop's chain that pays `coin` to somebody else, although the shop has delivered goods for
     /// that coin. Returns `None` if there is no such block.
     fn double_spending_block(&self, coin: Coin) -> Option<&'a Block> {
-        let diverts =
-            |block: &&Block| block.payments.iter().any(|it| it.coin == coin && it.to != self.shop.id);
-        let chain = self.drawn_blocks.iter().map(|(it, _)| *it).filter(|it| self.shop.contains(it.id));
-        chain.filter(|_| self.delivered_coins.contains(&coin)).find(diverts)
+        let diverts = |block: &&Block| {
+            block.payments.iter().any(|it| it.coin == coin && it.to != self.shop_chain.node_id)
+        };
+        let chain = self.drawn_blocks.iter().map(|(it, _)| *it).filter(|it| self.shop_chain.contains(it.id));
+        chain.filter(|_| self.coins_for_delivered_goods.contains(&coin)).find(diverts)
     }
 
-    /// Appends one line on `block`'s payments to `lines`, the text of the block's box in the diagram. The line
-    /// describes a suspicious payment (double-spent, or not to the shop) if there is one. A double spend gets a second
-    /// line.
+    /// Appends a summary of `block`'s payments to `lines`, the text of the block's box in the diagram. The summary normally names
+    /// the block's only purchase or counts its payments, but a payment that is double-spent or not to the shop is shown instead.
+    /// A double spend also gets a warning line.
     fn add_payment_summary(&self, block: &Block, lines: &mut Vec<DiagramItem>) {
-        let on_chain = self.shop.contains(block.id);
+        let on_chain = self.shop_chain.contains(block.id);
         let stolen = block.payments.iter().find(|payment| self.double_spending_block(payment.coin).is_some());
-        let diverted = block.payments.iter().find(|payment| payment.to != self.shop.id);
+        let diverted = block.payments.iter().find(|payment| payment.to != self.shop_chain.node_id);
         let Some(payment) = stolen.or(diverted).or(block.payments.first()) else {
             return lines.push(DiagramItem::new("no payments", Faint));
         };
-        let (buyer, is_diverted) = (payment.coin.owner, payment.to != self.shop.id);
+        let (buyer, is_diverted) = (payment.coin.owner, payment.to != self.shop_chain.node_id);
         let is_lost =
             self.settings.potholes.forget_undone && !on_chain && self.orphaned_payments.contains(payment);
         let (text, style) = match block.payments.len() {
@@ -277,7 +290,7 @@ impl<'a> BlockTreeDiagram<'a> {
     /// `None` if the drawn blocks contain no such double spend.
     fn describe_double_spend(&self) -> Option<String> {
         let (paid, payment, thief) = self.drawn_blocks.iter().find_map(|(block, _)| {
-            let mut sales = block.payments.iter().filter(|payment| payment.to == self.shop.id);
+            let mut sales = block.payments.iter().filter(|payment| payment.to == self.shop_chain.node_id);
             sales.find_map(|payment| Some((block, payment, self.double_spending_block(payment.coin)?)))
         })?;
         let (buyer, wait) = (payment.coin.owner, pluralize(self.settings.depth, "confirmation"));
@@ -294,7 +307,7 @@ impl<'a> BlockTreeDiagram<'a> {
             Some(text) => panel.add_note(&text, Violation),
             None => whiteboard_helpers::explain_violation(panel, past),
         }
-        let latest = self.reorg_and_reject_facts.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
+        let latest = self.recent_fork_events.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
         if let (Some((at, node, Fact::Drops { count, height, .. })), []) = (latest, &panel.notes[..]) {
             let (blocks, fork) = (pluralize(*count, "block"), height - 1);
             let text = format!(
@@ -303,8 +316,8 @@ impl<'a> BlockTreeDiagram<'a> {
             panel.add_note(&text, Plain);
         }
         if let Some(height) = fork_height {
-            let others = self.chains.iter().filter(|chain| chain.fork_height_with(self.shop).is_some());
-            let others = join_and(others.map(|chain| chain.id));
+            let others = self.chains.iter().filter(|chain| chain.fork_height_with(self.shop_chain).is_some());
+            let others = join_and(others.map(|chain| chain.node_id));
             let text = format!(
                 "Chain split: the shop's chain has diverged from that of {others} since block {height}."
             );

@@ -27,7 +27,8 @@ pub enum MiningStrategy {
 }
 
 impl MiningStrategy {
-    pub fn current(context: &Context<'_>) -> Self {
+    /// Returns the strategy that this node follows now. Fault injection can change it during a run.
+    pub fn active_on_this_node(context: &Context<'_>) -> Self {
         match context.byzantine_behaviour() {
             Some("selfish") => MiningStrategy::Selfish,
             Some("steal") => MiningStrategy::DoubleSpend,
@@ -46,9 +47,15 @@ pub struct WithheldBranchState {
     /// Whether this selfish miner has just published a branch as long as the honest miners' chain. If so, it publishes
     /// its next block at once, to win the tie.
     pub racing: bool,
-    /// During a double-spend attempt: the payment to the shop that the attacker plans to undo, and whether the shop has
-    /// delivered the goods for it yet. Otherwise `None`.
-    double_spend_attempt: Option<(Payment, bool)>,
+    /// The double spend that this miner is attempting, if any.
+    double_spend_attempt: Option<DoubleSpendAttempt>,
+}
+
+/// An attacker's payment to the shop, which it plans to undo once the shop has delivered the goods.
+#[derive(Clone, Debug, Serialize)]
+struct DoubleSpendAttempt {
+    payment_to_shop: Payment,
+    goods_received: bool,
 }
 
 impl Miner {
@@ -59,8 +66,8 @@ impl Miner {
     }
 
     /// Publishes all withheld blocks if the miner has stopped being Byzantine.
-    pub fn publish_if_now_honest(&mut self, context: &mut Context<'_>) {
-        if self.secret.hidden > 0 && MiningStrategy::current(context) == MiningStrategy::Honest {
+    pub fn publish_withheld_blocks_if_honest(&mut self, context: &mut Context<'_>) {
+        if self.secret.hidden > 0 && MiningStrategy::active_on_this_node(context) == MiningStrategy::Honest {
             self.publish_withheld_blocks(0, context);
         }
     }
@@ -98,7 +105,8 @@ impl Miner {
             let gold = self.attacker_payment_to_shop(height, context);
             context.report_fact(Fact::Pays { text: Arc::clone(&gold.text) });
             context.send(gold.to, Message::Order { number: height, payment: gold.clone() });
-            self.secret.double_spend_attempt = Some((gold, false));
+            self.secret.double_spend_attempt =
+                Some(DoubleSpendAttempt { payment_to_shop: gold, goods_received: false });
         }
         self.try_double_spend(context);
     }
@@ -118,9 +126,10 @@ impl Miner {
         self.broadcast_blocks(from, upto, context);
     }
 
-    /// Handles another miner's block `id` while this miner has secret blocks. A selfish miner publishes enough of them
-    /// to match it, or all if its lead is down to one block or none. A miner that has fallen too far behind abandons
-    /// them.
+    /// Handles another miner's block `id` while this miner is withholding blocks. If a selfish miner still leads that block by
+    /// two or more, it publishes its branch up to the block's height; if it leads by one or is level, it publishes the whole
+    /// branch. A selfish miner abandons its branch as soon as it is behind, and a double-spender once it is
+    /// `MAX_ATTACKER_LAG_BLOCKS` behind.
     pub fn on_competing_block(&mut self, id: super::block::BlockId, context: &mut Context<'_>) {
         use MiningStrategy::{DoubleSpend, Selfish};
         if id.height <= self.secret.public_chain_height {
@@ -128,7 +137,7 @@ impl Miner {
         }
         self.secret.public_chain_height = id.height;
         let height = self.chain.height();
-        match (MiningStrategy::current(context), height.checked_sub(id.height)) {
+        match (MiningStrategy::active_on_this_node(context), height.checked_sub(id.height)) {
             (DoubleSpend, _) if id.height < height + MAX_ATTACKER_LAG_BLOCKS => {
                 self.try_double_spend(context)
             }
@@ -155,9 +164,9 @@ impl Miner {
 
     /// Handles the shop's reply that it has delivered the attacker's order `request_number`, and publishes the secret
     /// branch if it is ahead. A reply to an earlier double-spend attempt does not count as a delivery.
-    pub fn on_order_delivered(&mut self, request_number: u64, context: &mut Context<'_>) {
-        if let Some((gold, delivered)) = &mut self.secret.double_spend_attempt {
-            *delivered |= gold.coin.number == request_number;
+    pub fn on_goods_received(&mut self, request_number: u64, context: &mut Context<'_>) {
+        if let Some(attempt) = &mut self.secret.double_spend_attempt {
+            attempt.goods_received |= attempt.payment_to_shop.coin.number == request_number;
         }
         self.try_double_spend(context);
     }
@@ -165,10 +174,11 @@ impl Miner {
     /// Completes a double spend by publishing the attacker's secret branch, which undoes its payment to the shop. Does
     /// nothing until the shop has delivered the goods and that branch is longer than the public chain.
     fn try_double_spend(&mut self, context: &mut Context<'_>) {
-        if let Some((gold, true)) = &self.secret.double_spend_attempt
+        if let Some(DoubleSpendAttempt { payment_to_shop, goods_received: true }) =
+            &self.secret.double_spend_attempt
             && self.chain.height() > self.secret.public_chain_height
         {
-            context.report_fact(Fact::Robs { text: Arc::clone(&gold.text) });
+            context.report_fact(Fact::Robs { text: Arc::clone(&payment_to_shop.text) });
             self.publish_withheld_blocks(0, context);
         }
     }
@@ -177,7 +187,7 @@ impl Miner {
     /// unless this miner is a double-spender and the `neighbours_who_call` pothole is on.
     pub fn launch_eclipse_attack(&self, context: &mut Context<'_>) {
         let settings = context.settings();
-        let is_thief = || MiningStrategy::current(context) == MiningStrategy::DoubleSpend;
+        let is_thief = || MiningStrategy::active_on_this_node(context) == MiningStrategy::DoubleSpend;
         if !settings.potholes.neighbours_who_call || !is_thief() {
             return;
         }

@@ -1,6 +1,6 @@
 //! The buyer: a client that sends the shop an order with a payment, and waits for the goods.
 
-use super::{Coin, Context, Fact, Message, OrderOutcome, Payment, PaymentLedger, Settings, Timer};
+use super::{Coin, Context, Fact, LedgerProtocol, Message, OrderOutcome, Payment, Settings, Timer};
 use sim::client::UniqueValues;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub struct Buyer {
 type OpenOrder = OpenRequest<Arc<str>>;
 
 impl Requests for Buyer {
-    type Protocol = PaymentLedger;
+    type Protocol = LedgerProtocol;
     type Request = Arc<str>;
 
     sim::default_pacing!(Timer, Settings);

@@ -25,7 +25,7 @@ pub enum Fact {
     Finds { height: u64 },
     #[says("{me} misses its chance to mine a block, because it was paused")]
     #[named("slept")]
-    MissedBlockWhilePaused,
+    MiningChanceLostToPause,
     #[says(
         "{me} adds {} block {height} to its chain",
         if me == *miner { "its own".to_owned() } else { format!("{miner}'s") }
@@ -34,7 +34,7 @@ pub enum Fact {
     Adds { height: u64, miner: ActorId, total: u64 },
     /// A reorganisation: the node abandons `count` blocks, from `height` up, which held `payments`. `had` and `has` are
     /// its chain's total work before and after.
-    #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), work_comparison_word(*has, *had))]
+    #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), less_or_more(*has, *had))]
     #[values(count, height)]
     #[matters]
     Drops { count: u64, height: u64, had: u64, has: u64, payments: Arc<[Payment]> },
@@ -108,7 +108,7 @@ fn format_block_range(first: u64, count: u64) -> String {
 
 /// Returns “less” if `new_work` is below `old_work`, and otherwise “more”, for the sentence that describes a switch of
 /// branch. A node switches to less work only with the `count_blocks` pothole.
-fn work_comparison_word(new_work: u64, old_work: u64) -> &'static str {
+fn less_or_more(new_work: u64, old_work: u64) -> &'static str {
     if new_work < old_work { "less" } else { "more" }
 }
 

@@ -30,7 +30,7 @@ pub enum Invariant {
     SometimesReturnToMempool,
     /// A miner misses a block that it would have mined, because it is paused.
     #[sometimes("a sleeper finds nothing")]
-    SometimesPausedMiner,
+    SometimesPauseFaultPreventsMining,
     /// A client retries an order, which the shop identifies by its coin.
     #[sometimes("a client asks again")]
     SometimesClientRetry,

@@ -23,12 +23,12 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] =
     &[CommandSpec::request("buy", "buy c1 tea", "The client orders an item from the shop and pays for it.")];
 
-/// Returns the kinds of fault that these settings tolerate, which random fault injection picks from. If the settings tolerate a
-/// double-spending miner, this excludes faults that stop or isolate other miners, because the attacker would then have more than
-/// a tenth of the remaining hash rate.
+/// Returns the kinds of fault that random fault injection may use under these settings. The shop is safe from double spending
+/// only while no miner has more than a tenth of the hash rate. If the settings promise that safety, faults that stop or isolate
+/// miners are left out, because they would raise an attacker's share.
 pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     let mut faults = ToleratedFaults::standard().to_vec();
-    if settings.tolerates_double_spender() {
+    if settings.shop_resists_double_spending() {
         use FaultClass::{ClockStep, Duplication, Loss, Reordering, SlowDisk, SlowNode};
         let harmless = [Loss, Duplication, Reordering, SlowNode, ClockStep, SlowDisk];
         faults.retain(|fault| harmless.contains(fault));
@@ -39,8 +39,8 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     faults
 }
 
-/// The guarantees claimed under these settings. On a chain, they cover only payments with as many confirmations as the shop
-/// requires.
+/// Returns the guarantees that the lab claims under these settings. If the ledger is a blockchain, a payment counts as final only
+/// once it has at least the number of confirmations that the shop requires.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);

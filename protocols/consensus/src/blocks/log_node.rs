@@ -79,7 +79,7 @@ impl SignedLogNode {
                     if self.proof.is_none() {
                         context.send(LOG_OPERATOR, Message::Payment(payment));
                     }
-                    self.answer_witness_confirmed_orders(&[coin], context);
+                    self.try_settle_orders_paid_with(&[coin], context);
                 }
             }
             Message::Payment(payment) => self.append_payment(payment, context),
@@ -87,10 +87,10 @@ impl SignedLogNode {
             Message::Entries { head, first, entries } => self.on_entries(head, first, &entries, context),
             Message::Same(head) => self.on_compare_log_request(from, head, context),
             // The shop may have lost that tree head in a crash and received a different log since, so check it again.
-            Message::Agree { head } if head.root_differs_from_log(&self.history) == Some(false) => {
+            Message::Agree { head } if head.try_detect_conflict(&self.history) == Some(false) => {
                 let agreed = self.agreed.entry(from).or_default();
                 *agreed = head.size.max(*agreed);
-                self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
+                self.try_settle_orders_paid_with(&self.shop.coins_of_open_orders(), context);
             }
             Message::Differ { heads } => {
                 let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) else { return };
@@ -186,11 +186,11 @@ impl SignedLogNode {
         self.unsynced_writes
             .write_and_sync(DiskRecord::Entries { entries: new.into(), head: Some(head) }, context);
         self.ask_witnesses_to_confirm_head(context);
-        self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
+        self.try_settle_orders_paid_with(&self.shop.coins_of_open_orders(), context);
     }
 
     fn conflicts_with_own_log(&self, head: &SignedTreeHead) -> bool {
-        head.has_valid_signature() && head.root_differs_from_log(&self.history) == Some(true)
+        head.has_valid_signature() && head.try_detect_conflict(&self.history) == Some(true)
     }
 
     /// Stores `other` and this node's last verified tree head as proof that the operator has signed two conflicting
@@ -203,7 +203,7 @@ impl SignedLogNode {
             format!("stops trusting the operator, because the signed tree heads of sizes {sizes} conflict")
         });
         context.report_fact(Fact::Catches { size: other.size });
-        self.answer_witness_confirmed_orders(&self.shop.open_order_coins(), context);
+        self.try_settle_orders_paid_with(&self.shop.coins_of_open_orders(), context);
     }
 
     /// Tells the shop whether `head` matches this witness's log. A confirmation waits for fsync, so that a crash cannot undo
@@ -214,7 +214,7 @@ impl SignedLogNode {
         }
         if let Some(heads) = self.proof {
             context.send(shop, Message::Differ { heads });
-        } else if head.root_differs_from_log(&self.history) == Some(false) {
+        } else if head.try_detect_conflict(&self.history) == Some(false) {
             context.rule("witness", || {
                 format!("confirms the shop's tree head of size {}, which matches its own log", head.size)
             });
@@ -248,7 +248,7 @@ impl SignedLogNode {
     /// At the shop: answers each open order paid with one of `coins`, once most witnesses have confirmed its log entry
     /// (the `nobody_compares` pothole skips that wait). Delivers if the entry pays the shop, and otherwise declines.
     /// Declines every such order if the operator has signed conflicting logs.
-    fn answer_witness_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
+    fn try_settle_orders_paid_with(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());
         let trusting = settings.potholes.nobody_compares;

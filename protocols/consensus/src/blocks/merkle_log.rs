@@ -95,12 +95,12 @@ impl PaymentLog {
         self.tree.root_of_first_entries(size)
     }
 
-    /// The Merkle root that the first `size` entries would have if `appended` were added, or `None` if the log would
-    /// still be shorter. The log does not change, so a node can verify entries before it accepts them.
-    pub fn merkle_root_after_appending(&self, appended: &[Payment], size: u64) -> Option<Digest> {
+    /// The Merkle root that the first `prefix_len` entries would have if `appended` were added, or `None` if the log would still
+    /// be shorter. The log does not change, so a node can verify entries before it accepts them.
+    pub fn merkle_root_after_appending(&self, appended: &[Payment], prefix_len: u64) -> Option<Digest> {
         let mut tree = self.tree.clone();
         appended.iter().for_each(|entry| tree.push(&entry.to_leaf_bytes()));
-        tree.root_of_first_entries(size)
+        tree.root_of_first_entries(prefix_len)
     }
 
     /// Signs the log's current size and Merkle root with the operator's key. The result is always `Some`.
@@ -144,7 +144,7 @@ impl SignedTreeHead {
 
     /// Returns whether `log` contradicts this tree head: whether its first `self.size` entries have a Merkle root
     /// other than `self.root`. Returns `None` if `log` is too short to tell.
-    pub fn root_differs_from_log(&self, log: &PaymentLog) -> Option<bool> {
+    pub fn try_detect_conflict(&self, log: &PaymentLog) -> Option<bool> {
         Some(log.merkle_root(self.size)? != self.root)
     }
 }
@@ -212,11 +212,11 @@ mod tests {
         let head = one.signed_tree_head().unwrap();
         assert!(head.has_valid_signature() && !SignedTreeHead { size: 3, ..head }.has_valid_signature());
         assert_eq!(
-            (head.root_differs_from_log(&one), head.root_differs_from_log(&other)),
+            (head.try_detect_conflict(&one), head.try_detect_conflict(&other)),
             (Some(false), Some(true))
         );
         assert_eq!(
-            (before.root_differs_from_log(&other), head.root_differs_from_log(&PaymentLog::default())),
+            (before.try_detect_conflict(&other), head.try_detect_conflict(&PaymentLog::default())),
             (Some(false), None)
         );
     }

@@ -61,7 +61,8 @@ pub enum Message {
     #[detail("the sender's chain has height {} and total work {total}", tip.height)]
     #[routine]
     Tip { tip: BlockId, total: u64 },
-    /// Requests the blocks after the first entry of the locator `known` that is on the receiver's chain.
+    /// Requests the blocks that the sender lacks. `known` lists a sample of the sender's chain, newest first. The receiver finds
+    /// the newest of those blocks in its own chain, and replies with the published blocks that follow it.
     #[named("which-blocks")]
     #[says("getblocks {}", known.first().map_or(0, |last| last.height))]
     #[detail(

@@ -17,7 +17,7 @@ use std::sync::Arc;
 pub(super) const MAX_PAYMENTS_PER_BLOCK: usize = 8;
 /// The longest that the mining timer may be overdue and still yield a block. A longer delay means that the node was
 /// paused, and a paused node does not mine.
-const MAX_MINING_TIMER_LATENESS: Span = Span::millis(20);
+const PAUSE_DETECTION_THRESHOLD: Span = Span::millis(20);
 /// How many peers a miner accepts blocks from when the `neighbours_who_call` pothole is on. An attacker with this many
 /// identities can displace all honest peers.
 pub const PEER_TABLE_SLOTS: u8 = 8;
@@ -32,7 +32,7 @@ pub struct Miner {
     pub shop: Shop,
     /// At the shop: payments for goods already delivered that a reorganisation has removed from its chain, kept for
     /// resending to the miners. Empty at other nodes.
-    orphaned_sales: SortedMap<Coin, Payment>,
+    shop_payments_to_resend: SortedMap<Coin, Payment>,
     /// The blocks that the miner is withholding, if it is Byzantine.
     pub secret: WithheldBranchState,
     /// How many blocks this node has abandoned in reorganisations.
@@ -40,9 +40,10 @@ pub struct Miner {
     /// When the next block will be mined, on the node's monotonic clock.
     mining_timer_due_at: Time,
     /// The node number (3 for n3) of the peer to which this node last announced its newest block. Peers take turns.
-    last_announced_peer_number: u16,
-    /// The peers whose blocks this miner accepts, newest first. An attacker can fill every slot. Only the
-    /// `neighbours_who_call` pothole uses the table; without it, all peers are accepted.
+    last_tip_sent_to_node: u16,
+    /// The peers that have most recently connected to this miner, newest first. The table is used only with the
+    /// `neighbours_who_call` pothole, which makes a miner ignore blocks from all other peers. An attacker can then isolate the
+    /// miner by filling every slot.
     peer_table: Vec<ActorId>,
     pub(super) unsynced_writes: UnsyncedWrites,
 }
@@ -59,11 +60,11 @@ impl Miner {
         let role = if is_shop { fact::SHOP_ROLE } else { fact::MINER_ROLE };
         context.report_fact(Fact::Starts { role, size: chain.height() });
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
-        let wallet = durable.payments_in_shop_wallet.iter();
+        let wallet = durable.payments_for_delivered_goods.iter();
         let lost = wallet.filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
-        let orphaned_sales = lost.map(|payment| (payment.coin, payment.clone())).collect();
+        let shop_payments_to_resend = lost.map(|payment| (payment.coin, payment.clone())).collect();
         let mut miner = Self {
-            orphaned_sales,
+            shop_payments_to_resend,
             role,
             chain,
             pool: SortedMap::new(),
@@ -71,7 +72,7 @@ impl Miner {
             secret: WithheldBranchState::default(),
             dropped: 0,
             mining_timer_due_at: Time::ZERO,
-            last_announced_peer_number: context.me().number(),
+            last_tip_sent_to_node: context.me().number(),
             peer_table: Vec::new(),
             unsynced_writes: UnsyncedWrites::default(),
         };
@@ -80,7 +81,7 @@ impl Miner {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        self.publish_if_now_honest(context);
+        self.publish_withheld_blocks_if_honest(context);
         match event {
             Event::Timer(Timer::MiningFinished) => self.mine_block(context),
             Event::Timer(Timer::SyncWithPeers) => self.announce_tip_to_next_peer(context),
@@ -106,7 +107,7 @@ impl Miner {
             RebroadcastPayments(payments) => {
                 payments.iter().for_each(|payment| self.add_to_mempool(payment.clone()));
             }
-            Reply { number, answer: OrderOutcome::Delivered } => self.on_order_delivered(number, context),
+            Reply { number, answer: OrderOutcome::Delivered } => self.on_goods_received(number, context),
             Call { names } => _ = self.admit_peer(from, names, context),
             Tip { tip, total } if self.admit_peer(from, 1, context) => self.on_tip(from, tip, total, context),
             WhichBlocks { known } if self.admit_peer(from, 0, context) => {
@@ -138,14 +139,14 @@ impl Miner {
     }
 
     fn mine_block(&mut self, context: &mut Context<'_>) {
-        if context.monotonic_time().since(self.mining_timer_due_at) > MAX_MINING_TIMER_LATENESS {
-            context.report_fact(Fact::MissedBlockWhilePaused);
+        if context.monotonic_time().since(self.mining_timer_due_at) > PAUSE_DETECTION_THRESHOLD {
+            context.report_fact(Fact::MiningChanceLostToPause);
             return self.arm_mining_timer(context);
         }
-        let strategy = MiningStrategy::current(context);
+        let strategy = MiningStrategy::active_on_this_node(context);
         let own = self.double_spend_payment(strategy, context);
         let others = self.pool.values().filter(|one| own.as_ref().is_none_or(|own| own.coin != one.coin));
-        let capacity = if limits_block_to_one_payment(context) { 1 } else { MAX_PAYMENTS_PER_BLOCK };
+        let capacity = if miner_has_one_payment_limit(context) { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let mut payments: Vec<Payment> = others.take(capacity).cloned().collect();
         payments.extend(own);
         let interval = target_block_interval(context.settings());
@@ -169,20 +170,21 @@ impl Miner {
 
     // --- other nodes ---
 
-    /// Returns whether to accept a message from `from`. That is always so, except at a miner with the
-    /// `neighbours_who_call` pothole, which accepts only senders that were already in its peer table. There, a new
-    /// sender, or one that claims several `identities`, takes that many slots in the table and evicts the oldest peers.
-    fn admit_peer(&mut self, from: ActorId, identities: u8, context: &mut Context<'_>) -> bool {
+    /// Returns whether to accept a message from `from`, which is always true at the shop or without the `neighbours_who_call`
+    /// pothole. With that pothole, a miner accepts the message only if the sender was in its peer table before this call. A
+    /// sender that is new, or that requests several slots, also gets `slots_requested` slots, which evicts the oldest peers from
+    /// a full table.
+    fn admit_peer(&mut self, from: ActorId, slots_requested: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
             return true;
         }
         let known = self.peer_table.contains(&from);
-        if identities > 1 || (identities == 1 && !known) {
+        if slots_requested > 1 || (slots_requested == 1 && !known) {
             context.rule("peers", || {
-                format!("gives {identities} of its {PEER_TABLE_SLOTS} peer slots to {from}, evicting the oldest peers if necessary")
+                format!("gives {slots_requested} of its {PEER_TABLE_SLOTS} peer slots to {from}, evicting the oldest peers if necessary")
             });
-            self.peer_table.splice(0..0, std::iter::repeat_n(from, identities.into()));
+            self.peer_table.splice(0..0, std::iter::repeat_n(from, slots_requested.into()));
             self.peer_table.truncate(PEER_TABLE_SLOTS.into());
         }
         known
@@ -193,9 +195,9 @@ impl Miner {
     fn announce_tip_to_next_peer(&mut self, context: &mut Context<'_>) {
         context.set_timer(Timer::SyncWithPeers, context.settings().status);
         let nodes = context.settings().nodes + 1;
-        let next = next_node(ActorId::node(self.last_announced_peer_number), nodes);
+        let next = next_node(ActorId::node(self.last_tip_sent_to_node), nodes);
         let peer = if next == context.me() { next_node(next, nodes) } else { next };
-        self.last_announced_peer_number = peer.number();
+        self.last_tip_sent_to_node = peer.number();
         self.send_chain_tip(peer, context);
         self.resend_orphaned_payments(peer, context);
         self.launch_eclipse_attack(context);
@@ -204,12 +206,15 @@ impl Miner {
     /// Resends to miner `to` the payments that a reorganisation removed after the shop had delivered the goods, so that
     /// they are mined again. Does nothing if the `rebroadcast` setting is off.
     fn resend_orphaned_payments(&self, to: ActorId, context: &mut Context<'_>) {
-        if context.settings().rebroadcast && !self.orphaned_sales.is_empty() {
+        if context.settings().rebroadcast && !self.shop_payments_to_resend.is_empty() {
             context.rule("rebroadcast", || {
-                let payments = pluralize(self.orphaned_sales.len() as u64, "unconfirmed payment");
+                let payments = pluralize(self.shop_payments_to_resend.len() as u64, "unconfirmed payment");
                 format!("resends {payments} to {to}")
             });
-            context.send(to, Message::RebroadcastPayments(self.orphaned_sales.values().cloned().collect()));
+            context.send(
+                to,
+                Message::RebroadcastPayments(self.shop_payments_to_resend.values().cloned().collect()),
+            );
         }
     }
 
@@ -254,7 +259,7 @@ impl Miner {
                 self.request_blocks(from, context);
                 break;
             }
-            if limits_block_to_one_payment(context) && payments > 1 {
+            if miner_has_one_payment_limit(context) && payments > 1 {
                 context.rule("validate", || {
                     format!("rejects block {height}, because it has {payments} payments and this miner allows only one")
                 });
@@ -308,7 +313,7 @@ impl Miner {
         self.unsynced_writes.write_and_sync(record, context);
         for payment in change.added.iter().flat_map(|block| block.payments.iter()) {
             self.pool.remove(&payment.coin);
-            self.orphaned_sales.remove(&payment.coin);
+            self.shop_payments_to_resend.remove(&payment.coin);
         }
         if !change.dropped.is_empty() {
             let (count, has) = (change.dropped.len() as u64, self.chain.total_work());
@@ -319,7 +324,7 @@ impl Miner {
             missing.retain(|payment| self.chain.spend_height_and_payee(&payment.coin).is_none());
             let was_sale = |it: &&Payment| it.to == context.me() && self.shop.delivered.contains(&it.coin);
             for payment in missing.iter().filter(was_sale) {
-                self.orphaned_sales.insert(payment.coin, payment.clone());
+                self.shop_payments_to_resend.insert(payment.coin, payment.clone());
             }
             let forgets = context.settings().potholes.forget_undone;
             context.rule("reorganise", || {
@@ -338,7 +343,7 @@ impl Miner {
             context.report_fact(Fact::Adds { height: id.height, miner, total });
         }
         self.arm_mining_timer(context);
-        self.answer_confirmed_orders(&self.shop.open_order_coins(), context);
+        self.answer_confirmed_orders(&self.shop.coins_of_open_orders(), context);
     }
 
     // --- payments ---
@@ -373,7 +378,7 @@ impl Miner {
 }
 
 /// Whether this miner allows only one payment per block. With the `uneven_rules` pothole, every third miner does.
-fn limits_block_to_one_payment(context: &Context<'_>) -> bool {
+fn miner_has_one_payment_limit(context: &Context<'_>) -> bool {
     let (me, settings) = (context.me(), context.settings());
     settings.potholes.uneven_rules && me != settings.shop_id() && me.number().is_multiple_of(3)
 }

@@ -66,7 +66,7 @@ use std::sync::Arc;
 
 /// The protocol of this lab: payments recorded in a blockchain or in a signed log.
 #[derive(Clone, Debug)]
-pub struct PaymentLedger;
+pub struct LedgerProtocol;
 
 #[derive(Clone, Debug, Serialize, sim::Actor)]
 #[nodes(stop_on_disk_failure, work)]
@@ -90,9 +90,9 @@ pub struct Durable {
     /// At the shop: the coins that paid for the goods that it has delivered, kept so that a retried order is not
     /// delivered twice.
     pub delivered: Arc<SortedSet<Coin>>,
-    /// At the shop, with a blockchain: the payments for the goods that it has delivered, kept so that it can resend any
-    /// that drop out of the chain.
-    pub payments_in_shop_wallet: ChunkedVec<Payment>,
+    /// The payments for which the shop has delivered goods, kept so that it can resend any that drop out of the chain. The list
+    /// is empty at other nodes, and when the ledger is a signed log.
+    pub payments_for_delivered_goods: ChunkedVec<Payment>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -138,7 +138,7 @@ pub enum Timer {
     cast = view::actor_roles,
     parse_verb = Buyer::read
 )]
-impl Protocol for PaymentLedger {
+impl Protocol for LedgerProtocol {
     type Durable = Durable;
     type Write = DiskRecord;
 
@@ -155,7 +155,7 @@ impl Protocol for PaymentLedger {
             DiskRecord::Delivered(coin) => drop(Arc::make_mut(&mut durable.delivered).insert(*coin)),
             DiskRecord::SaleRecorded(payment) => {
                 Arc::make_mut(&mut durable.delivered).insert(payment.coin);
-                durable.payments_in_shop_wallet.push(payment.clone());
+                durable.payments_for_delivered_goods.push(payment.clone());
             }
         }
     }

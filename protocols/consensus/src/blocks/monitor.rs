@@ -1,49 +1,53 @@
 //! Checks the invariants incrementally as a run proceeds.
 
 use super::Invariant::*;
-use super::confirmation::ReinclusionTracker;
+use super::confirmation::OrphanedPaymentTracker;
 use super::miner::MAX_PAYMENTS_PER_BLOCK;
-use super::{Actor, Coin, Fact, Miner, Payment, PaymentLedger, Settings};
+use super::{Actor, Coin, Fact, LedgerProtocol, Miner, Payment, Settings};
 use sim::kit::monitor::DeadlineQueue;
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use std::sync::Arc;
 
+/// The sum of the difficulties of a chain's blocks.
+type TotalWork = u64;
+
+/// The simulator's checker for this lab's invariants. It is not a node, unlike a monitor in Certificate Transparency.
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Arc<Settings>,
     /// The total work of each running node's chain.
-    total_work_by_node: SortedMap<ActorId, u64>,
-    /// Deadlines for the nodes to catch up, each with the total proof of work that every running node's chain must have
-    /// by then. They are suspended during faults.
-    required_work_deadlines: DeadlineQueue<u64>,
+    total_work_by_node: SortedMap<ActorId, TotalWork>,
+    /// The times by which every running node must have caught up with the best chain, each with that chain's total work. No
+    /// deadline applies while a fault is active.
+    convergence_deadlines: DeadlineQueue<TotalWork>,
     /// For each coin for which the shop has delivered goods, the height of the block that held the payment at delivery.
-    delivered_payment_heights: Arc<SortedMap<Coin, u64>>,
+    sale_height_by_coin: Arc<SortedMap<Coin, u64>>,
     /// The payments for which the shop has delivered goods, keyed by their index (from 0) in the shop's copy of the
     /// signed log.
-    delivered_log_entries: Arc<SortedMap<u64, Payment>>,
+    sales_by_log_index: Arc<SortedMap<u64, Payment>>,
     /// The log entries that each witness, and the shop, has accepted from the operator.
     entries_by_node: SortedMap<ActorId, ChunkedVec<Payment>>,
     /// For each position of the log, the first payment that a witness or the shop accepted there. A different payment
     /// at the same position proves that the operator has signed two logs.
     first_seen_entry_by_index: ChunkedVec<Payment>,
-    reinclusion: ReinclusionTracker,
-    /// Whether fault injection has made the log's operator fork its log on purpose. If so, conflicting logs are
-    /// expected, and do not violate `OperatorNeverEquivocates`.
+    orphaned_payments: OrphanedPaymentTracker,
+    /// Whether fault injection has made the log's operator Byzantine, and the operator has forked its log. The invariant
+    /// `OperatorNeverEquivocates` covers only an honest operator, so conflicting logs no longer violate it once this is true.
     log_forked_on_purpose: bool,
 }
 
-impl sim::Monitor<PaymentLedger> for Monitor {
+impl sim::Monitor<LedgerProtocol> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         Self {
             settings: Arc::new(settings.clone()),
             total_work_by_node: SortedMap::new(),
-            required_work_deadlines: DeadlineQueue::default(),
-            delivered_payment_heights: Arc::default(),
-            delivered_log_entries: Arc::default(),
+            convergence_deadlines: DeadlineQueue::default(),
+            sale_height_by_coin: Arc::default(),
+            sales_by_log_index: Arc::default(),
             entries_by_node: SortedMap::new(),
             first_seen_entry_by_index: ChunkedVec::new(),
-            reinclusion: ReinclusionTracker::default(),
+            orphaned_payments: OrphanedPaymentTracker::default(),
             log_forked_on_purpose: false,
         }
     }
@@ -52,19 +56,19 @@ impl sim::Monitor<PaymentLedger> for Monitor {
         &mut self,
         at: Time,
         id: ActorId,
-        happening: &MonitorEvent<'_, PaymentLedger>,
+        happening: &MonitorEvent<'_, LedgerProtocol>,
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
         use MonitorEvent::{Crashed, Disturbed, Fact as Reported, Healed, Started};
-        if self.required_work_deadlines.is_suspended() && report.is_cluster_healthy() {
+        if self.convergence_deadlines.is_suspended() && report.is_cluster_healthy() {
             self.on_faults_healed(at);
         }
         match (happening, state) {
             (Started, Some(Actor::Miner(miner))) => {
                 self.total_work_by_node.insert(id, miner.chain.total_work());
-                self.reinclusion.track_if_lost(miner.shop.delivered.iter(), &miner.chain, at);
-                if !self.required_work_deadlines.is_suspended() {
+                self.orphaned_payments.track_orphaned_payments(miner.shop.delivered.iter(), &miner.chain, at);
+                if !self.convergence_deadlines.is_suspended() {
                     self.on_faults_healed(at);
                 }
             }
@@ -74,25 +78,27 @@ impl sim::Monitor<PaymentLedger> for Monitor {
             (Crashed, _) => {
                 self.total_work_by_node.remove(&id);
                 if id == self.settings.shop_id() {
-                    self.reinclusion.clear();
+                    self.orphaned_payments.forget_all_payments();
                 }
             }
             (Healed, _) => self.on_faults_healed(at),
             (Disturbed, _) => {
-                self.required_work_deadlines.suspend();
-                self.reinclusion.set_cluster_healthy(false, at);
+                self.convergence_deadlines.suspend();
+                self.orphaned_payments.set_cluster_healthy(false, at);
             }
             (Reported(fact), Some(Actor::Miner(miner))) => self.on_miner_fact(at, id, fact, miner, report),
             (Reported(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
                 self.check_new_log_entries(id, reader.history.entries(), report);
             }
-            (Reported(fact), _) => self.on_signed_log_or_buyer_fact(fact, report),
+            (Reported(Fact::Retried { .. }), _) => report.goal_reached(SometimesClientRetry),
+            (Reported(Fact::GaveUp { .. }), _) => report.goal_reached(SometimesClientGivesUp),
+            (Reported(fact), _) => self.on_signed_log_fact(fact, report),
             _ => {}
         }
     }
 
     fn looks_around(&self) -> bool {
-        self.required_work_deadlines.is_suspended()
+        self.convergence_deadlines.is_suspended()
     }
 
     fn set(&mut self, settings: &Settings) {
@@ -100,7 +106,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
     }
 
     fn due(&self) -> Option<Time> {
-        self.required_work_deadlines.earliest_deadline()
+        self.convergence_deadlines.earliest_deadline()
     }
 
     fn on_due(&mut self, at: Time, report: &mut MonitorReport) {
@@ -109,6 +115,7 @@ impl sim::Monitor<PaymentLedger> for Monitor {
 }
 
 impl Monitor {
+    /// Checks the invariants against `fact`, an event that the blockchain node `id` (a miner or the shop) has just reported.
     fn on_miner_fact(
         &mut self,
         at: Time,
@@ -120,24 +127,24 @@ impl Monitor {
         self.check_chain_convergence(at, report);
         match fact {
             Fact::Finds { height } => {
-                self.reinclusion.on_block_mined(*height, at, self.settings.max_propagation_time())
+                self.orphaned_payments.on_block_mined(*height, at, self.settings.max_propagation_time())
             }
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(id, *total);
                 if Some(*total) > max_work {
-                    self.required_work_deadlines.push(at + self.settings.max_propagation_time(), *total);
+                    self.convergence_deadlines.push(at + self.settings.max_propagation_time(), *total);
                 }
                 if id == self.settings.shop_id() {
                     self.check_no_double_spend(*height, miner, report);
-                    self.check_payment_reinclusion(*height, miner, report);
+                    self.check_orphaned_payments_return(*height, miner, report);
                 }
             }
             Fact::Drops { count, had, has, payments, .. } => {
                 report.goal_reached(SometimesAbandonedBlock);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
-                self.reinclusion.track_if_lost(delivered, &miner.chain, at);
+                self.orphaned_payments.track_orphaned_payments(delivered, &miner.chain, at);
                 report.goal_reached_if(*count >= 6, SometimesSixBlockReorg);
                 report.violation_if(has < had, ChainWorkNeverDecreases, || {
                     let blocks = pluralize(*count, "block");
@@ -155,9 +162,9 @@ impl Monitor {
                 }
             }
             Fact::Returns { .. } => report.goal_reached(SometimesReturnToMempool),
-            Fact::MissedBlockWhilePaused => report.goal_reached(SometimesPausedMiner),
+            Fact::MiningChanceLostToPause => report.goal_reached(SometimesPauseFaultPreventsMining),
             Fact::Delivers { payment, at, .. } => {
-                Arc::make_mut(&mut self.delivered_payment_heights).insert(payment.coin, *at);
+                Arc::make_mut(&mut self.sale_height_by_coin).insert(payment.coin, *at);
                 let is_unpaid =
                     miner.chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
                 report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
@@ -174,7 +181,7 @@ impl Monitor {
     fn check_no_double_spend(&self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         let Some(block) = miner.chain.main_chain_block_at(height) else { return };
         let shop = self.settings.shop_id();
-        let is_theft = |it: &&Payment| it.to != shop && self.delivered_payment_heights.contains_key(&it.coin);
+        let is_theft = |it: &&Payment| it.to != shop && self.sale_height_by_coin.contains_key(&it.coin);
         let Some(taken) = block.payments.iter().find(is_theft) else { return };
         let buyer = taken.coin.owner;
         let recipient =
@@ -186,12 +193,13 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// Reports a violation if the shop's block at `height` has spare room but omits a payment that a reorganisation
-    /// removed after delivery, and that every miner should have received again by now.
-    fn check_payment_reinclusion(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
+    /// Reports a violation if the shop's block at `height` is not full but omits an overdue payment. A payment is overdue if a
+    /// reorganisation removed it after the shop had delivered the goods, and every miner has since had time to receive it again.
+    fn check_orphaned_payments_return(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
         let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
-        let Some(coin) = self.reinclusion.find_overdue_coin(&miner.chain, height, capacity) else {
+        let Some(coin) = self.orphaned_payments.coin_of_overdue_payment(&miner.chain, height, capacity)
+        else {
             return;
         };
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
@@ -202,9 +210,9 @@ impl Monitor {
         report.violation(DeliveredGoodsArePaid, sentence);
     }
 
-    /// Records the entries that node `id` has newly accepted into its `log`. Reports a violation if another node holds
-    /// a different entry at the same position although the operator has not forked its log on purpose, or if the
-    /// witnesses contradict a payment for which the shop has delivered goods.
+    /// Records and checks the entries that node `id` has newly accepted into its `log`. Unless the operator has forked its log on
+    /// purpose, each entry must equal the first one that any node accepted at that position. If the shop has delivered goods for
+    /// that position, the witnesses' entries there are also compared with the shop's.
     fn check_new_log_entries(&mut self, id: ActorId, log: &ChunkedVec<Payment>, report: &mut MonitorReport) {
         let known = self.entries_by_node.insert(id, log.clone()).map_or(0, |before| before.len());
         for (index, entry) in (known..).zip(log.range(known.min(log.len()), log.len())) {
@@ -219,16 +227,16 @@ impl Monitor {
                 }
                 Some(_) => {}
             }
-            self.check_witnesses_agree_with_sale(index, report);
+            self.check_sale_against_witness_logs(index, report);
         }
     }
 
-    fn on_signed_log_or_buyer_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
+    fn on_signed_log_fact(&mut self, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Delivers { payment, at, .. } => {
                 let index = at.saturating_sub(1);
-                Arc::make_mut(&mut self.delivered_log_entries).insert(index, payment.clone());
-                self.check_witnesses_agree_with_sale(index, report);
+                Arc::make_mut(&mut self.sales_by_log_index).insert(index, payment.clone());
+                self.check_sale_against_witness_logs(index, report);
             }
             Fact::Splits { .. } => self.log_forked_on_purpose = true,
             Fact::Catches { size } if !self.log_forked_on_purpose => {
@@ -236,17 +244,15 @@ impl Monitor {
                     format!("an honest operator signed two logs that differ before entry {}", size + 1);
                 report.violation(OperatorNeverEquivocates, sentence);
             }
-            Fact::Retried { .. } => report.goal_reached(SometimesClientRetry),
-            Fact::GaveUp { .. } => report.goal_reached(SometimesClientGivesUp),
             _ => {}
         }
     }
 
-    /// Reports a violation if the shop delivered goods for log entry `index` (from 0), a witness holds a different
+    /// Reports a violation if the shop delivered goods for log entry `log_index` (from 0), a witness holds a different
     /// payment there, and no majority of witnesses holds the shop's version.
-    fn check_witnesses_agree_with_sale(&self, index: u64, report: &mut MonitorReport) {
-        let Some(sold) = self.delivered_log_entries.get(&index) else { return };
-        let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(index));
+    fn check_sale_against_witness_logs(&self, log_index: u64, report: &mut MonitorReport) {
+        let Some(sold) = self.sales_by_log_index.get(&log_index) else { return };
+        let seen = self.settings.witness_ids().filter_map(|id| self.entries_by_node.get(&id)?.get(log_index));
         let (same, others): (Vec<&Payment>, Vec<&Payment>) = seen.partition(|payment| *payment == sold);
         if let Some(other) = others.first().filter(|_| same.len() < self.settings.witness_majority_size()) {
             let (shop, payee) = (sold.to, other.to);
@@ -262,13 +268,13 @@ impl Monitor {
     // --- convergence ---
 
     fn on_faults_healed(&mut self, at: Time) {
-        self.reinclusion.set_cluster_healthy(true, at);
+        self.orphaned_payments.set_cluster_healthy(true, at);
         let max_work = self.total_work_by_node.values().max().copied().unwrap_or(0);
-        self.required_work_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
+        self.convergence_deadlines.resume_with_backlog(at + self.settings.max_propagation_time(), max_work);
     }
 
     fn check_chain_convergence(&mut self, at: Time, report: &mut MonitorReport) {
-        while let Some(total) = self.required_work_deadlines.pop_overdue(at) {
+        while let Some(total) = self.convergence_deadlines.pop_overdue(at) {
             if let Some((id, work)) = self.total_work_by_node.iter().find(|(_, work)| **work < total) {
                 let sentence = format!(
                     "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"

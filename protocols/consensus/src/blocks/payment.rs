@@ -21,7 +21,8 @@ pub struct Payment {
 }
 
 impl Payment {
-    /// A conflicting payment that sends the same coin to `to`, labelled like `tea→n1`.
+    /// Returns a conflicting payment that sends the same coin to `to`. Its text is the item, an arrow and the new payee: a
+    /// payment for `tea` that is redirected to node n1 has the text `tea→n1`.
     pub fn with_payee(&self, to: ActorId) -> Self {
         Self { coin: self.coin, to, text: format!("{}→{to}", self.text).into() }
     }

@@ -1,10 +1,10 @@
 //! Checks the shop's deliveries against its current chain, independently of the monitor.
 
-use super::{Actor, Invariant, PaymentLedger};
+use super::{Actor, Invariant, LedgerProtocol};
 use sim::protocol::Cluster;
 
 /// The invariants that the current state violates, each with an explanation.
-pub(super) fn find_violations(cluster: &Cluster<'_, PaymentLedger>) -> Vec<(Invariant, String)> {
+pub(super) fn find_violations(cluster: &Cluster<'_, LedgerProtocol>) -> Vec<(Invariant, String)> {
     let shop = cluster.settings.shop_id();
     let Some(miner) = cluster.actor_state(shop).and_then(Actor::miner) else { return Vec::new() };
     let check = |coin| {

@@ -102,7 +102,7 @@ pub struct Potholes {
 impl Potholes {
     /// Returns whether `deliver_too_soon` or `neighbours_who_call` is on. These bugs show only when a miner tries to
     /// spend a coin twice, so the run must allow such an attacker.
-    fn need_double_spend_attack(self) -> bool {
+    fn only_show_under_attack(self) -> bool {
         self.deliver_too_soon || self.neighbours_who_call
     }
 }
@@ -116,7 +116,7 @@ impl Settings {
         let affects_mining = potholes.count_blocks || potholes.forget_undone || potholes.uneven_rules;
         if potholes.sign_too_soon || potholes.nobody_compares {
             settings.ledger = LedgerKind::SignedLog;
-        } else if potholes.need_double_spend_attack() || affects_mining {
+        } else if potholes.only_show_under_attack() || affects_mining {
             settings.ledger = LedgerKind::Blockchain;
         }
         settings.retarget |= potholes.count_blocks;
@@ -194,7 +194,7 @@ impl Settings {
 
     /// Whether the shop is safe from double spending: it waits for at least twelve confirmations, and no miner has more than a
     /// tenth of the hash rate. The risk is then below one in a million.
-    pub fn tolerates_double_spender(&self) -> bool {
+    pub fn shop_resists_double_spending(&self) -> bool {
         let max_share = self.node_ids().map(|node| self.hash_rate_basis_points(node)).max();
         self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
@@ -203,7 +203,7 @@ impl Settings {
     /// blockchain, it may only if the shop is safe from double spending, or if an enabled pothole needs an attacker to
     /// show its bug.
     pub fn allows_byzantine_nodes(&self) -> bool {
-        let allows_thief = self.potholes.need_double_spend_attack() || self.tolerates_double_spender();
+        let allows_thief = self.potholes.only_show_under_attack() || self.shop_resists_double_spending();
         self.ledger == LedgerKind::SignedLog || allows_thief
     }
 }

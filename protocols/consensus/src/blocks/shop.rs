@@ -35,7 +35,7 @@ impl Shop {
     }
 
     /// The coins of all open orders.
-    pub fn open_order_coins(&self) -> Vec<Coin> {
+    pub fn coins_of_open_orders(&self) -> Vec<Coin> {
         self.orders.keys().copied().collect()
     }
 
@@ -59,8 +59,9 @@ impl Shop {
         true
     }
 
-    /// Closes the open order paid with `coin`: delivers the goods or declines, as `answer` says, and replies to the
-    /// buyer once that is on disk. `ledger_position` is the payment's block height or log position, from 1.
+    /// Closes the open order paid with `coin`: delivers the goods or declines, as `answer` says. The reply to the buyer waits
+    /// until the shop's pending writes, including the record of a delivery, are on disk. `ledger_position` is the payment's block
+    /// height or log position, from 1, and is ignored if the shop declines.
     pub fn settle_order(
         &mut self,
         coin: Coin,

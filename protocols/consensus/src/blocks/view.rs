@@ -2,7 +2,7 @@
 //! orders.
 
 use super::{
-    Actor, BlockId, BlockTree, Durable, LOG_OPERATOR, LedgerKind, Miner, Payment, PaymentLedger, Settings,
+    Actor, BlockId, BlockTree, Durable, LOG_OPERATOR, LedgerKind, LedgerProtocol, Miner, Payment, Settings,
     Shop, SignedLogNode, fact,
 };
 use crate::whiteboard_helpers;
@@ -10,7 +10,7 @@ use sim::kit::inspector::*;
 use std::sync::Arc;
 
 /// How many of each node's newest blocks or log entries the “Chains” and “Logs” panels show.
-const MAX_CELLS_PER_NODE: u64 = 100;
+const MAX_SHOWN_LEDGER_LENGTH: u64 = 100;
 
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (shop, buyers, all) =
@@ -31,8 +31,8 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {
-        Some(Actor::Miner(miner)) => describe_miner(miner, view),
-        Some(Actor::Reader(reader)) => describe_log_node(reader, view),
+        Some(Actor::Miner(miner)) => fill_miner_view(miner, view),
+        Some(Actor::Reader(reader)) => fill_log_node_view(reader, view),
         Some(Actor::Client(client)) => client.fill_view(view, |what| format!("buy {what}")),
         None if actor.is_client() => {}
         None => {
@@ -42,7 +42,7 @@ pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Du
     }
 }
 
-fn describe_miner(miner: &Miner, view: &mut ActorView) {
+fn fill_miner_view(miner: &Miner, view: &mut ActorView) {
     let (height, hidden) = (miner.chain.height(), miner.secret.hidden);
     let role_name = if miner.role == fact::SHOP_ROLE { "Shop" } else { "Miner" };
     view.role = Some(if hidden > 0 { fact::WITHHOLDING_MINER_ROLE } else { miner.role });
@@ -59,7 +59,7 @@ fn describe_miner(miner: &Miner, view: &mut ActorView) {
     view.add_field("hidden", "secret blocks", hidden, "hides");
     view.add_field("waiting", "mempool", join_item_names(miner.pool.values()), "");
     if miner.role == fact::SHOP_ROLE {
-        describe_shop(&miner.shop, view);
+        fill_shop_view(&miner.shop, view);
     }
 }
 
@@ -67,13 +67,13 @@ fn join_item_names<'a>(payments: impl Iterator<Item = &'a Payment>) -> String {
     join_or(payments.map(|payment| &payment.text), ", ", "none")
 }
 
-fn describe_shop(shop: &Shop, view: &mut ActorView) {
+fn fill_shop_view(shop: &Shop, view: &mut ActorView) {
     let orders = join_item_names(shop.orders.values().map(|order| &order.payment));
     view.add_field("orders", "open orders", orders, "");
     view.add_field("delivered", "orders delivered", shop.delivered.len(), "delivers");
 }
 
-fn describe_log_node(log_node: &SignedLogNode, view: &mut ActorView) {
+fn fill_log_node_view(log_node: &SignedLogNode, view: &mut ActorView) {
     let size = log_node.history.size();
     let log = pluralize(size, "entry");
     let (what, since) = match log_node.role {
@@ -91,13 +91,13 @@ fn describe_log_node(log_node: &SignedLogNode, view: &mut ActorView) {
         view.add_field("proof", "sizes of the conflicting logs", sizes, "catches");
     }
     if log_node.role == fact::SHOP_ROLE {
-        describe_shop(&log_node.shop, view);
+        fill_shop_view(&log_node.shop, view);
     }
 }
 
 // --- state panels ---
 
-pub(super) fn state_panels(cluster: &Cluster<'_, PaymentLedger>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &Cluster<'_, LedgerProtocol>) -> Vec<StatePanel> {
     match cluster.settings.ledger {
         LedgerKind::Blockchain => vec![main_chains_panel(cluster), orders_table(cluster)],
         LedgerKind::SignedLog => vec![payment_logs_panel(cluster), orders_table(cluster)],
@@ -118,7 +118,7 @@ fn common_prefix_height(one: &BlockTree, other: &BlockTree) -> u64 {
 
 /// Builds the panel that shows each running node's main chain. Blocks are coloured by branch, and the shop's branch has
 /// the first colour.
-fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+fn main_chains_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
     let (settings, none) = (cluster.settings, BlockTree::default());
     let shop = cluster.actor_state(settings.shop_id()).and_then(Actor::miner);
     let first =
@@ -133,21 +133,22 @@ fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
             let id = chain.block_id_at_height(shared + 1);
             branch = 2 + whiteboard_helpers::index_or_push(&mut branches, id) as u64;
         }
-        let cells = chain.blocks_between(height.saturating_sub(MAX_CELLS_PER_NODE), height).map(|block| {
-            let column = block.id.height;
-            let deep = column + settings.depth <= height + 1;
-            let state = match column > miner.published_chain_height() {
-                true => LogCellState::Volatile,
-                false if deep => LogCellState::Committed,
-                false => LogCellState::Durable,
-            };
-            let text: Arc<str> = match &block.payments[..] {
-                [] => block.miner.to_string().into(),
-                [one] => payment_label(one, settings),
-                [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
-            };
-            LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
-        });
+        let cells =
+            chain.blocks_between(height.saturating_sub(MAX_SHOWN_LEDGER_LENGTH), height).map(|block| {
+                let column = block.id.height;
+                let deep = column + settings.depth <= height + 1;
+                let state = match column > miner.published_chain_height() {
+                    true => LogCellState::Volatile,
+                    false if deep => LogCellState::Committed,
+                    false => LogCellState::Durable,
+                };
+                let text: Arc<str> = match &block.payments[..] {
+                    [] => block.miner.to_string().into(),
+                    [one] => payment_label(one, settings),
+                    [one, rest @ ..] => format!("{} +{}", payment_label(one, settings), rest.len()).into(),
+                };
+                LogCell { column, version: if column > shared { branch } else { 1 }, text, state }
+            });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
     let legend = "Each block shows its payments, or else its miner. Filled blocks have enough confirmations for the \
@@ -156,13 +157,13 @@ fn main_chains_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 }
 
 /// Builds the panel that shows each running node's copy of the log, and marks entries that differ from the shop's.
-fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+fn payment_logs_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
     let shop = cluster.running(Actor::reader).last().map(|(_, reader)| reader.history.entries());
     let rows = cluster.running(Actor::reader).map(|(actor, reader)| {
         let (entries, size) = (reader.history.entries(), reader.history.size());
         let confirmed = || reader.witness_confirmed_log_size(cluster.settings.witness_majority_size());
         let settled = if actor == cluster.settings.shop_id() { confirmed() } else { size };
-        let cells = (size.saturating_sub(MAX_CELLS_PER_NODE)..size).filter_map(|index| {
+        let cells = (size.saturating_sub(MAX_SHOWN_LEDGER_LENGTH)..size).filter_map(|index| {
             let entry = entries.get(index)?;
             let other = shop.and_then(|shop| shop.get(index)).is_some_and(|one| one != entry);
             let state = if index < settled { LogCellState::Committed } else { LogCellState::Durable };
@@ -177,18 +178,18 @@ fn payment_logs_panel(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
 }
 
 /// Builds the table of the shop's open orders and most recent deliveries.
-fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
+fn orders_table(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
     let state = cluster.actor_state(cluster.settings.shop_id());
     let row = |payment: &Payment, delivered: bool| {
         let spend = state.and_then(|shop| locate_spend(shop, payment));
         let number = |number: Option<u64>| TableEntry::new(join_with(number, ""));
-        let status = match (delivered, spend.is_some_and(|(.., to)| to != payment.to)) {
+        let status = match (delivered, spend.is_some_and(|spend| spend.payee != payment.to)) {
             (true, false) => TableEntry::new("delivered"),
             (true, true) => TableEntry::new("delivered, not paid").emphasised(Emphasis::Divergent),
             (false, true) => TableEntry::new("not paid").emphasised(Emphasis::Divergent),
             (false, false) => TableEntry::new("pending").emphasised(Emphasis::InTransition),
         };
-        let (position, depth) = spend.map(|(position, depth, _)| (position, depth)).unzip();
+        let (position, depth) = spend.map(|spend| (spend.ledger_position, spend.confirmations)).unzip();
         let buyer = payment.coin.owner;
         let entries = vec![TableEntry::new(buyer.to_string()), number(position), number(depth), status];
         TableRow { actor: Some(buyer), name: Arc::clone(&payment.text), entries }
@@ -201,13 +202,26 @@ fn orders_table(cluster: &Cluster<'_, PaymentLedger>) -> StatePanel {
     StatePanel::table("Orders", legend, ["buyer", "paid in block", "confirmations", "status"], rows)
 }
 
-/// Looks up `payment`'s coin in the shop's ledger. Returns the block height or log position (from 1) at which it is
-/// spent, the number of confirmations, and the payee, or `None` if it is unspent.
-fn locate_spend(shop: &Actor, payment: &Payment) -> Option<(u64, u64, ActorId)> {
+/// Where a ledger records the spending of a coin, and who receives the coin.
+#[derive(Clone, Copy)]
+struct RecordedSpend {
+    /// The block height or log position, from 1.
+    ledger_position: u64,
+    confirmations: u64,
+    payee: ActorId,
+}
+
+/// Returns where the shop's ledger spends `payment`'s coin, or `None` if the coin is unspent.
+fn locate_spend(shop: &Actor, payment: &Payment) -> Option<RecordedSpend> {
     if let Some(Miner { chain, .. }) = shop.miner() {
-        let (height, to) = chain.spend_height_and_payee(&payment.coin)?;
-        return Some((height, chain.height() + 1 - height, to));
+        let (height, payee) = chain.spend_height_and_payee(&payment.coin)?;
+        return Some(RecordedSpend {
+            ledger_position: height,
+            confirmations: chain.height() + 1 - height,
+            payee,
+        });
     }
     let history = &shop.reader()?.history;
-    history.find_spend(&payment.coin).map(|(index, entry)| (index + 1, history.size() - index, entry.to))
+    let (index, entry) = history.find_spend(&payment.coin)?;
+    Some(RecordedSpend { ledger_position: index + 1, confirmations: history.size() - index, payee: entry.to })
 }

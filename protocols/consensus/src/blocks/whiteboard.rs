@@ -2,7 +2,7 @@
 
 use super::merkle_log::PaymentLog;
 use super::{
-    Actor, LOG_OPERATOR, LedgerKind, Payment, PaymentLedger, Settings, SignedLogNode, block_tree_diagram,
+    Actor, LOG_OPERATOR, LedgerKind, LedgerProtocol, Payment, Settings, SignedLogNode, block_tree_diagram,
     view,
 };
 use crate::whiteboard_helpers::{empty_log_grid, explain_violation, last_log_positions};
@@ -13,7 +13,7 @@ use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Leader, Pending, Pla
 const MAX_SHOWN_LOG_ENTRIES: u64 = 10;
 /// How many entries before and after the end of the shortest log the diagram searches for a position at which two
 /// nodes' logs differ. The limit keeps drawing cheap.
-const CONFLICT_SEARCH_RADIUS: u64 = 100;
+const FORK_SEARCH_RADIUS_ENTRIES: u64 = 100;
 
 /// One row of the log diagram: a node's copy of the log, read from its disk if the node is down.
 struct LogDiagramRow<'a> {
@@ -24,7 +24,7 @@ struct LogDiagramRow<'a> {
     node_and_log: Option<(&'a SignedLogNode, &'a PaymentLog)>,
 }
 
-pub(super) fn draw(cluster: &Cluster<'_, PaymentLedger>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
     if cluster.settings.ledger == LedgerKind::Blockchain {
         return Whiteboard { panels: vec![block_tree_diagram::block_tree_panel(cluster, past)] };
     }
@@ -61,9 +61,9 @@ fn logs_differ_at(rows: &[LogDiagramRow<'_>], position: u64) -> bool {
 fn log_entries_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
     let sizes = rows.iter().map(|copy| copy.payments.len());
     let (shortest, last) = (sizes.clone().min().unwrap_or(0), sizes.max().unwrap_or(0));
-    let search_end = last.min(shortest + CONFLICT_SEARCH_RADIUS);
+    let search_end = last.min(shortest + FORK_SEARCH_RADIUS_ENTRIES);
     let conflict =
-        last_log_positions(search_end, 2 * CONFLICT_SEARCH_RADIUS).find(|at| logs_differ_at(rows, *at));
+        last_log_positions(search_end, 2 * FORK_SEARCH_RADIUS_ENTRIES).find(|at| logs_differ_at(rows, *at));
     let focus = conflict.unwrap_or(last);
     let columns = last_log_positions(last.min(focus + MAX_SHOWN_LOG_ENTRIES / 3), MAX_SHOWN_LOG_ENTRIES);
     let mut grid = empty_log_grid("entry", &columns, focus);
