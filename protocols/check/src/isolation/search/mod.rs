@@ -303,7 +303,7 @@ impl VersionOrderSearch {
         steps_left: &mut u64,
     ) -> bool {
         while *steps_left > 0 && self.final_result.is_none() {
-            match self.solver.step(steps_left) {
+            match self.solver.run_one_iteration(steps_left) {
                 SolverStatus::Running => {}
                 SolverStatus::Unsatisfiable => self.final_result = Some(None),
                 SolverStatus::Satisfied if self.order_check_cursor < history.key_count() => {
@@ -546,12 +546,12 @@ impl VersionOrderSearch {
     }
 
     /// For parallel snapshot isolation: adds a solver clause that rules out the write orders under which a reader missed a
-    /// preceding writer. Either one of the (key, earlier writer, later writer) choices in `path` must be reversed, or the missed
-    /// writer must precede the writer of the version that was read.
+    /// preceding writer. Either one of the (key, earlier writer, later writer) choices in `assumed_write_orders` must be
+    /// reversed, or the missed writer must precede the writer of the version that was read.
     fn add_clause_forbidding_choices(
         &mut self,
         constraint: PolygraphConstraint,
-        path: &[(u32, u32, u32)],
+        assumed_write_orders: &[(u32, u32, u32)],
         steps_left: &mut u64,
     ) {
         let mut clause = Vec::new();
@@ -565,7 +565,7 @@ impl VersionOrderSearch {
                 ) ^ 1,
             );
         }
-        for (key, earlier, later) in path {
+        for (key, earlier, later) in assumed_write_orders {
             clause.push(self.literal_for_write_order(*key, *earlier, *later, steps_left) ^ 1);
         }
         self.read_constraints.insert(constraint);

@@ -13,7 +13,7 @@ const NO_REASON_CLAUSE: u32 = u32::MAX;
 /// The number of conflicts between restarts.
 const CONFLICTS_BETWEEN_SOLVER_RESTARTS: u64 = 256;
 
-/// The result of one [`AcyclicitySolver::step`].
+/// The result of one [`AcyclicitySolver::run_one_iteration`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SolverStatus {
     /// Still searching.
@@ -204,7 +204,7 @@ impl AcyclicitySolver {
 
     /// Takes one solver step: propagates the assigned literals, then either learns from a conflict or makes the next decision.
     /// Subtracts the work done from `steps_left`.
-    pub(super) fn step(&mut self, steps_left: &mut u64) -> SolverStatus {
+    pub(super) fn run_one_iteration(&mut self, steps_left: &mut u64) -> SolverStatus {
         *steps_left = steps_left.saturating_sub(1);
         if self.is_unsatisfiable {
             return SolverStatus::Unsatisfiable;
@@ -429,7 +429,7 @@ mod tests {
                     solver.add_edge(literal, pair.0, pair.1, &mut u64::MAX.clone());
                 }
                 let end = loop {
-                    match solver.step(&mut u64::MAX.clone()) {
+                    match solver.run_one_iteration(&mut u64::MAX.clone()) {
                         SolverStatus::Running => {}
                         end => break end,
                     }

@@ -34,8 +34,8 @@ pub(super) struct CallClassProperties {
     pub indeterminate_ops: Vec<u32>,
 }
 
-/// The operations that provide or dequeue one dependency token. A token stands for something that a call needs in order to be
-/// legal, such as the value that a read returns.
+/// The operations that provide or dequeue one dependency token. A token identifies a precondition: something that a call
+/// needs in order to be legal, such as the value that a read returns.
 #[derive(Clone, Debug, Default)]
 struct TokenUsage {
     /// The sorted invocation times of the completed operations that provide this token.
@@ -181,8 +181,8 @@ impl<M: Model> CallClassTable<M> {
         self.interned_calls.insert_full(call).0 as u32
     }
 
-    fn intern_provided_dependency_token(&mut self, offer: WhatCallEnables) -> u32 {
-        match offer {
+    fn intern_provided_dependency_token(&mut self, enabled_calls: WhatCallEnables) -> u32 {
+        match enabled_calls {
             WhatCallEnables::EnablesNoCall => NO_INDEX,
             WhatCallEnables::Token(token) => self.intern_dependency_token(token),
             WhatCallEnables::MayEnableAnyCall => WILDCARD_DEPENDENCY_TOKEN,
@@ -265,9 +265,9 @@ impl<M: Model> CallClassTable<M> {
         swapped.is_some() && swapped == step(&self.interned_states[after as usize], second_class)
     }
 
-    /// Whether the call of `first_class` could ever help to make the call of `second_class` legal, as a write can for a read.
-    pub(super) fn can_make_call_legal(&self, first_class: u32, second_class: u32) -> bool {
-        self.model.feeds(self.call_of_class(first_class), self.call_of_class(second_class))
+    /// Whether the call of `enabling_class` could ever help to make the call of `dependent_class` legal, as a write can for a read.
+    pub(super) fn can_make_call_legal(&self, enabling_class: u32, dependent_class: u32) -> bool {
+        self.model.feeds(self.call_of_class(enabling_class), self.call_of_class(dependent_class))
     }
 
     /// Whether the relative order of two calls can matter.
