@@ -223,8 +223,8 @@ impl App {
     }
 }
 
-/// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `pane_size`. Dragging it
-/// or pressing the arrow keys sets `chosen_size`, and a double click resets it. `label` is its name for screen readers.
+/// Shows a draggable divider along `line`, the left or top edge of a pane whose current width or height is `pane_size`. Dragging
+/// it or pressing the arrow keys sets `chosen_size`, and a double click resets it. `label` is its name for screen readers.
 fn resize_handle_ui(ui: &Ui, label: &str, line: Rect, pane_size: f32, chosen_size: &mut Option<f32>) {
     let (axis, cursor, [grow, shrink]) = if line.width() == 0.0 {
         (Vec2::X, CursorIcon::ResizeHorizontal, [Key::ArrowLeft, Key::ArrowRight])
