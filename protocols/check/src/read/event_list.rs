@@ -333,7 +333,7 @@ impl<'o> EventListReader<'o> {
             },
             (None, None) => EventPayload::NoPayload,
         };
-        InternedEvent { event: *event, position, process_id, client, key, payload }
+        InternedEvent { event: *event, history_position: position, process_id, client, key, payload }
     }
 
     /// Finishes reading and returns the history.

@@ -105,7 +105,7 @@ impl ImportedHistory {
         format: Format,
         requested_model: Option<DataModelName>,
         model: DataModelName,
-        subject: HistoryContents,
+        contents: HistoryContents,
         origins: Vec<OperationSourceInfo>,
         lane_names: Vec<Arc<str>>,
     ) -> Self {
@@ -116,7 +116,7 @@ impl ImportedHistory {
             format,
             model,
             guessed,
-            subject,
+            subject: contents,
             origins,
             lanes: lane_names,
             marks,

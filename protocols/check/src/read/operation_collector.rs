@@ -45,7 +45,7 @@ impl EventPayload {
 #[derive(Clone, Debug)]
 pub(crate) struct InternedEvent<'t> {
     pub event: RawEvent<'t>,
-    pub position: u64,
+    pub history_position: u64,
     pub process_id: ProcessIdInFile,
     pub client: Option<Arc<str>>,
     pub key: Option<Arc<str>>,
@@ -86,42 +86,42 @@ impl OperationCollector {
         if self.operations.len() as u64 >= MAX_OPERATIONS {
             return Err(ReadError::on_line(entry.event.line, ReadErrorCause::TooMany(MAX_OPERATIONS)));
         }
-        let slot = matcher.assign_process_and_lane(&entry.process_id, entry.client.as_ref());
+        let indices = matcher.assign_process_and_lane(&entry.process_id, entry.client.as_ref());
         if entry.event.kind == EventType::Invoke {
             let op_index = self.operations.len() as u32;
-            matcher.record_invocation(&entry.process_id, slot, entry.event.line, op_index, || {
+            matcher.record_invocation(&entry.process_id, indices, entry.event.line, op_index, || {
                 entry.pairing_key()
             })?;
-            self.push_pending_operation(slot, &entry);
+            self.push_pending_operation(indices, &entry);
             (
                 self.operations[op_index as usize].input,
                 self.source_locations[op_index as usize].has_explicit_arguments,
             ) = entry.payload.into_values_and_explicit_flag();
             return Ok(());
         }
-        let before = matcher.last_completion_position(slot);
+        let before = matcher.last_completion_position(indices);
         let open =
-            matcher.match_completion(&entry.process_id, slot, entry.event.line, entry.position, || {
+            matcher.match_completion(&entry.process_id, indices, entry.event.line, entry.history_position, || {
                 entry.pairing_key()
             })?;
         let op_index = open.unwrap_or_else(|| {
-            let op_index = self.push_pending_operation(slot, &entry);
+            let op_index = self.push_pending_operation(indices, &entry);
             self.completions_without_invocation.push((op_index, before));
             op_index
         });
         self.complete_operation(op_index, entry)
     }
 
-    fn push_pending_operation(&mut self, slot: ProcessAndLane, entry: &InternedEvent<'_>) -> u32 {
+    fn push_pending_operation(&mut self, indices: ProcessAndLane, entry: &InternedEvent<'_>) -> u32 {
         self.operations.push(Operation {
-            id: entry.position,
-            lane: slot.lane,
-            process: u64::from(slot.process),
+            id: entry.history_position,
+            lane: indices.lane_index,
+            process: u64::from(indices.process_index),
             function: intern_function_name(entry.event.function.unwrap_or_default()),
             key: entry.key.clone(),
             input: Values::new(),
             output: Values::new(),
-            invoked: entry.position,
+            invoked: entry.history_position,
             completed: None,
             outcome: Outcome::Pending,
         });
@@ -154,7 +154,7 @@ impl OperationCollector {
             }
             _ => {}
         }
-        operation.completed = Some(entry.position);
+        operation.completed = Some(entry.history_position);
         operation.outcome = entry.event.kind.outcome();
         (operation.output, origin.has_explicit_results) = entry.payload.into_values_and_explicit_flag();
         match (&operation.key, entry.key) {

@@ -42,14 +42,14 @@ struct ProcessInvocationState {
     last_completion: Option<(u64, u64)>,
     /// Whether the file has no invocation for this process's last completion.
     last_completion_lacked_invocation: bool,
-    lane: u32,
+    lane_index: u32,
 }
 
 /// The index of an event's process, and of the timeline lane (the row for one client) on which its operations are drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ProcessAndLane {
-    pub process: u32,
-    pub lane: u32,
+    pub process_index: u32,
+    pub lane_index: u32,
 }
 
 /// A function name and a value, used to pair a completion with its invocation when the events name no process.
@@ -72,15 +72,15 @@ impl InvocationMatcher {
         self.lane_names
     }
 
-    /// Returns the indices of the process `actor` and of its timeline lane, allocating them on first use. `client` is the lane's
-    /// name, if the file gives one.
+    /// Returns the indices of the process `process_id` and of its timeline lane, allocating them on first use. `client` is the
+    /// lane's name, if the file gives one.
     pub(crate) fn assign_process_and_lane(
         &mut self,
-        actor: &ProcessIdInFile,
+        process_id: &ProcessIdInFile,
         client: Option<&Arc<str>>,
     ) -> ProcessAndLane {
         let new = self.processes.len() as u32;
-        let known = match actor {
+        let known = match process_id {
             ProcessIdInFile::Anonymous => new,
             ProcessIdInFile::Number(number) => *self.process_by_number.entry(*number).or_insert(new),
             ProcessIdInFile::Name(name) => match self.process_by_name.get(name) {
@@ -89,16 +89,16 @@ impl InvocationMatcher {
             },
         };
         if known < new {
-            return ProcessAndLane { process: known, lane: self.processes[known as usize].lane };
+            return ProcessAndLane { process_index: known, lane_index: self.processes[known as usize].lane_index };
         }
-        let lane: Arc<str> = match (client, actor) {
+        let lane: Arc<str> = match (client, process_id) {
             (Some(client), _) => Arc::clone(client),
             (None, ProcessIdInFile::Number(number)) => Arc::from(format!("process {number}")),
             (None, ProcessIdInFile::Name(name)) => Arc::clone(name),
             (None, ProcessIdInFile::Anonymous) => Arc::from("somebody"),
         };
         let Self { lane_names, lane_by_name, .. } = self;
-        let lane = *lane_by_name.entry(lane).or_insert_with_key(|name| {
+        let lane_index = *lane_by_name.entry(lane).or_insert_with_key(|name| {
             lane_names.push(Arc::clone(name));
             lane_names.len() as u32 - 1
         });
@@ -106,33 +106,33 @@ impl InvocationMatcher {
             pending_operation: None,
             last_completion: None,
             last_completion_lacked_invocation: false,
-            lane,
+            lane_index,
         });
-        ProcessAndLane { process: new, lane }
+        ProcessAndLane { process_index: new, lane_index }
     }
 
-    /// Records that process `actor` invoked operation `op_index` on `line`. `match_key` is called only for an anonymous process,
-    /// whose events are paired by function and value.
+    /// Records that process `process_id` invoked operation `op_index` on `line`. `match_key` is called only for an anonymous
+    /// process, whose events are paired by function and value.
     ///
     /// # Errors
     /// If the process already has a pending operation, or has had a completion without an invocation.
     pub(crate) fn record_invocation(
         &mut self,
-        actor: &ProcessIdInFile,
-        slot: ProcessAndLane,
+        process_id: &ProcessIdInFile,
+        indices: ProcessAndLane,
         line: u64,
         op_index: u32,
         match_key: impl FnOnce() -> AnonymousMatchKey,
     ) -> Result<(), ReadError> {
-        if *actor == ProcessIdInFile::Anonymous {
+        if *process_id == ProcessIdInFile::Anonymous {
             self.pending_anonymous_operations.entry(match_key()).or_default().push_back(op_index);
             return Ok(());
         }
-        let process = &mut self.processes[slot.process as usize];
+        let process = &mut self.processes[indices.process_index as usize];
         if let Some((_, since)) = process.pending_operation {
             return Err(ReadError::on_line(
                 line,
-                ReadErrorCause::Busy { process: actor.display_name(), since },
+                ReadErrorCause::Busy { process: process_id.display_name(), since },
             ));
         }
         if let Some((since, _)) =
@@ -140,37 +140,37 @@ impl InvocationMatcher {
         {
             return Err(ReadError::on_line(
                 line,
-                ReadErrorCause::CompletedBefore { process: actor.display_name(), since },
+                ReadErrorCause::CompletedBefore { process: process_id.display_name(), since },
             ));
         }
         process.pending_operation = Some((op_index, line));
         Ok(())
     }
 
-    /// Records a completion by process `actor`, at `position` in the history's event order. Returns the `op_index` of the
+    /// Records a completion by process `process_id`, at `position` in the history's event order. Returns the `op_index` of the
     /// matching invocation, or `None` if the file has none.
     ///
     /// # Errors
     /// If the process has no pending operation, although its earlier operations had invocations.
     pub(crate) fn match_completion(
         &mut self,
-        actor: &ProcessIdInFile,
-        slot: ProcessAndLane,
+        process_id: &ProcessIdInFile,
+        indices: ProcessAndLane,
         line: u64,
         position: u64,
         match_key: impl FnOnce() -> AnonymousMatchKey,
     ) -> Result<Option<u32>, ReadError> {
-        if *actor == ProcessIdInFile::Anonymous {
+        if *process_id == ProcessIdInFile::Anonymous {
             return Ok(self.take_anonymous_invocation(match_key()));
         }
-        let process = &mut self.processes[slot.process as usize];
+        let process = &mut self.processes[indices.process_index as usize];
         let open = process.pending_operation.take();
         if let (None, Some((since, _))) =
             (open, process.last_completion.filter(|_| !process.last_completion_lacked_invocation))
         {
             return Err(ReadError::on_line(
                 line,
-                ReadErrorCause::CompletedTwice { process: actor.display_name(), since },
+                ReadErrorCause::CompletedTwice { process: process_id.display_name(), since },
             ));
         }
         process.last_completion_lacked_invocation = open.is_none();
@@ -178,9 +178,9 @@ impl InvocationMatcher {
         Ok(open.map(|(number, _)| number))
     }
 
-    /// The position, in the history's event order, of the last completion by the process in `slot`, if there was one.
-    pub(crate) fn last_completion_position(&self, slot: ProcessAndLane) -> Option<u64> {
-        self.processes[slot.process as usize].last_completion.map(|(_, position)| position)
+    /// The position, in the history's event order, of the last completion by the process in `indices`, if there was one.
+    pub(crate) fn last_completion_position(&self, indices: ProcessAndLane) -> Option<u64> {
+        self.processes[indices.process_index as usize].last_completion.map(|(_, position)| position)
     }
 
     fn take_anonymous_invocation(&mut self, match_key: AnonymousMatchKey) -> Option<u32> {
@@ -207,14 +207,14 @@ impl InvocationMatcher {
 
 /// The error for a completion whose function differs from its invocation's.
 pub(crate) fn function_mismatch_error(
-    actor: &ProcessIdInFile,
+    process_id: &ProcessIdInFile,
     line: u64,
     completed_function: &str,
     invoked_function: &str,
     invocation_line: u64,
 ) -> ReadError {
     let cause = ReadErrorCause::OtherFunction {
-        process: actor.display_name(),
+        process: process_id.display_name(),
         found: completed_function.to_owned(),
         began: invoked_function.to_owned(),
         since: invocation_line,

@@ -276,10 +276,10 @@ impl<'a> ByteSource<'a> {
         self.filled_len > 0
     }
 
-    /// If the file's lines end in a bare `\r`, replaces each `\r` with `\n` in the buffer, starting at index `from`.
-    fn convert_cr_to_lf(&mut self, from: usize) {
+    /// If the file's lines end in a bare `\r`, replaces each `\r` with `\n` in the buffer, starting at `start_index`.
+    fn convert_cr_to_lf(&mut self, start_index: usize) {
         if self.has_bare_cr_line_endings {
-            let ends = self.buffer[from..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');
+            let ends = self.buffer[start_index..self.filled_len].iter_mut().filter(|byte| **byte == b'\r');
             ends.for_each(|byte| *byte = b'\n');
         }
     }

@@ -410,9 +410,9 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
         Ok(())
     }
 
-    /// Parses the rest of a string whose opening quote has been consumed. If `is_raw` is true, backslash escapes are kept as
-    /// written.
-    fn parse_string(&mut self, location: LineColumn, is_raw: bool) -> Result<(), ReadError> {
+    /// Parses the rest of a string whose opening quote has been consumed. If `keep_escapes` is true, backslash escapes are kept
+    /// as written.
+    fn parse_string(&mut self, location: LineColumn, keep_escapes: bool) -> Result<(), ReadError> {
         self.token_buffer.clear();
         let unclosed = OpenDelimiter { collection_name: "string", closing_byte: b'"', opened_at: location };
         loop {
@@ -431,7 +431,7 @@ impl<'s, 'a> StreamingParser<'s, 'a> {
                     return Err(failure.unwrap_or_else(|| self.error_here(unclosed.unclosed_error_cause())));
                 }
                 Some(b'"') => break,
-                Some(b'\\') if is_raw => {
+                Some(b'\\') if keep_escapes => {
                     self.token_buffer.push(b'\\');
                     self.token_buffer.extend(self.source.next_byte());
                 }

@@ -26,7 +26,7 @@ use super::values::ValueInterner;
 /// Assembles a transaction history from the events or complete transactions read from a file.
 #[derive(Debug)]
 pub(crate) struct TransactionCollector {
-    conventions: HistoryFormatAssumptions,
+    format_assumptions: HistoryFormatAssumptions,
     builder: Option<TransactionHistoryBuilder>,
     /// Transactions that are held back until it is known whether keys hold lists or registers.
     deferred_transactions: Vec<(TransactionDraft, OperationSourceInfo)>,
@@ -45,11 +45,11 @@ pub(crate) struct TransactionCollector {
 impl TransactionCollector {
     /// Creates an empty collector. `data_type` says whether keys hold lists or registers; if it is `None`, that is inferred from
     /// the transactions.
-    pub(crate) fn new(data_type: Option<KeyDataType>, conventions: HistoryFormatAssumptions) -> Self {
+    pub(crate) fn new(data_type: Option<KeyDataType>, format_assumptions: HistoryFormatAssumptions) -> Self {
         let builder =
-            data_type.map(|data_type| TransactionHistoryBuilder::new(data_type, conventions.clone()));
+            data_type.map(|data_type| TransactionHistoryBuilder::new(data_type, format_assumptions.clone()));
         Self {
-            conventions,
+            format_assumptions,
             builder,
             deferred_transactions: Vec::new(),
             pending_transaction_slots: Vec::new(),
@@ -69,12 +69,12 @@ impl TransactionCollector {
         matcher: &mut InvocationMatcher,
         interner: &mut ValueInterner,
         event: &RawEvent<'_>,
-        actor: &ProcessIdInFile,
+        process_id: &ProcessIdInFile,
         position: u64,
     ) -> Result<(), ReadError> {
         let line = event.line;
         let client = event.client.and_then(ParsedValueRef::as_name).map(|name| interner.intern_text(name));
-        let slot = matcher.assign_process_and_lane(actor, client.as_ref());
+        let indices = matcher.assign_process_and_lane(process_id, client.as_ref());
         let moment = Some(EventPositionAndTimestamp { at: position, time: event.timestamp_nanos });
         if self.builder.is_none() {
             self.uses_knossos_micro_op_names |= event.value.is_some_and(has_knossos_micro_op_names);
@@ -88,10 +88,10 @@ impl TransactionCollector {
             let (draft, origin) = &mut self.pending_transaction_slots[slot_index as usize];
             *origin = OperationSourceInfo::new(line, event.index_in_file, event.timestamp_nanos);
             draft.label = event.index_in_file.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
-            draft.process = assign_process_id(&mut self.process_names, actor, slot.process);
+            draft.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
             (draft.began, draft.ended, draft.outcome) = (moment, None, Outcome::Pending);
             parse_micro_ops(event, interner, &mut draft.steps)?;
-            return matcher.record_invocation(actor, slot, line, slot_index, || {
+            return matcher.record_invocation(process_id, indices, line, slot_index, || {
                 match_key_for_anonymous_txn(&self.pending_transaction_slots[slot_index as usize].0)
             });
         }
@@ -101,7 +101,7 @@ impl TransactionCollector {
             parse_micro_ops(event, interner, &mut lone.steps)?;
         }
         let open =
-            matcher.match_completion(actor, slot, line, position, || match_key_for_anonymous_txn(&lone))?;
+            matcher.match_completion(process_id, indices, line, position, || match_key_for_anonymous_txn(&lone))?;
         let (mut draft, mut origin) = match open {
             Some(slot_index) => {
                 self.free_slots.push(slot_index);
@@ -111,7 +111,7 @@ impl TransactionCollector {
             None => {
                 lone.label =
                     event.index_in_file.and_then(|index| u64::try_from(index).ok()).unwrap_or(position);
-                lone.process = assign_process_id(&mut self.process_names, actor, slot.process);
+                lone.process = assign_process_id(&mut self.process_names, process_id, indices.process_index);
                 (
                     std::mem::take(&mut lone),
                     OperationSourceInfo::new(line, event.index_in_file, event.timestamp_nanos),
@@ -119,7 +119,7 @@ impl TransactionCollector {
             }
         };
         // Anonymous events are matched by their contents, so there is nothing to compare.
-        if event.kind == EventType::Ok && open.is_some() && *actor != ProcessIdInFile::Anonymous {
+        if event.kind == EventType::Ok && open.is_some() && *process_id != ProcessIdInFile::Anonymous {
             check_response_matches_request(&draft.steps, &lone.steps).map_err(|because| {
                 ReadError::on_line(
                     line,
@@ -165,11 +165,11 @@ impl TransactionCollector {
     fn start_builder(&mut self, data_type: KeyDataType) -> Result<(), ReadError> {
         if self.uses_knossos_micro_op_names
             && data_type == KeyDataType::Registers
-            && self.conventions.initial == InitialValue::Empty
+            && self.format_assumptions.initial == InitialValue::Empty
         {
-            self.conventions.initial = infer_initial_value(&self.deferred_transactions);
+            self.format_assumptions.initial = infer_initial_value(&self.deferred_transactions);
         }
-        self.builder = Some(TransactionHistoryBuilder::new(data_type, self.conventions.clone()));
+        self.builder = Some(TransactionHistoryBuilder::new(data_type, self.format_assumptions.clone()));
         for (draft, origin) in std::mem::take(&mut self.deferred_transactions) {
             self.add_to_builder(&draft, origin)?;
         }
@@ -209,7 +209,7 @@ impl TransactionCollector {
         }
         let builder = self
             .builder
-            .unwrap_or_else(|| TransactionHistoryBuilder::new(KeyDataType::Registers, self.conventions));
+            .unwrap_or_else(|| TransactionHistoryBuilder::new(KeyDataType::Registers, self.format_assumptions));
         let mut history = builder.finish();
         history.set_process_names(self.process_names);
         Ok((history, self.source_locations))
@@ -256,11 +256,11 @@ fn bad_transaction_error(error: TransactionHistoryError, origin: OperationSource
 /// Otherwise the ID is derived from `process_index`, and the process's name, if it has one, is recorded in `names`.
 fn assign_process_id(
     names: &mut BTreeMap<u64, Arc<str>>,
-    actor: &ProcessIdInFile,
+    id_in_file: &ProcessIdInFile,
     process_index: u32,
 ) -> u64 {
     let made = FIRST_SYNTHETIC_PROCESS_ID + u64::from(process_index);
-    match actor {
+    match id_in_file {
         ProcessIdInFile::Number(own) if (0..FIRST_SYNTHETIC_PROCESS_ID as i64).contains(own) => {
             return *own as u64;
         }

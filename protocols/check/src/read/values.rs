@@ -11,8 +11,8 @@ use super::value_arena::{ParsedValueKind, ParsedValueRef};
 /// Interns strings and lists.
 #[derive(Debug, Default)]
 pub(crate) struct ValueInterner {
-    texts: InternSet<Arc<str>>,
-    lists: InternSet<Arc<[Value]>>,
+    interned_texts: InternSet<Arc<str>>,
+    interned_lists: InternSet<Arc<[Value]>>,
     /// Scratch space for the list being built.
     list_scratch: Vec<Value>,
 }
@@ -20,7 +20,7 @@ pub(crate) struct ValueInterner {
 impl ValueInterner {
     /// Interns a string.
     pub(crate) fn intern_text(&mut self, text: &str) -> Arc<str> {
-        intern(&mut self.texts, text)
+        intern(&mut self.interned_texts, text)
     }
 
     /// Converts a parsed value to a [`Value`], interning its strings and lists. A set becomes a sorted list, so that equal sets
@@ -41,7 +41,7 @@ impl ValueInterner {
                 if item.kind() == ParsedValueKind::Set {
                     self.list_scratch[start..].sort_unstable();
                 }
-                let shared = intern(&mut self.lists, &self.list_scratch[start..]);
+                let shared = intern(&mut self.interned_lists, &self.list_scratch[start..]);
                 self.list_scratch.truncate(start);
                 Value::List(shared)
             }
