@@ -114,16 +114,16 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
     stretches
 }
 
-/// If `mark` is a lab-specific fault that `claim` tolerates, returns the time at which it ends by itself, since `heal` does not
-/// end it. The duration is the command's last argument, such as `2s` in `surge c1 16x 2s`.
-fn lab_specific_fault_end_time(mark: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
-    let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&mark.text) else { return None };
+/// If `executed` is a lab-specific fault that `claim` tolerates, returns the time at which it ends by itself, since `heal` does
+/// not end it. The duration is the command's last argument, such as `2s` in `surge c1 16x 2s`.
+fn lab_specific_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
+    let Ok(Command::Verb { verb, words, .. }) = command::parse_command(&executed.text) else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
         _ => false,
     };
     let span: Span = words.last()?.parse().ok()?;
-    claim.stands.iter().any(of_chaos).then(|| mark.at + span)
+    claim.stands.iter().any(of_chaos).then(|| executed.at + span)
 }
 
 enum CommandEffectOnClusterHealth {
@@ -138,14 +138,14 @@ enum CommandEffectOnClusterHealth {
 }
 
 fn command_health_effect(
-    mark: &ExecutedCommand,
+    executed: &ExecutedCommand,
     allows_partial_heal: bool,
     node_count: usize,
 ) -> CommandEffectOnClusterHealth {
-    if mark.nothing_to_do && &*mark.word != "heal" {
+    if executed.nothing_to_do && &*executed.word != "heal" {
         return CommandEffectOnClusterHealth::NeitherHarmsNorHeals;
     }
-    match command::parse_command(&mark.text) {
+    match command::parse_command(&executed.text) {
         Ok(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
             CommandEffectOnClusterHealth::HealsNodes(who)
         }

@@ -74,9 +74,9 @@ fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> b
 }
 
 /// Whether two `cut` commands describe the same network partition, ignoring their durations. If so, a `mend` command that names
-/// `other` ends `cut`.
-fn is_same_partition(cut: &Command, other: &Command) -> bool {
-    match (cut, other) {
+/// `other` ends `partition`.
+fn is_same_partition(partition: &Command, other: &Command) -> bool {
+    match (partition, other) {
         (Command::Cut { groups, .. }, Command::Cut { groups: named, .. }) => groups == named,
         (Command::CutOneWay { from, to, .. }, Command::CutOneWay { from: named, to: also, .. }) => {
             from == named && to == also

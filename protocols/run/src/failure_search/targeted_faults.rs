@@ -28,7 +28,7 @@ const UNIFORM_CHOICE_ONE_IN: u64 = 3;
 /// Returns `run` with up to [`MAX_TARGETED_FAULTS`] faults added, each just after the protocol reports a fact such as a vote. The
 /// result depends only on `run` and `candidate_number`.
 pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
-    let mut draw = KeyedRng::new(
+    let mut rng = KeyedRng::new(
         run.seed,
         RandomPurpose::RandomFaultInjection,
         sim::digest::hash_of("aimed"),
@@ -42,21 +42,21 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
         return aimed;
     }
     let mut since = Time::ZERO;
-    for _ in 0..=draw.random_below(MAX_TARGETED_FAULTS) {
+    for _ in 0..=rng.random_below(MAX_TARGETED_FAULTS) {
         let mut once = RunExecution::new(&aimed);
         once.advance_and_check_ended(MAX_EVENTS_SCANNED_FOR_FACTS);
         let trace = once.trace();
         let until = if since == Time::ZERO { Time::MAX } else { since + MAX_TIME_BETWEEN_FAULTS };
-        let Some((moment, actor)) = pick_random_fact_between(trace, (since, until), &mut draw) else { break };
+        let Some((moment, actor)) = pick_random_fact_between(trace, (since, until), &mut rng) else { break };
         since = moment.at;
         let near = if actor.is_node() {
             actor
         } else {
-            ActorId::node(1 + draw.random_below(u64::from(nodes)) as u16)
+            ActorId::node(1 + rng.random_below(u64::from(nodes)) as u16)
         };
-        let other = ActorId::node(1 + draw.random_below(u64::from(nodes)) as u16);
-        let lasting = Span::millis(draw.random_between(50, 3_000));
-        for (at, command) in random_fault_commands(&faults, near, other, moment, lasting, &mut draw) {
+        let other = ActorId::node(1 + rng.random_below(u64::from(nodes)) as u16);
+        let lasting = Span::millis(rng.random_between(50, 3_000));
+        for (at, command) in random_fault_commands(&faults, near, other, moment, lasting, &mut rng) {
             aimed.commands.push(TimedCommand::new(at, command));
         }
         aimed.sort_commands();
@@ -69,23 +69,23 @@ pub fn with_targeted_faults(run: &Run, candidate_number: u64) -> Run {
 fn pick_random_fact_between(
     trace: &Trace,
     (since, until): (Time, Time),
-    draw: &mut KeyedRng,
+    rng: &mut KeyedRng,
 ) -> Option<(RunPosition, ActorId)> {
     let from = trace.facts.partition_point(|fact| fact.at <= since);
     let to = trace.facts.partition_point(|fact| fact.at <= until);
     let mut places: Vec<usize> = (from..to).collect();
     let name = |at: &usize| trace.facts.get(*at).map(|fact| fact.name);
-    if draw.random_below(UNIFORM_CHOICE_ONE_IN) > 0 {
+    if rng.random_below(UNIFORM_CHOICE_ONE_IN) > 0 {
         let names: SortedSet<_> = places.iter().filter_map(name).collect();
-        let wanted = random_index(names.len(), draw).and_then(|at| names.iter().nth(at).copied());
+        let wanted = random_index(names.len(), rng).and_then(|at| names.iter().nth(at).copied());
         places.retain(|at| name(at) == wanted);
     }
-    moment_after_fact(trace, *places.get(random_index(places.len(), draw)?)?)
+    moment_after_fact(trace, *places.get(random_index(places.len(), rng)?)?)
 }
 
 /// Picks a random index below `length`, or `None` if that is 0.
-fn random_index(length: usize, draw: &mut KeyedRng) -> Option<usize> {
-    (length > 0).then(|| draw.random_below(length as u64) as usize)
+fn random_index(length: usize, rng: &mut KeyedRng) -> Option<usize> {
+    (length > 0).then(|| rng.random_below(length as u64) as usize)
 }
 
 /// Returns the moment just after the event of the fact at index `fact_index`, and the fact's actor.
@@ -96,21 +96,21 @@ fn moment_after_fact(trace: &Trace, fact_index: usize) -> Option<(RunPosition, A
 }
 
 /// Picks a random fault from the classes in `faults`, and returns the commands that inflict it on `target` at `at` for
-/// `duration`. Partitions may also involve `other`. Returns no commands if none of the classes is suitable.
+/// `duration`. Partitions may also involve `partition_peer`. Returns no commands if none of the classes is suitable.
 fn random_fault_commands(
     faults: &[FaultClass],
     target: ActorId,
-    other: ActorId,
+    partition_peer: ActorId,
     at: RunPosition,
     duration: Span,
-    draw: &mut KeyedRng,
+    rng: &mut KeyedRng,
 ) -> Vec<(RunPosition, Command)> {
     let has = |class: &FaultClass| faults.contains(class);
     let (who, span) = (ActorSelector::Actor(target), Some(duration));
     let later = RunPosition::at(at.at + duration);
     let mut choices: Vec<Vec<(RunPosition, Command)>> = Vec::new();
     if has(&FaultClass::Crash) {
-        let keep = (draw.random_below(2) == 0).then_some(0);
+        let keep = (rng.random_below(2) == 0).then_some(0);
         choices.push(vec![
             (at, Command::Crash { who: who.clone(), keep, torn: false }),
             (later, Command::Restart(who.clone())),
@@ -118,13 +118,13 @@ fn random_fault_commands(
     }
     if has(&FaultClass::Partition) {
         let mut groups = vec![vec![who.clone()]];
-        if draw.random_below(2) == 0 && other != target {
-            groups[0].push(ActorSelector::Actor(other));
+        if rng.random_below(2) == 0 && partition_peer != target {
+            groups[0].push(ActorSelector::Actor(partition_peer));
         }
         choices.push(vec![(at, Command::Cut { groups, span })]);
     }
-    if has(&FaultClass::OneWayPartition) && other != target {
-        let (from, to) = (vec![who.clone()], vec![ActorSelector::Actor(other)]);
+    if has(&FaultClass::OneWayPartition) && partition_peer != target {
+        let (from, to) = (vec![who.clone()], vec![ActorSelector::Actor(partition_peer)]);
         choices.push(vec![(at, Command::CutOneWay { from, to, span })]);
     }
     if has(&FaultClass::Pause) {
@@ -133,6 +133,6 @@ fn random_fault_commands(
     if choices.is_empty() {
         return Vec::new();
     }
-    let pick = draw.random_below(choices.len() as u64) as usize;
+    let pick = rng.random_below(choices.len() as u64) as usize;
     choices.swap_remove(pick)
 }

@@ -97,8 +97,8 @@ impl EmpiricalDistribution {
 }
 
 /// Computes a summary statistic. Returns `None` if `values` is empty or the result depends on a non-finite value.
-pub fn summarize(values: &[f64], summary: Statistic) -> Option<f64> {
-    match summary {
+pub fn summarize(values: &[f64], statistic: Statistic) -> Option<f64> {
+    match statistic {
         // Sum in the given order, so that the floating-point result does not depend on which thread produced each
         // value.
         Statistic::Mean => {

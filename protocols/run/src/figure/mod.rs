@@ -307,16 +307,16 @@ fn invalid_setting_error(input: &str, cause: ParseRunErrorKind) -> FigurePlanErr
     FigurePlanError::Setting { place: input.chars().take(60).collect(), cause }
 }
 
-/// Builds the run template for one scenario of a figure, with runs that last for `length`. `extra_assignment`, such as `nodes=5`,
-/// is applied after the scenario's own parameter assignments.
+/// Builds the run template for one scenario of a figure, with runs that last for `run_duration`. `extra_assignment`, such as
+/// `nodes=5`, is applied after the scenario's own parameter assignments.
 fn build_run_template(
     lab: &'static dyn Lab,
     scenario: &CurveScenario,
-    length: Span,
+    run_duration: Span,
     extra_assignment: Option<&str>,
 ) -> Result<RunTemplate, FigurePlanError> {
     let mut run = Run::new(lab);
-    run.end = Time(length.0).min(MAX_RUN_LENGTH);
+    run.end = Time(run_duration.0).min(MAX_RUN_LENGTH);
     for set in scenario.set.iter().copied().chain(extra_assignment) {
         run.parameters.assign(set).map_err(|wrong| invalid_setting_error(set, wrong.into()))?;
     }
@@ -338,10 +338,10 @@ fn build_run_template(
 
 /// Splits the optional time range off a command such as `2s..2.075s crash n1`. Returns the range's start, its end, and the
 /// command's text with only the start time (`2s crash n1`). Without a range, returns zero, `None` and the unchanged text.
-fn split_time_range(at: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
-    let (moment, rest) = at.split_once(' ').unwrap_or((at, ""));
-    let Some((from, to)) = moment.split_once("..") else { return Ok((Time::ZERO, None, at.to_owned())) };
-    let time = |text: &str| text.parse::<Time>().map_err(|wrong| invalid_setting_error(at, wrong.into()));
+fn split_time_range(command_text: &str) -> Result<(Time, Option<Time>, String), FigurePlanError> {
+    let (moment, rest) = command_text.split_once(' ').unwrap_or((command_text, ""));
+    let Some((from, to)) = moment.split_once("..") else { return Ok((Time::ZERO, None, command_text.to_owned())) };
+    let time = |text: &str| text.parse::<Time>().map_err(|wrong| invalid_setting_error(command_text, wrong.into()));
     Ok((time(from)?, Some(time(to)?), format!("{from} {rest}")))
 }
 
@@ -393,8 +393,8 @@ pub fn axis_positions_and_unit(values: &[&str]) -> (Vec<f64>, &'static str) {
 }
 
 /// The label of a summary statistic, such as `mean`, `median` or `p99`.
-pub fn summary_label(summary: Statistic) -> String {
-    match summary {
+pub fn summary_label(statistic: Statistic) -> String {
+    match statistic {
         Statistic::Mean => "mean".to_owned(),
         Statistic::Percentile(5_000) => "median".to_owned(),
         Statistic::Percentile(of) if of.is_multiple_of(100) => format!("p{}", of / 100),
@@ -430,7 +430,7 @@ pub fn suggested_sweep_values(run: &Run, parameter: &str) -> Vec<String> {
 
 /// A simulation that only measures one metric. It runs no consistency checkers and takes no snapshots.
 struct SingleMetricSimulation {
-    world: Box<dyn Running>,
+    simulation: Box<dyn Running>,
     trace: Trace,
     run: Run,
     measure_index: usize,
@@ -438,19 +438,19 @@ struct SingleMetricSimulation {
 
 impl SingleMetricSimulation {
     fn new(run: Run, measure_index: usize) -> Self {
-        Self { world: run.lab().start(run.kernel_setup()), trace: Trace::default(), run, measure_index }
+        Self { simulation: run.lab().start(run.kernel_setup()), trace: Trace::default(), run, measure_index }
     }
 
     /// Simulates at most `max_events` events. Returns the metric once the run has ended.
     fn advance_and_measure_if_finished(&mut self, max_events: u64) -> Option<f64> {
-        let room = DEFAULT_MAX_EVENTS.saturating_sub(self.world.events().0);
+        let room = DEFAULT_MAX_EVENTS.saturating_sub(self.simulation.events().0);
         let until = RunPosition::end_of(self.run.end);
         let stop =
-            self.world.advance(until, max_events.min(room), &mut TraceRecorder::for_trace(&mut self.trace));
+            self.simulation.advance(until, max_events.min(room), &mut TraceRecorder::for_trace(&mut self.trace));
         if stop == StopReason::EventLimit && max_events < room {
             return None;
         }
-        let values = self.run.lab().measure(&self.trace, self.world.moment().at);
+        let values = self.run.lab().measure(&self.trace, self.simulation.moment().at);
         // A run that was stopped early has no valid value.
         let whole = !matches!(stop, StopReason::EventLimit | StopReason::Stuck(_));
         Some(values.get(self.measure_index).copied().filter(|_| whole).unwrap_or(f64::NAN))
@@ -485,10 +485,10 @@ impl FigureTask {
                 (Some(FigureTaskResult::Points(part(*number))), COMPUTED_TASK_EVENT_COST)
             }
             FigureTaskKind::Simulation(metric_run) => {
-                let before = metric_run.world.events().0;
+                let before = metric_run.simulation.events().0;
                 let made =
                     metric_run.advance_and_measure_if_finished(max_events).map(FigureTaskResult::Value);
-                (made, (metric_run.world.events().0 - before).max(1))
+                (made, (metric_run.simulation.events().0 - before).max(1))
             }
         }
     }

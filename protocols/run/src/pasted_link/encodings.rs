@@ -139,11 +139,11 @@ fn unwrap_proofpoint_v3(text: &str) -> Option<String> {
 }
 
 /// Restores the characters that Proofpoint's URL Defense replaced with asterisks in `address`, taking them in order from
-/// `replaced`. `*` stands for one character, `**A` for two, `**B` for three, and so on.
-fn restore_proofpoint_chars(address: &str, replaced: &str) -> String {
+/// `original_chars`. `*` stands for one character, `**A` for two, `**B` for three, and so on.
+fn restore_proofpoint_chars(address: &str, original_chars: &str) -> String {
     const PROOFPOINT_RUN_LENGTH_ALPHABET: &str =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    let (mut restored, mut replaced) = (String::new(), replaced.chars());
+    let (mut restored, mut original_chars) = (String::new(), original_chars.chars());
     let mut letters = address.chars().peekable();
     while let Some(letter) = letters.next() {
         if letter != '*' {
@@ -151,7 +151,7 @@ fn restore_proofpoint_chars(address: &str, replaced: &str) -> String {
             continue;
         }
         let run = letters.next_if_eq(&'*').and_then(|_| PROOFPOINT_RUN_LENGTH_ALPHABET.find(letters.next()?));
-        restored.extend(replaced.by_ref().take(run.map_or(1, |index| index + 2)));
+        restored.extend(original_chars.by_ref().take(run.map_or(1, |index| index + 2)));
     }
     restored
 }

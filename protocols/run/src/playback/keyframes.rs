@@ -24,7 +24,7 @@ struct Keyframe {
     taken_at: Option<RunPosition>,
     event_count: u64,
     size_bytes: u64,
-    world: Box<dyn Running>,
+    simulation: Box<dyn Running>,
 }
 
 /// The keyframes of one run, in chronological order.
@@ -39,7 +39,7 @@ impl Keyframes {
     /// Creates the list with a single keyframe. `start` must never have been advanced.
     pub fn new(start: Box<dyn Running>) -> Self {
         let size_bytes = start.weight();
-        let first = Keyframe { taken_at: None, event_count: 0, size_bytes, world: start };
+        let first = Keyframe { taken_at: None, event_count: 0, size_bytes, simulation: start };
         Self {
             frames: vec![first],
             events_per_keyframe: EVENTS_PER_KEYFRAME,
@@ -87,15 +87,15 @@ impl Keyframes {
         (self.last().event_count + distance).saturating_sub(events).max(1)
     }
 
-    /// Saves a snapshot of `world` if a keyframe is due.
-    pub fn save_if_due(&mut self, world: &dyn Running, moment: RunPosition) {
-        let event_count = world.events().0;
+    /// Saves a snapshot of `simulation` if a keyframe is due.
+    pub fn save_if_due(&mut self, simulation: &dyn Running, moment: RunPosition) {
+        let event_count = simulation.events().0;
         if event_count <= self.last().event_count || self.events_until_next_keyframe(event_count) > 1 {
             return;
         }
-        let size_bytes = world.weight();
+        let size_bytes = simulation.weight();
         self.size_bytes += size_bytes;
-        self.frames.push(Keyframe { taken_at: Some(moment), event_count, size_bytes, world: world.fork() });
+        self.frames.push(Keyframe { taken_at: Some(moment), event_count, size_bytes, simulation: simulation.fork() });
         self.evict_to_fit_budget();
     }
 
@@ -116,12 +116,12 @@ impl Keyframes {
     pub fn latest_at_or_before(&self, moment: RunPosition) -> (u64, &dyn Running) {
         let count = self.frames.partition_point(|frame| frame.taken_at.is_none_or(|bound| bound <= moment));
         let frame = &self.frames[count.saturating_sub(1)];
-        (frame.event_count, frame.world.as_ref())
+        (frame.event_count, frame.simulation.as_ref())
     }
 
     /// Returns the moment of the latest keyframe (`None` for the initial state) and a copy of its state.
     pub fn clone_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Running>) {
-        (self.last().taken_at, self.last().world.fork())
+        (self.last().taken_at, self.last().simulation.fork())
     }
 
     /// Drops the keyframes taken at or after `moment`.
