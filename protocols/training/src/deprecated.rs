@@ -23,7 +23,7 @@ macro_rules! aliases {
         impl GradientSum {
             fn is_right(&self) -> bool => has_valid_checksum;
             fn miscounted(&self) -> Self => with_flipped_bit;
-            fn weights(&self) -> Weights => to_weights;
+            fn weights(&self) -> Weights => to_gradient_array;
         }
     } };
     (descent::invariants) => { sim::renamed! {
@@ -55,6 +55,7 @@ macro_rules! aliases {
     } };
     (descent::model) => { sim::renamed! {
         const WEIGHTS: usize => WEIGHT_COUNT;
+        const NAMES: [&str; WEIGHT_COUNT] => WEIGHT_NAMES;
         const RIGHT: [i64; WEIGHT_COUNT] => GROUND_TRUTH_WEIGHTS;
         const ONE: i64 => FIXED_POINT_SCALE;
         impl Model { fn off(&self) -> u64 => loss; }
@@ -90,11 +91,11 @@ macro_rules! aliases {
         }
     } };
     (descent::worker) => { sim::renamed! {
-        struct Step => StepExchangeState;
+        struct Step => GradientSumProgress;
         impl Worker {
-            fn takes_part(&self) -> bool => has_joined_generation;
+            fn takes_part(&self) -> bool => has_joined_training;
             fn before(&self, me: ActorId) -> ActorId => previous_in_ring;
-            fn added(&self) -> impl Iterator<Item = u16> => contributors_per_chunk;
+            fn added(&self) -> impl Iterator<Item = u16> => workers_summed_per_chunk;
         }
     } };
 }

@@ -3,23 +3,22 @@
 use super::{Model, Settings};
 use std::ops::RangeInclusive;
 
-/// The maximum number of warm-up steps that the single-machine baseline trains before the first step in the loss chart, when it
-/// has no checkpoint to start from. The limit keeps drawing cheap in long runs.
-const MAX_WARM_UP_STEPS: u64 = 400;
+/// The most steps that are trained before the first plotted one, when the loss chart computes a single machine's losses without a
+/// checkpoint to start from. The limit bounds the time that it takes to draw the chart in a long run.
+const MAX_STEPS_BEFORE_CHART: u64 = 400;
 
-/// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train.
+/// Returns (step, loss) for each of `steps`, as a single machine without stale gradients would train. Training resumes from
+/// `checkpoint`, which must equal that machine's model at or before the first of `steps`.
 ///
-/// `checkpoint` is a model from no later than the first of `steps` that is known to equal the single machine's. Without
-/// one, training starts from the initial weights, at most [`MAX_WARM_UP_STEPS`] steps early. That is exact for the
-/// first steps of a run. Later it relies on gradient descent forgetting its initial weights, which takes longer than
-/// that only at the lowest learning rates.
+/// Without a checkpoint, it starts from the initial weights and skips all but [`MAX_STEPS_BEFORE_CHART`] of the earlier steps.
+/// Skipping changes the losses only at the lowest learning rates, where the model needs more steps to converge.
 pub(super) fn single_machine_losses(
     steps: RangeInclusive<u64>,
     checkpoint: Option<&Model>,
     settings: &Settings,
 ) -> Vec<(u64, u64)> {
     let settings = Settings { staleness: 0, ..settings.clone() };
-    let initial = || Model { step: steps.start().saturating_sub(MAX_WARM_UP_STEPS), ..Model::default() };
+    let initial = || Model { step: steps.start().saturating_sub(MAX_STEPS_BEFORE_CHART), ..Model::default() };
     let mut model = checkpoint.cloned().unwrap_or_else(initial);
     let loss = |step| {
         (model.step..step).for_each(|_| model.train_single_machine_step(&settings));

@@ -48,12 +48,12 @@ impl Requests for TrainingClient {
             ClientRequest::Train { steps } => ("add", Some(Value::from(*steps))),
             ClientRequest::ReadTrainingProgress => ("read", None),
         };
-        let label = super::fact::reword_trace_text(&ask.label()).into_owned();
+        let label = super::fact::trace_text_for_display(&ask.label()).into_owned();
         (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 
     fn send(&mut self, open: &mut PendingRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
-        let (text, node) = (open.request.stable_trace_text().into(), open.node);
+        let (text, node) = (open.request.hashed_trace_text().into(), open.node);
         context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
         context.rule("request", || {
             let verb = if is_retry { "resends" } else { "sends" };
@@ -64,13 +64,13 @@ impl Requests for TrainingClient {
     }
 
     fn gave_up(&mut self, open: &PendingRequest, context: &mut Context<'_>) {
-        context.report_fact(Fact::GaveUp { text: open.request.stable_trace_text().into() });
+        context.report_fact(Fact::GaveUp { text: open.request.hashed_trace_text().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.take_request_if_current(number, context) else { return };
-        let (text, told) = (open.request.stable_trace_text().into(), answer.stable_trace_text().into());
+        let (text, told) = (open.request.hashed_trace_text().into(), answer.hashed_trace_text().into());
         let (outcome, step) = match answer {
             ServerResponse::Saved { step, .. } => (OperationOutcome::Ok, step),
             ServerResponse::TooManyPendingSteps => (OperationOutcome::Failed, 0),

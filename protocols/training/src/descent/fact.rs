@@ -66,28 +66,29 @@ pub enum Fact {
     #[matters]
     Finds { node: ActorId, step: u64 },
 
-    #[says("{me} sends the request “{}”", reword_trace_text(text))]
+    #[says("{me} sends the request “{}”", trace_text_for_display(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”", reword_trace_text(text))]
+    #[says("{me} retries the request “{}”", trace_text_for_display(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says(
         "{node} responds to {me}'s request “{}” with “{}”",
-        reword_trace_text(text),
-        reword_trace_text(answer)
+        trace_text_for_display(text),
+        trace_text_for_display(answer)
     )]
     #[values(text, answer, step)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
     #[says(
         "{me} gives up on the request “{}” without knowing whether it took effect",
-        reword_trace_text(text)
+        trace_text_for_display(text)
     )]
     #[matters]
     GaveUp { text: Arc<str> },
 }
 
-/// Translates the fixed text that facts record for a request or response into the wording that users see.
-pub(super) fn reword_trace_text(text: &str) -> Cow<'_, str> {
+/// Converts the text that the trace records for a request or response, such as `how far?`, into the wording that users see, such
+/// as `get progress`. The two differ because rewording the recorded text would change trace hashes.
+pub(super) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
     DisplayNames::new(DISPLAY_NAMES).current_wording(text)
 }
 

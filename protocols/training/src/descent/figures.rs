@@ -6,7 +6,7 @@ use sim::figure::{Axis, CurvePoint, FigureMethod, ReferenceCurve};
 use sim::kit::Experiment;
 
 /// The name of the figure's curve: the largest learning rate at which training converges.
-const MAX_LEARNING_RATE_LABEL: &str = "the largest that learns";
+const LEARNING_RATE_CURVE_NAME: &str = "the largest that learns";
 
 sim::figures! {
     /// A stale gradient points downhill from where the model used to be. If the loss has the same curvature
@@ -19,8 +19,8 @@ sim::figures! {
         provenance: DerivedFromPublishedFormula,
         x: Axis::linear("staleness", "steps"),
         y: Axis::linear("learning rate", ""),
-        published: &[ReferenceCurve { name: MAX_LEARNING_RATE_LABEL, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
-        ours: FigureMethod::Computed { names: &[MAX_LEARNING_RATE_LABEL], parts: 4, part: find_max_stable_learning_rate },
+        published: &[ReferenceCurve { name: LEARNING_RATE_CURVE_NAME, points: &[(0.0, 2.0), (1.0, 1.0), (2.0, 0.618), (3.0, 0.445)] }],
+        ours: FigureMethod::Computed { names: &[LEARNING_RATE_CURVE_NAME], parts: 4, part: find_max_stable_learning_rate },
         tolerance: "within 0.03",
     }
 }
@@ -36,8 +36,8 @@ fn find_max_stable_learning_rate(staleness: u32) -> Vec<CurvePoint> {
     vec![(0, f64::from(staleness), f64::from(learns) / 100.0)]
 }
 
-/// Runs two workers for a few hundred steps with learning rate `rate`, in hundredths, and returns true if they have
-/// halved the loss.
+/// Trains with two workers for a few hundred steps, and returns true if they have halved the loss. Their gradients are
+/// `staleness` steps old, and `rate` is the learning rate in hundredths.
 fn training_converges(staleness: u32, rate: u32) -> bool {
     let measures = Experiment::new(&super::LAB)
         .set(&format!("staleness={staleness} rate={rate} workers=2 exchange=server"))

@@ -46,7 +46,7 @@ impl GradientSum {
         corrupted
     }
 
-    pub fn to_weights(&self) -> Weights {
+    pub fn to_gradient_array(&self) -> Weights {
         std::array::from_fn(|index| self.values.get(index).copied().unwrap_or(0))
     }
 }

@@ -38,7 +38,8 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Lies { limit: 1 }])
 }
 
-/// The guarantees that the lab claims under these settings. Progress requires clients to wait long enough for a response.
+/// Returns the guarantees that the lab claims under these settings. The safety guarantees are always included, but progress is
+/// included only if the timeouts are long enough ([`Settings::timeouts_allow_progress`]).
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);

@@ -28,9 +28,9 @@ pub enum ServerResponse {
 }
 
 impl ClientRequest {
-    /// Returns the text that the trace's facts record for this request, such as `train 5`. It must never change, because trace
-    /// hashes include it and the lab's goals match on it.
-    pub(super) fn stable_trace_text(&self) -> String {
+    /// Returns the text that stands for this request in a run's trace, such as `train 5`. It must never change, because trace
+    /// hashes include it and the conditions that lessons check match on it.
+    pub(super) fn hashed_trace_text(&self) -> String {
         match self {
             Self::Train { steps } => format!("train {steps}"),
             Self::ReadTrainingProgress => "how far?".to_owned(),
@@ -39,9 +39,9 @@ impl ClientRequest {
 }
 
 impl ServerResponse {
-    /// Returns the text that the trace's facts record for this response. It must never change, because trace hashes include it
-    /// and the lab's goals match on it.
-    pub(super) fn stable_trace_text(&self) -> String {
+    /// Returns the text that stands for this response in a run's trace. It must never change, because trace hashes include it and
+    /// the conditions that lessons check match on it.
+    pub(super) fn hashed_trace_text(&self) -> String {
         match self {
             Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
             Self::TooManyPendingSteps => "no, too many steps are still to be done".to_owned(),
@@ -62,8 +62,9 @@ pub enum Message {
     #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: ServerResponse },
 
-    /// A worker's heartbeat. `life` counts its starts, `step` is how many steps it has finished, and `goal` is the
-    /// target step that it knows of. The server resends the generation or target if the worker's is out of date.
+    /// A worker's heartbeat. `life` is its incarnation number, which rises with each restart, `step` is how many training steps
+    /// it has finished, and `goal` is the step that it has been told to train up to. If `generation` or `goal` is out of date,
+    /// the server sends the current one.
     #[says("heartbeat")]
     #[detail("heartbeat from a worker in generation {generation} that has finished {}", format_step_count(*step))]
     #[routine]
@@ -88,8 +89,8 @@ pub enum Message {
     #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]
     Part { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
-    /// Asks the previous worker in the ring to resend a gradient chunk of training step `step`. `hop` is the chunk's
-    /// position in that worker's order of sending, from 0.
+    /// Asks the previous worker in the ring to resend a gradient chunk of training step `step`. Each worker numbers the chunks
+    /// that it sends in a step from 0, and `hop` is the missing chunk's number.
     #[says("resend step {}", step + 1)]
     #[detail("request to resend the gradient chunk for step {}, hop {}", step + 1, hop + 1)]
     #[asks]

@@ -6,10 +6,10 @@
 //! slowest worker. Training with stale weights is faster, but can diverge.
 //!
 //! # The model ([`model`])
-//! A real but small linear regression that predicts the price of a flat from eight features, trained by gradient descent. It uses
-//! fixed-point arithmetic, so sums do not depend on the order of addition.
+//! A real but small linear regression that predicts the price of an apartment from eight features, trained by gradient descent.
+//! It uses fixed-point arithmetic, so sums do not depend on the order of addition.
 //!
-//! # Summing gradients ([`worker`], [`sum`])
+//! # Summing gradients ([`worker`], [`gradient_sum`])
 //! Gradients are summed by a ring all-reduce, in which each worker sends less than twice its gradient's size regardless of the
 //! number of workers, or by the parameter server. Each chunk carries a checksum. A receiver reports a mismatch, and the sender is
 //! quarantined for a while.
@@ -86,7 +86,8 @@ pub enum Timer {
     /// A worker sends its next heartbeat.
     #[named("beat")]
     Heartbeat,
-    /// A worker checks for progress, and asks again for whatever is overdue.
+    /// A worker checks whether it has made progress since this timer last fired. If not, it asks the previous worker in the ring
+    /// for the missing gradient chunk, or resends its gradient or checkpoint request to the server.
     #[named("again")]
     ResendTimeout,
     /// The server checks which workers are alive.

@@ -11,21 +11,30 @@ use sim::prelude::*;
 /// memory.
 const MAX_TRACKED_STEPS: usize = 16;
 
-/// Identifies one attempt at a training step, as (generation of workers, step). A later generation may redo a step.
-type AttemptId = (u32, u64);
+/// One attempt at a training step. A step is attempted again if a new set of workers (generation) restarts from before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct StepAttempt {
+    generation: u32,
+    step: u64,
+}
 
+/// A set of training samples from one batch. Bit i stands for the batch's sample i.
+type SampleBitSet = u64;
+
+/// Checks the lab's invariants during a run: checkpoints hold the right weights and survive crashes, and no two workers use the
+/// same sample in a training step.
 #[derive(Clone, Debug)]
 pub struct Monitor {
     settings: Settings,
     /// Plain gradient descent on one machine, which gives the weights that each checkpoint is compared with.
     single_machine_reference: ReferenceTrainer,
-    /// Gradient descent on one machine with gradients as stale as the workers', which checkpoints are also compared
-    /// with. `None` if `staleness` is 0.
-    stale_reference_trainer: Option<ReferenceTrainer>,
+    /// A single-machine trainer that applies each gradient `staleness` steps late, as the workers do. The monitor checks that
+    /// each checkpoint has this trainer's weights. `None` if `staleness` is 0.
+    delayed_gradient_reference: Option<ReferenceTrainer>,
     /// The number of training steps in the checkpoint that the server last saved or restarted from.
     newest_checkpoint_step: u64,
-    /// Which samples each worker used in each recent attempt at a training step. Bit i stands for the batch's sample i.
-    sample_masks_by_attempt: SortedMap<AttemptId, SortedMap<ActorId, u64>>,
+    /// Which samples each worker used in each recent attempt at a training step.
+    used_samples_by_attempt: SortedMap<StepAttempt, SortedMap<ActorId, SampleBitSet>>,
     /// The highest step that any client has been told is saved.
     max_acknowledged_step: u64,
     /// The highest training step that any worker has finished since the set of workers last changed. If the next set
@@ -39,9 +48,9 @@ impl sim::Monitor<DistributedTraining> for Monitor {
         Self {
             settings: settings.clone(),
             single_machine_reference: ReferenceTrainer::new(0),
-            stale_reference_trainer: (staleness > 0).then(|| ReferenceTrainer::new(staleness)),
+            delayed_gradient_reference: (staleness > 0).then(|| ReferenceTrainer::new(staleness)),
             newest_checkpoint_step: 0,
-            sample_masks_by_attempt: SortedMap::new(),
+            used_samples_by_attempt: SortedMap::new(),
             max_acknowledged_step: 0,
             max_finished_step: 0,
         }
@@ -60,14 +69,15 @@ impl sim::Monitor<DistributedTraining> for Monitor {
             }
             Fact::Learns { step, .. } => self.max_finished_step = self.max_finished_step.max(*step),
             Fact::Computes { step, generation, share, .. } => {
-                self.check_samples_disjoint(id, (*generation, *step), *share, report);
+                let attempt = StepAttempt { generation: *generation, step: *step };
+                self.check_workers_share_no_samples(id, attempt, *share, report);
             }
             Fact::Saves { model } => self.check_checkpoint_weights(model, report),
             Fact::Answered { step, answer, .. } => {
                 self.max_acknowledged_step = self.max_acknowledged_step.max(*step);
                 // The reply may have been in flight while the server restarted.
                 self.check_acknowledged_steps_saved(report);
-                let is_rejection = **answer == ServerResponse::TooManyPendingSteps.stable_trace_text();
+                let is_rejection = **answer == ServerResponse::TooManyPendingSteps.hashed_trace_text();
                 report.goal_reached_if(is_rejection, Invariant::SometimesTrainingRequestRejected);
             }
             _ => {}
@@ -76,19 +86,27 @@ impl sim::Monitor<DistributedTraining> for Monitor {
 }
 
 impl Monitor {
-    /// Records the samples that worker `id` used in one attempt at a training step, and reports a violation if another
-    /// worker used any of them. Bit i of `mask` stands for the batch's sample i.
-    fn check_samples_disjoint(&mut self, id: ActorId, key: AttemptId, mask: u64, report: &mut MonitorReport) {
-        report.goal_reached_if(mask == 0, Invariant::SometimesWorkerGetsNoSamples);
-        let shares = self.sample_masks_by_attempt.entry(key).or_default();
+    /// Records the samples that `worker` used in one attempt at a training step, and reports a violation if another worker used
+    /// any of them.
+    fn check_workers_share_no_samples(
+        &mut self,
+        worker: ActorId,
+        attempt: StepAttempt,
+        samples: SampleBitSet,
+        report: &mut MonitorReport,
+    ) {
+        report.goal_reached_if(samples == 0, Invariant::SometimesWorkerGetsNoSamples);
+        let shares = self.used_samples_by_attempt.entry(attempt).or_default();
         // A restarted worker may compute the same share again.
-        shares.insert(id, mask);
-        if let Some((other, _)) = shares.iter().find(|(other, theirs)| **other != id && **theirs & mask != 0)
+        shares.insert(worker, samples);
+        if let Some((other, _)) =
+            shares.iter().find(|(other, theirs)| **other != worker && **theirs & samples != 0)
         {
-            let sentence = format!("{id} and {other} processed the same samples in step {}", key.1 + 1);
+            let sentence =
+                format!("{worker} and {other} processed the same samples in step {}", attempt.step + 1);
             report.violation(Invariant::SampleProcessedOncePerStep, sentence);
         }
-        keep_highest_keys(&mut self.sample_masks_by_attempt, MAX_TRACKED_STEPS);
+        keep_highest_keys(&mut self.used_samples_by_attempt, MAX_TRACKED_STEPS);
     }
 
     fn check_acknowledged_steps_saved(&self, report: &mut MonitorReport) {
@@ -109,7 +127,7 @@ impl Monitor {
             report.violation_if(*model.weights() != expected, invariant, describe);
         };
         compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
-        if let Some(delayed) = &mut self.stale_reference_trainer {
+        if let Some(delayed) = &mut self.delayed_gradient_reference {
             compare(delayed, "a single machine with delayed gradients", Invariant::WeightsMatchDelayedSgd);
         }
     }

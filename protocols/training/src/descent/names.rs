@@ -2,6 +2,7 @@
 
 use sim::names::Name;
 
+/// The titles and aliases that users see for the lab's IDs, such as those of its settings, guarantees and messages.
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("workers", "Workers").with_real_system_setting("PyTorch: world_size"),
     Name::setting("exchange", "Gradient exchange"),

@@ -21,21 +21,31 @@ struct GradientTransfer {
 pub(super) struct NetworkInterface {
     outgoing_transfers: VecDeque<GradientTransfer>,
     incoming_transfers: VecDeque<GradientTransfer>,
-    /// The number of the set of workers (generation) that the node trains with. Gradients from any other generation are not
-    /// queued, so they have no transmission delay.
+    /// The ID (generation) of the set of workers that the node trains with. Only gradients with this ID use bandwidth: any others
+    /// are passed on at once.
     membership_generation: u32,
     /// The number of workers that train together. A ring splits a gradient into this many chunks, so each chunk takes
     /// that fraction of the gradient's transmission time.
     worker_count: u64,
 }
 
-/// Identifies a gradient message by (generation, training step, ring hop), with hop 0 for one to or from the server.
+/// Identifies a gradient message among those to or from one peer. A resent message has the same ID as the original.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct GradientMessageId {
+    generation: u32,
+    step: u64,
+    /// How many chunks the sender sent before this one in the same training step, or 0 for a message to or from the server.
+    hop: u16,
+}
+
 /// Returns `None` if the message carries no gradient.
-fn gradient_message_id(message: &Message) -> Option<(u32, u64, u16)> {
+fn gradient_message_id(message: &Message) -> Option<GradientMessageId> {
     use Message::{Part, Push, Total};
     match *message {
-        Part { generation, step, hop, .. } => Some((generation, step, hop)),
-        Push { generation, step, .. } | Total { generation, step, .. } => Some((generation, step, 0)),
+        Part { generation, step, hop, .. } => Some(GradientMessageId { generation, step, hop }),
+        Push { generation, step, .. } | Total { generation, step, .. } => {
+            Some(GradientMessageId { generation, step, hop: 0 })
+        }
         _ => None,
     }
 }
@@ -60,10 +70,10 @@ impl NetworkInterface {
         context.cancel_timer(Timer::GradientReceiveFinished);
     }
 
-    /// Returns how long a message occupies the interface. Returns `None` if it need not queue: it carries no gradient
-    /// of the current set of workers, or takes no time.
+    /// Returns how long it takes to send or receive a message at the node's bandwidth, or `None` if the message passes without
+    /// delay. Only gradients take time, and only those whose generation (the ID of a set of workers) is the node's current one.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
-        gradient_message_id(message).filter(|key| key.0 == self.membership_generation)?;
+        gradient_message_id(message).filter(|id| id.generation == self.membership_generation)?;
         let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
         let time = Span(context.settings().gradient_transmission_time().0 / parts);
         (time > Span::ZERO).then_some(time)
@@ -87,7 +97,11 @@ impl NetworkInterface {
 
     /// Delays incoming gradients by their transmission time. Returns the event that the node should handle now: a fully
     /// received gradient, or any unrelated event. Returns `None` if the interface consumed the event.
-    pub(super) fn delay_for_bandwidth(&mut self, event: Event, context: &mut Context<'_>) -> Option<Event> {
+    pub(super) fn queue_or_deliver_event(
+        &mut self,
+        event: Event,
+        context: &mut Context<'_>,
+    ) -> Option<Event> {
         match event {
             Event::Message { from, message } => {
                 let Some(transmission_time) = self.transmission_time(&message, context) else {

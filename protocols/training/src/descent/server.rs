@@ -26,6 +26,13 @@ struct PartialGradientSum {
     sum: Arc<GradientSum>,
 }
 
+/// A model that the server is writing to disk, and how many of its [`PARTS_PER_CHECKPOINT`] parts are written so far.
+#[derive(Clone, Debug, Serialize)]
+struct CheckpointWrite {
+    model: Arc<Model>,
+    parts_written: u8,
+}
+
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ParameterServer {
     /// The in-memory copy of the server's disk state, including writes that are not durable yet.
@@ -36,13 +43,12 @@ pub struct ParameterServer {
     /// The workers that are training now, each with how many times it had started when it was admitted (its
     /// incarnation). A heartbeat with a higher count reveals a restart.
     active_incarnations: SortedMap<ActorId, u32>,
-    /// The checkpoint from which the current set of workers (generation) started. All of them must get this one, even
-    /// if a newer checkpoint is saved first.
+    /// The checkpoint from which the current set of workers started. The server keeps it after saving newer ones, so that a
+    /// worker that missed the start message still begins from the same model as the others.
     starting_checkpoint: Arc<Model>,
     /// The workers that are quarantined for corrupt gradients, and when each quarantine ends.
     quarantine_end_by_worker: SortedMap<ActorId, Time>,
-    /// The model being saved to disk, and how many of its [`PARTS_PER_CHECKPOINT`] parts are written so far.
-    checkpoint_in_progress: Option<(Arc<Model>, u8)>,
+    checkpoint_in_progress: Option<CheckpointWrite>,
     /// A newer model to save once the checkpoint in progress is written. A later request replaces it.
     queued_checkpoint: Option<Arc<Model>>,
     /// The clients that get their response only once a checkpoint includes the training steps that they requested.
@@ -68,7 +74,7 @@ impl ParameterServer {
 
     /// Returns how many training steps the checkpoint being written includes, or `None` if none is being written.
     pub fn pending_checkpoint_step(&self) -> Option<u64> {
-        self.checkpoint_in_progress.as_ref().map(|(model, _)| model.step)
+        self.checkpoint_in_progress.as_ref().map(|write| write.model.step)
     }
 
     fn persist(&mut self, record: ServerDiskRecord, context: &mut Context<'_>) {
@@ -82,7 +88,7 @@ impl ParameterServer {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.delay_for_bandwidth(event, context) else { return };
+        let Some(event) = self.network_interface.queue_or_deliver_event(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -173,10 +179,9 @@ impl ParameterServer {
 
     // --- membership ---
 
-    /// Restarts training from the last checkpoint with the live workers if a worker has timed out, restarted or been
-    /// quarantined. A restart loses unsaved steps, so merely adding a worker waits until all requested steps are saved
-    /// or `just_checkpointed` is true. The first start waits for all workers, or for the worker timeout. Does nothing
-    /// if no worker is alive.
+    /// Restarts training from the last checkpoint if the set of usable workers has changed and is not empty. Losing a worker
+    /// causes a restart at once. A restart discards unsaved steps, so a new worker is admitted only when all requested steps are
+    /// saved or `just_checkpointed` is true.
     fn restart_on_membership_change(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
         let (now, patience) = (context.monotonic_time(), context.settings().patience);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
@@ -197,6 +202,7 @@ impl ParameterServer {
             });
         }
         let begins = if self.active_incarnations.is_empty() {
+            // After the server starts, it waits for all workers, but no longer than the worker timeout.
             alive.len() == usize::from(context.settings().workers) || now.since(self.started_at) >= patience
         } else {
             let is_idle = self.stored_state.checkpoint_step() >= self.stored_state.goal;
@@ -207,10 +213,11 @@ impl ParameterServer {
         }
     }
 
-    /// Makes the given workers train together from the last checkpoint, under a new generation number so that messages
-    /// of the previous set are ignored. `members` maps each worker to how many times it has started.
-    fn restart_with_workers(&mut self, members: SortedMap<ActorId, u32>, context: &mut Context<'_>) {
-        self.active_incarnations = members;
+    /// Restarts training from the last checkpoint with the given workers. They get a new generation number, so that messages from
+    /// the previous set of workers are ignored. `incarnations` maps each worker to its incarnation number, which rises whenever
+    /// its process restarts.
+    fn restart_with_workers(&mut self, incarnations: SortedMap<ActorId, u32>, context: &mut Context<'_>) {
+        self.active_incarnations = incarnations;
         self.starting_checkpoint = self.stored_state.saved.clone().unwrap_or_default();
         self.partial_sums_by_step.clear();
         let generation = self.stored_state.generation + 1;
@@ -264,18 +271,20 @@ impl ParameterServer {
             let place = if over { "over the previous checkpoint" } else { "to a new file" };
             format!("starts writing the checkpoint for step {} {place}", model.step)
         });
-        self.checkpoint_in_progress = Some((model, 0));
+        self.checkpoint_in_progress = Some(CheckpointWrite { model, parts_written: 0 });
         self.write_next_checkpoint_part(context);
     }
 
     /// Writes the next part of the checkpoint in progress to disk. After the last part, it notifies the workers and waiting
     /// clients once the checkpoint is durable.
     fn write_next_checkpoint_part(&mut self, context: &mut Context<'_>) {
-        let Some((model, piece)) = self.checkpoint_in_progress.take() else { return };
+        let Some(CheckpointWrite { model, parts_written: piece }) = self.checkpoint_in_progress.take() else {
+            return;
+        };
         let over = context.settings().potholes.overwrite_checkpoint;
         self.persist(ServerDiskRecord::Piece { model: Arc::clone(&model), piece, over }, context);
         if piece + 1 < PARTS_PER_CHECKPOINT {
-            self.checkpoint_in_progress = Some((model, piece + 1));
+            self.checkpoint_in_progress = Some(CheckpointWrite { model, parts_written: piece + 1 });
             let pause = Span(context.settings().save.0 / u64::from(PARTS_PER_CHECKPOINT - 1));
             return context.set_timer(Timer::WriteNextCheckpointPart, pause.max(Span::micros(1)));
         }

@@ -176,7 +176,9 @@ impl Settings {
         membership_change + retries + training + disks + self.timeout * 2 + self.think * 2
     }
 
-    /// Returns true if clients wait long enough for a response, and a worker that is merely busy cannot time out.
+    /// Returns true if the timeouts are long enough for the lab to guarantee progress. Clients must wait at least
+    /// [`Self::recovery_time_bound`] before they give up, and the server's worker timeout must exceed any silence of a worker
+    /// that is merely busy. The resend timeout must also be at least 64 times the processing time `work`.
     pub fn timeouts_allow_progress(&self) -> bool {
         let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
         let clients_wait = self.give_up >= self.recovery_time_bound();

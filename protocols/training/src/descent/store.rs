@@ -11,12 +11,19 @@ pub const PARTS_PER_CHECKPOINT: u8 = 4;
 pub enum ServerDiskRecord {
     /// Records the number of a new set of workers (generation), so that no number is reused after a crash.
     Generation(u32),
-    /// Records a client's training request `number`. `until` is the step that must be saved before the server responds,
-    /// or `None` if the request was rejected.
+    /// Records a client's training request, whose ID is `number`. The server responds once it has written a checkpoint that
+    /// reaches training step `until`, which is `None` if it rejected the request.
     Asked { client: ActorId, number: u64, until: Option<u64> },
     /// Part number `piece`, from 0, of a checkpoint of `model`. It goes to a new file, unless `over` is true: then it
     /// overwrites the last checkpoint and so destroys it.
     Piece { model: Arc<Model>, piece: u8, over: bool },
+}
+
+/// How much of an unfinished checkpoint is on disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+struct CheckpointProgress {
+    step: u64,
+    parts_stored: u8,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -25,10 +32,10 @@ pub struct ServerDurableState {
     pub generation: u32,
     /// The model in the latest completely written checkpoint, or `None` if there is none.
     pub saved: Option<Arc<Model>>,
-    /// The checkpoint that is only partly written, as (training steps that it includes, parts stored so far).
-    partial_checkpoint: Option<(u64, u8)>,
-    /// Each client's latest training request, as (request number, step that must be saved before the response). The
-    /// step is `None` if the request was rejected.
+    /// How much of the next checkpoint is on disk, or `None` if no checkpoint is partly written.
+    checkpoint_progress: Option<CheckpointProgress>,
+    /// Each client's latest training request, as (request ID, target step). The server responds once it has written a checkpoint
+    /// that reaches the target step. The target is `None` if the server rejected the request.
     pub asked: SortedMap<ActorId, (u64, Option<u64>)>,
     /// The total number of training steps that the workers must finish to satisfy every accepted client request.
     pub goal: u64,
@@ -57,11 +64,12 @@ impl ServerDurableState {
                 if *over {
                     self.saved = None;
                 }
-                let continues = *piece == 0 || self.partial_checkpoint == Some((model.step, *piece));
-                self.partial_checkpoint = continues.then_some((model.step, piece + 1));
-                if self.partial_checkpoint == Some((model.step, PARTS_PER_CHECKPOINT)) {
+                let progress = |parts_stored: u8| CheckpointProgress { step: model.step, parts_stored };
+                let continues = *piece == 0 || self.checkpoint_progress == Some(progress(*piece));
+                self.checkpoint_progress = continues.then_some(progress(piece + 1));
+                if self.checkpoint_progress == Some(progress(PARTS_PER_CHECKPOINT)) {
                     self.saved = Some(Arc::clone(model));
-                    self.partial_checkpoint = None;
+                    self.checkpoint_progress = None;
                 }
             }
         }

@@ -1,7 +1,7 @@
 //! The lab-specific inspector fields, and tables that show the model's weights and the progress of the current gradient sum.
 
 use super::message::format_step_count;
-use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, NAMES};
+use super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS, WEIGHT_NAMES};
 use super::{
     Actor, DistributedTraining, Model, ParameterServer, ServerDurableState as Disk, Settings, Worker, fact,
 };
@@ -35,7 +35,7 @@ fn fill_server_view(server: &ParameterServer, view: &mut ActorView) {
 }
 
 fn fill_worker_view(me: ActorId, worker: &Worker, view: &mut ActorView) {
-    let (step, has_joined) = (worker.model.step, worker.has_joined_generation());
+    let (step, has_joined) = (worker.model.step, worker.has_joined_training());
     view.role = Some(if has_joined { fact::WORKER_ROLE } else { fact::JOINING_WORKER_ROLE });
     view.headline = match (has_joined, worker.is_idle()) {
         (false, _) => "Waiting to join the training".to_owned(),
@@ -53,17 +53,18 @@ fn fill_worker_view(me: ActorId, worker: &Worker, view: &mut ActorView) {
 // --- state panels ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, DistributedTraining>) -> Vec<StatePanel> {
-    vec![model_weights_table(cluster), chunk_contributors_table(cluster)]
+    vec![model_weights_table(cluster), gradient_sum_progress_table(cluster)]
 }
 
-/// A table of how many workers have contributed to each chunk of each worker's current step.
-fn chunk_contributors_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
-    let chunk_counts = cluster.running(Actor::worker).map(|(_, it)| it.contributors_per_chunk().count());
+/// Returns a table with a row per worker and a column per chunk of the gradient that it will apply next. Each cell counts the
+/// workers whose gradients have been added into that chunk so far.
+fn gradient_sum_progress_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel {
+    let chunk_counts = cluster.running(Actor::worker).map(|(_, it)| it.workers_summed_per_chunk().count());
     let all = chunk_counts.max().unwrap_or_default();
     let columns = ["steps done".to_owned()].into_iter().chain((1..=all).map(|part| format!("chunk {part}")));
     let rows = cluster.running(Actor::worker).map(|(id, worker)| {
         let mut entries = vec![TableEntry::new(worker.model.step.to_string())];
-        for count in worker.contributors_per_chunk() {
+        for count in worker.workers_summed_per_chunk() {
             let tone = if count == 1 { Emphasis::Faint } else { Emphasis::InTransition };
             entries
                 .push(TableEntry::new(format!("{count} of {}", cluster.settings.workers)).emphasised(tone));
@@ -91,5 +92,5 @@ fn model_weights_table(cluster: &Cluster<'_, DistributedTraining>) -> StatePanel
     let entries = truth.into_iter().chain([TableEntry::default()]).collect();
     rows.push(TableRow { actor: None, name: "true values".into(), entries });
     let legend = "The model's weights, in thousands: the base price of a flat, and how much each feature adds or subtracts.";
-    StatePanel::table("Model", legend, NAMES.into_iter().chain(["loss"]), rows)
+    StatePanel::table("Model", legend, WEIGHT_NAMES.into_iter().chain(["loss"]), rows)
 }

@@ -2,7 +2,7 @@
 
 use super::server::ParameterServer;
 use super::store::ServerDurableState;
-use super::worker::{StepExchangeState, Worker};
+use super::worker::{GradientSumProgress, Worker};
 use super::{Actor, DistributedTraining, Fact, GradientExchange, Invariant, Model, Settings, baseline};
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
@@ -13,6 +13,15 @@ type LossCurve = Vec<(u64, u64)>;
 /// How many of the latest training steps the chart of the loss covers.
 const MAX_PLOTTED_STEPS: u64 = 120;
 
+/// The workers' recent losses, and a starting point for computing the losses that a single machine would have.
+struct LossHistory<'a> {
+    /// The workers' loss after each recent training step, newest first.
+    worker_losses: LossCurve,
+    /// A checkpoint from no later than the first plotted step. `None` if there is none that is sure to equal a single machine's
+    /// model, as when gradients are stale or a guarantee has been violated.
+    baseline_checkpoint: Option<&'a Model>,
+}
+
 /// What the whiteboard needs to draw one worker.
 struct WorkerSnapshot<'a> {
     id: ActorId,
@@ -20,11 +29,11 @@ struct WorkerSnapshot<'a> {
     state_if_running: Option<&'a Worker>,
     /// The worker's progress in summing gradients in the training step being drawn. `None` if it is down, is in an
     /// older generation or has no gradient for that step.
-    exchange_progress: Option<&'a StepExchangeState>,
+    gradient_sum_progress: Option<&'a GradientSumProgress>,
 }
 
 /// What the whiteboard needs to draw how the workers sum their gradients in one training step.
-struct ExchangeSnapshot<'a> {
+struct GradientExchangeSnapshot<'a> {
     /// The training step being drawn, counting from 0.
     step_number: u64,
     /// The workers that take part, in ring order.
@@ -32,7 +41,7 @@ struct ExchangeSnapshot<'a> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let round = ExchangeSnapshot::from_cluster(cluster);
+    let round = GradientExchangeSnapshot::from_cluster(cluster);
     let is_ring = cluster.settings.exchange == GradientExchange::RingAllReduce;
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
@@ -40,24 +49,25 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar
     let server = format!("server {}{state}", Settings::SERVER_NODE);
     let saved = store.map_or(0, ServerDurableState::checkpoint_step);
     let mut exchange =
-        if is_ring { round.ring_panel(past) } else { round.server_exchange_panel(past, &server, saved) };
+        if is_ring { round.ring_panel(past) } else { round.parameter_server_panel(past, &server, saved) };
     let outside = cluster.settings.worker_ids().filter(|id| round.ring_workers.iter().all(|it| it.id != *id));
     if round.ring_workers.len() < usize::from(cluster.settings.workers) {
         exchange.add_note(&format!("Not taking part: {}.", join_and(outside)), InTransition);
     }
-    exchange.notes.extend(round.describe_exchange_problem(past).map(|it| DiagramItem::new(&it, Violation)));
+    exchange
+        .notes
+        .extend(round.describe_bad_or_missing_gradient(past).map(|it| DiagramItem::new(&it, Violation)));
     let mut panels = vec![loss_chart_panel(cluster.settings, past), exchange];
     if is_ring {
         let checkpoint = format!("Parameter {server} has a checkpoint of step {saved}.");
-        panels.push(round.chunk_contributors_panel().with_note(&checkpoint, Plain));
+        panels.push(round.gradient_sum_progress_panel().with_note(&checkpoint, Plain));
     }
     Whiteboard { panels }
 }
 
-/// Returns the data for the loss chart: the workers' recent (step, loss) points, newest first, and a checkpoint from
-/// before them, from which the single-machine curve can be computed cheaply. The checkpoint is `None` if none is old
-/// enough, or if stale gradients or a violation may have made it differ from a single machine's model.
-fn loss_chart_data<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve, Option<&'a Model>) {
+/// Reads the trace backwards to collect the workers' loss after each of the latest training steps. It also looks for an earlier
+/// checkpoint, so that the chart can compute a single machine's losses for comparison without training from step 0.
+fn recent_loss_history<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> LossHistory<'a> {
     let mut curve = LossCurve::new();
     let is_exact = past.violation().is_none() && settings.staleness == 0;
     // Reading backwards skips the steps that were undone by a return to a checkpoint.
@@ -71,22 +81,24 @@ fn loss_chart_data<'a>(settings: &Settings, past: &TraceSoFar<'a>) -> (LossCurve
                     curve.insert(index, (*step, *off));
                 }
             }
-            Fact::Saves { model } if is_exact && Some(model.step) <= first => return (curve, Some(model)),
+            Fact::Saves { model } if is_exact && Some(model.step) <= first => {
+                return LossHistory { worker_losses: curve, baseline_checkpoint: Some(model) };
+            }
             _ => {}
         }
     }
-    (curve, None)
+    LossHistory { worker_losses: curve, baseline_checkpoint: None }
 }
 
 /// Draws a chart of the workers' loss after each recent step, beside the loss that a single machine would have.
 fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let (violation, initial) = (past.violation(), Model::default().loss());
-    let (mut curve, checkpoint) = loss_chart_data(settings, past);
+    let LossHistory { worker_losses: mut curve, baseline_checkpoint } = recent_loss_history(settings, past);
     let (last, actual) = curve.first().copied().unwrap_or((0, initial));
     let first = last.saturating_sub(MAX_PLOTTED_STEPS);
     curve.extend((first == 0).then_some((0, initial)));
     curve.reverse();
-    let expected = baseline::single_machine_losses(first..=last.max(10), checkpoint, settings);
+    let expected = baseline::single_machine_losses(first..=last.max(10), baseline_checkpoint, settings);
     let alone = expected.iter().find(|(step, _)| *step == last).map_or(actual, |(_, loss)| *loss);
     // Stale gradients are meant to give another model, so only a loss that is far higher counts as wrong.
     let differs = violation.is_some_and(|it| match settings.staleness {
@@ -119,8 +131,8 @@ fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     panel
 }
 
-/// Returns a note that names the saved step and the older step that the server fell back to, or `None` unless the
-/// violation being shown is a lost checkpoint.
+/// If the violation being shown is a lost checkpoint, returns a note that gives the training step of that checkpoint and the
+/// earlier step that the server fell back to. Otherwise returns `None`.
 fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     let is_meant = |id| id == Invariant::CheckpointSurvivesCrash.name() || id == "interval-counter";
     let violation = past.shown_violation().filter(|it| is_meant(it.id))?;
@@ -141,14 +153,14 @@ fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
     None
 }
 
-impl<'a> ExchangeSnapshot<'a> {
-    /// Collects the newest generation's workers and the step to draw: their oldest unfinished step, or their last step
-    /// while they are idle.
+impl<'a> GradientExchangeSnapshot<'a> {
+    /// Takes a snapshot of the set of workers that most recently started training together. It shows their oldest unfinished
+    /// training step, or the previous step if none of them has begun that one.
     fn from_cluster(cluster: &'a Cluster<'_, DistributedTraining>) -> Self {
         let worker = |id| cluster.actor_state(id).and_then(Actor::worker);
         let all: Vec<ActorId> = cluster.settings.worker_ids().collect();
         let newest = all.iter().filter_map(|id| worker(*id)).max_by_key(|it| it.membership_generation);
-        let joined = newest.filter(|it| it.has_joined_generation());
+        let joined = newest.filter(|it| it.has_joined_training());
         let (generation, ring) =
             joined.map_or((0, &all[..]), |it| (it.membership_generation, &it.ring_members));
         let current = |id| worker(id).filter(|it| it.membership_generation == generation);
@@ -158,14 +170,14 @@ impl<'a> ExchangeSnapshot<'a> {
         let step_number = if has_started { next } else { next.saturating_sub(1) };
         let member = |id: &ActorId| {
             let exchange = current(*id).and_then(|it| it.steps.get(&step_number));
-            let exchange_progress = exchange.filter(|it| !it.parts.is_empty());
-            WorkerSnapshot { id: *id, state_if_running: worker(*id), exchange_progress }
+            let gradient_sum_progress = exchange.filter(|it| !it.parts.is_empty());
+            WorkerSnapshot { id: *id, state_if_running: worker(*id), gradient_sum_progress }
         };
         Self { step_number, ring_workers: ring.iter().map(member).collect() }
     }
 
     fn worker_card(worker: &WorkerSnapshot<'_>, past: &TraceSoFar<'_>) -> GraphCard {
-        let (state, style) = match (worker.state_if_running, worker.exchange_progress) {
+        let (state, style) = match (worker.state_if_running, worker.gradient_sum_progress) {
             (None, _) => ("down", Down),
             _ if past.is_paused(worker.id) => ("paused", Down),
             (_, Some(step)) if step.complete_sum.is_some() => ("has the sum", Plain),
@@ -187,8 +199,8 @@ impl<'a> ExchangeSnapshot<'a> {
         let mut graph = Graph { layout: GraphLayout::Ring, ..Graph::default() };
         for (index, (member, next)) in self.ring_links().enumerate() {
             graph.cards.push(Self::worker_card(member, past));
-            let hop = next.exchange_progress.map_or(0, |step| usize::from(step.next_hop_to_receive));
-            let item = match member.exchange_progress.and_then(|step| step.sent_chunks.get(hop)) {
+            let hop = next.gradient_sum_progress.map_or(0, |step| usize::from(step.merged_chunk_count));
+            let item = match member.gradient_sum_progress.and_then(|step| step.sent_chunks.get(hop)) {
                 _ if is_corrupting_link(member, next) => DiagramItem::new("corrupt", Violation),
                 Some(_) => {
                     let chunk = (index + 2 * count - hop) % count;
@@ -202,17 +214,24 @@ impl<'a> ExchangeSnapshot<'a> {
         Panel::new(&format!("Ring all-reduce of step {}", self.step_number + 1), Diagram::Graph(graph))
     }
 
-    /// Draws the workers around the parameter server, each pushing its gradient or holding the sum. `server` is the
-    /// server's label, and `saved_step` is the step of its checkpoint.
-    fn server_exchange_panel(&self, past: &TraceSoFar<'_>, server: &str, saved_step: u64) -> Panel {
+    /// Draws the workers around the parameter server, each pushing its gradient or holding the sum.
+    fn parameter_server_panel(
+        &self,
+        past: &TraceSoFar<'_>,
+        server_label: &str,
+        checkpoint_step: u64,
+    ) -> Panel {
         const POSITIONS: [(u16, u16); 8] = [(0, 0), (2, 0), (2, 2), (0, 2), (1, 0), (1, 2), (0, 1), (2, 1)];
         let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
-        let head = DiagramItem::new(&format!("parameter {server}\ncheckpoint of step {saved_step}"), Leader);
+        let head = DiagramItem::new(
+            &format!("parameter {server_label}\ncheckpoint of step {checkpoint_step}"),
+            Leader,
+        );
         graph.cards.push(GraphCard::new(head.selecting(Settings::SERVER_NODE)).placed_at(1, 1));
         for (index, (member, (column, row))) in (1..).zip(self.ring_workers.iter().zip(POSITIONS)) {
             graph.cards.push(Self::worker_card(member, past).placed_at(column, row));
             match member
-                .exchange_progress
+                .gradient_sum_progress
                 .map(|it| it.complete_sum.as_ref().map(|sum| sum.has_valid_checksum()))
             {
                 Some(Some(false)) => graph.add_edge(0, index, DiagramItem::new("corrupt", Violation)),
@@ -226,12 +245,14 @@ impl<'a> ExchangeSnapshot<'a> {
 
     /// Draws a grid with a row per worker and a column per gradient chunk. Each cell counts the gradients summed so
     /// far.
-    fn chunk_contributors_panel(&self) -> Panel {
+    fn gradient_sum_progress_panel(&self) -> Panel {
         let count = self.ring_workers.len();
         let mut grid = Grid::with_columns("chunk", 1..=count);
-        for &WorkerSnapshot { id, exchange_progress, .. } in &self.ring_workers {
+        for &WorkerSnapshot { id, gradient_sum_progress, .. } in &self.ring_workers {
             let mut row = GridRow::new(DiagramItem::new(&format!("worker {id}"), Plain).selecting(id));
-            for (chunk, sum) in (0..).zip(exchange_progress.iter().flat_map(|step| &step.parts).take(count)) {
+            for (chunk, sum) in
+                (0..).zip(gradient_sum_progress.iter().flat_map(|step| &step.parts).take(count))
+            {
                 let text = format!("{}/{count}", sum.of);
                 row.cells.push(Some(match usize::from(sum.of) {
                     _ if !sum.has_valid_checksum() => {
@@ -250,7 +271,7 @@ impl<'a> ExchangeSnapshot<'a> {
 
     /// Returns a note on what is wrong with the gradient exchange: corruption, duplicate samples, or a worker that the
     /// others wait for. Returns `None` if it finds none of these.
-    fn describe_exchange_problem(&self, past: &TraceSoFar<'_>) -> Option<String> {
+    fn describe_bad_or_missing_gradient(&self, past: &TraceSoFar<'_>) -> Option<String> {
         if let Some((member, next)) = self.ring_links().find(|(from, to)| is_corrupting_link(from, to)) {
             let (from, to) = (member.id, next.id);
             return Some(format!("Worker {from} sent corrupt sums, and {to} accepted them unchecked."));
@@ -258,10 +279,11 @@ impl<'a> ExchangeSnapshot<'a> {
         let violation = past.violation()?;
         if violation.id == "progress" {
             let workers = || self.ring_workers.iter();
-            let id = workers().find(|it| it.exchange_progress.is_none() && it.state_if_running.is_some())?.id;
+            let id =
+                workers().find(|it| it.gradient_sum_progress.is_none() && it.state_if_running.is_some())?.id;
             let is_current = violation.at == past.focus_time();
             let sentence = || format!("The others wait forever for worker {id}, which sends no gradient.");
-            return (is_current && workers().any(|it| it.exchange_progress.is_some())).then(sentence);
+            return (is_current && workers().any(|it| it.gradient_sum_progress.is_some())).then(sentence);
         }
         let computed = past.facts::<Fact>((Time::ZERO, past.now())).rev().take(200);
         let shares = computed.filter_map(|(_, worker, fact)| {
@@ -274,10 +296,12 @@ impl<'a> ExchangeSnapshot<'a> {
     }
 }
 
-/// Returns true if a gradient chunk was intact when `sender` sent it, but failed its checksum when `receiver`, the next
-/// worker in the ring, forwarded it.
+/// Returns true if a gradient chunk was corrupted on its way from `sender` to `receiver`, the next worker in the ring, and
+/// `receiver` accepted it. The evidence is that the sender's copy matches its checksum, but the chunk that the receiver then
+/// forwarded does not.
 fn is_corrupting_link(sender: &WorkerSnapshot<'_>, receiver: &WorkerSnapshot<'_>) -> bool {
-    let (Some(sender), Some(receiver)) = (sender.exchange_progress, receiver.exchange_progress) else {
+    let (Some(sender), Some(receiver)) = (sender.gradient_sum_progress, receiver.gradient_sum_progress)
+    else {
         return false;
     };
     let mut hops = sender.sent_chunks.iter().zip(receiver.sent_chunks.iter().skip(1));

@@ -13,18 +13,16 @@ use super::{Context, Event, Fact, GradientExchange, Message, Settings, Timer};
 use sim::prelude::*;
 use std::sync::Arc;
 
-/// A partial sum of gradients that messages and a worker's state can share without copying it.
-type SharedSum = Arc<GradientSum>;
-
 /// A worker's progress in summing one training step's gradient with those of the other workers.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct StepExchangeState {
-    /// The sum so far of each chunk of the gradient. If the server does the summing, the only entry is this worker's
-    /// whole gradient. Empty until the worker has computed its gradient.
+pub struct GradientSumProgress {
+    /// The gradient, split into one chunk per worker. Each chunk is the element-wise sum of the workers' gradients that have been
+    /// added to it so far; if the server does the summing, the only entry is this worker's whole gradient. Empty until the worker
+    /// has computed its gradient.
     pub parts: Vec<Arc<GradientSum>>,
-    /// How many of this step's chunks the worker has processed, and so the number of the ring transfer (hop) that it
-    /// needs next. A step with n workers has 2(n − 1) hops, numbered from 0.
-    pub(super) next_hop_to_receive: u16,
+    /// How many gradient chunks from the previous worker in the ring have been merged in this training step. It is also the hop
+    /// number of the chunk that is needed next: with n workers, each receives 2(n − 1) chunks, numbered from 0.
+    pub(super) merged_chunk_count: u16,
     /// Gradient chunks that cannot be merged yet, because an earlier one or this worker's own gradient is missing. The
     /// key is the hop number: the chunk's position in the order of sending.
     unmerged_chunks_by_hop: SortedMap<u16, Arc<GradientSum>>,
@@ -35,14 +33,23 @@ pub struct StepExchangeState {
     pub(super) complete_sum: Option<Arc<GradientSum>>,
 }
 
-/// What a worker is waiting for. If a field is the same at two resend timeouts in a row, the worker asks again.
+/// The gradient chunk that a worker needs next. If the server does the summing, it stands for the whole sum, with hop number 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+struct AwaitedChunk {
+    step: u64,
+    /// How many chunks the previous worker in the ring sends before this one in the same training step.
+    hop_number: u16,
+}
+
+/// The messages that a worker is waiting for. If it is waiting for the same one at two resend timeouts in a row, it has made no
+/// progress, so it asks for that message again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 struct AwaitedMessages {
-    /// The training step whose gradient sum is awaited, and the number of the next chunk transfer (ring hop) to receive
-    /// in it. `None` if the worker has no gradient for the step that it must apply next.
-    awaited_chunk: Option<(u64, u16)>,
-    /// The number of training steps in the checkpoint that the worker has requested and the server has not yet acknowledged, or
-    /// `None` if there is no such checkpoint.
+    /// The gradient chunk that the worker needs next for its oldest unfinished training step. `None` if it has not computed its
+    /// own gradient for that step.
+    awaited_chunk: Option<AwaitedChunk>,
+    /// The step number ([`Model::step`]) of the model that the worker has asked the server to save. `None` if the worker is not
+    /// waiting for the server to acknowledge a save.
     unacked_checkpoint_step: Option<u64>,
 }
 
@@ -61,11 +68,11 @@ pub struct Worker {
     /// The next step whose gradient the worker will compute.
     next_step_to_compute: u64,
     /// The state of the gradient exchange, by training step. Recently finished steps are kept for retransmission.
-    pub steps: SortedMap<u64, StepExchangeState>,
+    pub steps: SortedMap<u64, GradientSumProgress>,
     /// The model that this worker has asked the server to save, kept to repeat the request until it is acknowledged.
     unacked_checkpoint: Option<Arc<Model>>,
     /// What the worker was waiting for at its last resend timeout, so that the next one can detect a lack of progress.
-    awaited_at_last_timeout: AwaitedMessages,
+    previously_awaited_messages: AwaitedMessages,
     network_interface: NetworkInterface,
 }
 
@@ -78,7 +85,7 @@ impl Worker {
         worker
     }
 
-    pub fn has_joined_generation(&self) -> bool {
+    pub fn has_joined_training(&self) -> bool {
         !self.ring_members.is_empty()
     }
 
@@ -113,7 +120,7 @@ impl Worker {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        let Some(event) = self.network_interface.delay_for_bandwidth(event, context) else { return };
+        let Some(event) = self.network_interface.queue_or_deliver_event(event, context) else { return };
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
@@ -133,7 +140,8 @@ impl Worker {
                 self.target_step_count = goal;
                 (self.next_step_to_compute, self.model) = (model.step, (*model).clone());
                 self.steps.clear();
-                (self.unacked_checkpoint, self.awaited_at_last_timeout) = (None, AwaitedMessages::default());
+                (self.unacked_checkpoint, self.previously_awaited_messages) =
+                    (None, AwaitedMessages::default());
                 self.compute_pending_gradients(context);
             }
             Message::Goal { generation, goal } if generation == current => {
@@ -141,7 +149,7 @@ impl Worker {
                 self.compute_pending_gradients(context);
             }
             Message::Part { generation, step, hop, sum } if generation == current => {
-                self.on_chunk(from, step, hop, sum, context);
+                self.on_gradient_chunk(from, step, hop, sum, context);
             }
             Message::Missing { generation, step, hop } if generation == current => {
                 let sent = self.steps.get(&step).and_then(|step| step.sent_chunks.get(usize::from(hop)));
@@ -229,18 +237,25 @@ impl Worker {
     // --- the ring ---
 
     /// Buffers a gradient chunk from the previous worker in the ring, and merges it once all earlier ones are merged.
-    /// `hop` numbers the sender's chunks in `step` from 0. A chunk found corrupt is reported to the server instead.
-    fn on_chunk(&mut self, from: ActorId, step: u64, hop: u16, sum: SharedSum, context: &mut Context<'_>) {
-        if step < self.model.step || usize::from(hop) >= 2 * self.ring_members.len() {
+    /// `hop_number` numbers the sender's chunks in `step` from 0. A chunk found corrupt is reported to the server instead.
+    fn on_gradient_chunk(
+        &mut self,
+        from: ActorId,
+        step: u64,
+        hop_number: u16,
+        chunk: Arc<GradientSum>,
+        context: &mut Context<'_>,
+    ) {
+        if step < self.model.step || usize::from(hop_number) >= 2 * self.ring_members.len() {
             return;
         }
-        if reject_if_corrupt(&sum, from, step, context) {
+        if reject_if_corrupt(&chunk, from, step, context) {
             let wrong = Message::Wrong { generation: self.membership_generation, node: from };
             return context.send(Settings::SERVER_NODE, wrong);
         }
         let known = self.steps.entry(step).or_default();
-        if hop >= known.next_hop_to_receive {
-            known.unmerged_chunks_by_hop.insert(hop, sum);
+        if hop_number >= known.merged_chunk_count {
+            known.unmerged_chunks_by_hop.insert(hop_number, chunk);
             self.merge_and_forward_chunks(step, context);
         }
     }
@@ -251,7 +266,7 @@ impl Worker {
     fn merge_and_forward_chunks(&mut self, step_number: u64, context: &mut Context<'_>) {
         let (me, workers) = (self.position_in_ring(context.me()), self.ring_members.len());
         while let Some(step) = self.steps.get_mut(&step_number).filter(|step| !step.parts.is_empty()) {
-            let hop = usize::from(step.next_hop_to_receive);
+            let hop = usize::from(step.merged_chunk_count);
             if hop == 2 * (workers - 1) {
                 if step.complete_sum.is_none() {
                     let values: Vec<i64> = step.parts.iter().flat_map(|it| &it.values).copied().collect();
@@ -261,8 +276,8 @@ impl Worker {
                 }
                 return;
             }
-            let Some(got) = step.unmerged_chunks_by_hop.remove(&step.next_hop_to_receive) else { return };
-            step.next_hop_to_receive += 1;
+            let Some(got) = step.unmerged_chunks_by_hop.remove(&step.merged_chunk_count) else { return };
+            step.merged_chunk_count += 1;
             // Each hop brings the preceding chunk, which is added to during reduce-scatter and stored during all-gather.
             let index = (me + 2 * workers - hop - 1) % workers;
             let Some(part) = step.parts.get_mut(index) else { return };
@@ -303,7 +318,7 @@ impl Worker {
         while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();
             let (staleness, every) = (settings.staleness, settings.checkpoint);
-            self.model.apply_gradient(&sum.to_weights(), settings);
+            self.model.apply_gradient(&sum.to_gradient_array(), settings);
             let (step, off) = (self.model.step, self.model.loss());
             context.report_fact(Fact::Learns { step, off });
             context.rule("update", || {
@@ -333,10 +348,11 @@ impl Worker {
         let (number, me) = (self.model.step, context.me());
         let step = self.steps.get(&number).filter(|step| !step.parts.is_empty());
         let awaits = AwaitedMessages {
-            awaited_chunk: step.map(|step| (number, step.next_hop_to_receive)),
+            awaited_chunk: step
+                .map(|step| AwaitedChunk { step: number, hop_number: step.merged_chunk_count }),
             unacked_checkpoint_step: self.unacked_checkpoint.as_ref().map(|model| model.step),
         };
-        let before = std::mem::replace(&mut self.awaited_at_last_timeout, awaits);
+        let before = std::mem::replace(&mut self.previously_awaited_messages, awaits);
         if awaits.unacked_checkpoint_step == before.unacked_checkpoint_step {
             self.ask_server_to_checkpoint(context);
         }
@@ -344,7 +360,7 @@ impl Worker {
             let is_ring = context.settings().exchange == GradientExchange::RingAllReduce;
             let node = if is_ring { self.previous_in_ring(me) } else { Settings::SERVER_NODE };
             if is_ring {
-                let (generation, hop) = (self.membership_generation, step.next_hop_to_receive);
+                let (generation, hop) = (self.membership_generation, step.merged_chunk_count);
                 context.send(node, Message::Missing { generation, step: number, hop });
             } else if let Some(sum) = step.parts.first() {
                 self.send_gradient_to_server(number, Arc::clone(sum), context);
@@ -360,9 +376,9 @@ impl Worker {
         }
     }
 
-    /// How many workers' gradients are summed in each chunk of the step that this worker will apply next. Empty until
-    /// it has computed its gradient for that step.
-    pub fn contributors_per_chunk(&self) -> impl Iterator<Item = u16> {
+    /// Returns, for each chunk of the gradient that this worker will apply next, how many workers' gradients have been added into
+    /// it. Returns no counts until the worker has computed its own gradient.
+    pub fn workers_summed_per_chunk(&self) -> impl Iterator<Item = u16> {
         self.steps.get(&self.model.step).into_iter().flat_map(|step| step.parts.iter().map(|part| part.of))
     }
 }
@@ -392,6 +408,7 @@ pub(super) fn reject_if_corrupt(
     verifies
 }
 
+// A ring splits the gradient into one chunk per worker, so the model needs a weight for each of up to eight workers.
 const _: () = assert!(WEIGHT_COUNT == 8, "each of up to eight workers has a part");
 
 crate::deprecated::aliases!(descent::worker);
