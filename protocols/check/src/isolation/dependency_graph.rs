@@ -98,7 +98,7 @@ impl DependencyGraphBuilder {
     pub(crate) fn advance_build(
         &mut self,
         history: &TransactionHistory,
-        facts: &ReadWriteIndex,
+        index: &ReadWriteIndex,
         steps_left: &mut u64,
     ) -> bool {
         while *steps_left > 0 && self.stage != BuildStage::Done {
@@ -127,18 +127,18 @@ impl DependencyGraphBuilder {
             }
             let cost = match self.stage {
                 BuildStage::VersionOrderEdges => {
-                    self.add_version_order_edges(history, facts);
-                    facts.agreed_prefix_len(self.next_item_in_stage)
+                    self.add_version_order_edges(history, index);
+                    index.agreed_prefix_len(self.next_item_in_stage)
                 }
                 BuildStage::TransactionEdges => {
                     match history.data_type() {
-                        KeyDataType::Lists => self.add_list_edges(history, facts),
-                        KeyDataType::Registers => self.add_register_edges(history, facts),
+                        KeyDataType::Lists => self.add_list_edges(history, index),
+                        KeyDataType::Registers => self.add_register_edges(history, index),
                     }
-                    self.add_session_order_edge(history, facts);
+                    self.add_session_order_edge(history, index);
                     history.micro_op_range(self.next_item_in_stage).len() as u32
                 }
-                BuildStage::AntiDependencies => self.add_anti_dependencies(history, facts),
+                BuildStage::AntiDependencies => self.add_anti_dependencies(history, index),
                 BuildStage::RealTimeEdges | BuildStage::Done => {
                     self.add_real_time_edges();
                     1
@@ -152,25 +152,25 @@ impl DependencyGraphBuilder {
 
     /// Adds write-write edges between the successive appenders to the key being processed, as far as all reads agree on the order
     /// of its list.
-    fn add_version_order_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
+    fn add_version_order_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let key = self.next_item_in_stage;
         let start = self.next_writer_by_list_prefix.len();
         self.next_writer_offsets_by_key.push(start as u32);
-        let (mut previous, mut previous_ok) = (NO_INDEX, NO_INDEX);
-        for version in &history.longest_read_list(key)[..facts.agreed_prefix_len(key) as usize] {
-            let VersionSource::WrittenBy(writer) = facts.version_source(key, *version) else {
+        let (mut previous, mut previous_acked) = (NO_INDEX, NO_INDEX);
+        for version in &history.longest_read_list(key)[..index.agreed_prefix_len(key) as usize] {
+            let VersionSource::WrittenBy(writer) = index.version_source(key, *version) else {
                 self.next_writer_by_list_prefix.push(NO_INDEX);
                 continue;
             };
             self.next_writer_by_list_prefix.push(writer);
-            self.add_write_write_edges(facts, (previous, previous_ok), writer);
+            self.add_write_write_edges(index, (previous, previous_acked), writer);
             previous = writer;
-            if facts.is_commit_acknowledged(writer) {
-                previous_ok = writer;
+            if index.is_commit_acknowledged(writer) {
+                previous_acked = writer;
             }
         }
         self.next_writer_by_list_prefix.push(NO_INDEX);
-        self.last_and_acked_writer_by_key.push((previous, previous_ok));
+        self.last_and_acked_writer_by_key.push((previous, previous_acked));
         // Where a writer is unknown, use the next known one.
         let mut follower = NO_INDEX;
         for slot in self.next_writer_by_list_prefix[start..].iter_mut().rev() {
@@ -182,29 +182,29 @@ impl DependencyGraphBuilder {
     }
 
     /// Adds a write-write edge to `writer` from the key's previous writer, `previous`. If `writer` is acknowledged, also adds one
-    /// from the last acknowledged writer, `previous_ok`, which remains valid even if `previous` turns out to have aborted.
+    /// from the last acknowledged writer, `previous_acked`, which remains valid even if `previous` turns out to have aborted.
     fn add_write_write_edges(
         &mut self,
-        facts: &ReadWriteIndex,
-        (previous, previous_ok): (u32, u32),
+        index: &ReadWriteIndex,
+        (previous, previous_acked): (u32, u32),
         writer: u32,
     ) {
         if previous != NO_INDEX && previous != writer {
             self.edges.push(previous, EdgeKind::WriteWrite, writer);
         }
-        let between = previous_ok != previous && previous_ok != writer && previous_ok != NO_INDEX;
-        if between && facts.is_commit_acknowledged(writer) {
-            self.edges.push(previous_ok, EdgeKind::WriteWrite, writer);
+        let between = previous_acked != previous && previous_acked != writer && previous_acked != NO_INDEX;
+        if between && index.is_commit_acknowledged(writer) {
+            self.edges.push(previous_acked, EdgeKind::WriteWrite, writer);
         }
     }
 
-    fn add_list_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
+    fn add_list_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let txn = self.next_item_in_stage;
-        if !facts.is_committed(txn) {
+        if !index.is_committed(txn) {
             return;
         }
-        for read in facts.external_reads(txn) {
-            if let VersionSource::WrittenBy(writer) = facts.version_source(read.key_id, read.version_id)
+        for read in index.external_reads(txn) {
+            if let VersionSource::WrittenBy(writer) = index.version_source(read.key_id, read.version_id)
                 && writer != txn
             {
                 self.edges.push(writer, EdgeKind::WriteRead, txn);
@@ -222,7 +222,7 @@ impl DependencyGraphBuilder {
         }
         for mop in history.micro_ops(txn) {
             if let MicroOp::Append { key, version } = mop
-                && facts.version_index_in_list(key, version).is_none()
+                && index.version_index_in_list(key, version).is_none()
                 && self.pending_anti_dependency_targets.last() != Some(&(key, txn))
             {
                 self.pending_anti_dependency_targets.push((key, txn));
@@ -230,14 +230,14 @@ impl DependencyGraphBuilder {
         }
     }
 
-    fn add_register_edges(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
+    fn add_register_edges(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let txn = self.next_item_in_stage;
-        for read in facts.external_reads(txn) {
-            match facts.version_source(read.key_id, read.version_id) {
+        for read in index.external_reads(txn) {
+            match index.version_source(read.key_id, read.version_id) {
                 VersionSource::Ambiguous => continue,
                 VersionSource::WrittenBy(writer) => {
                     self.edges.push(writer, EdgeKind::WriteRead, txn);
-                    if facts.final_version_written(txn, read.key_id).is_some() {
+                    if index.final_version_written(txn, read.key_id).is_some() {
                         self.pending_anti_dependency_targets.push((read.version_id, txn));
                     }
                 }
@@ -245,20 +245,20 @@ impl DependencyGraphBuilder {
             }
             self.pending_anti_dependency_sources.push((read.version_id, txn));
         }
-        for write in facts.final_writes(txn) {
+        for write in index.final_writes(txn) {
             // Every write overwrites the initial version, whatever its value.
-            self.pending_anti_dependency_targets.push((facts.initial_version(history, write.key_id), txn));
+            self.pending_anti_dependency_targets.push((index.initial_version(history, write.key_id), txn));
         }
     }
 
     /// If the transaction being processed committed, adds a session-order edge to it from its process's last acknowledged
     /// transaction. Also records its invocation and completion for the real-time edges.
-    fn add_session_order_edge(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) {
+    fn add_session_order_edge(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) {
         let txn = self.next_item_in_stage;
-        if !facts.is_committed(txn) {
+        if !index.is_committed(txn) {
             return;
         }
-        let is_ok = facts.is_commit_acknowledged(txn);
+        let is_ok = index.is_commit_acknowledged(txn);
         let previous = &mut self.last_committed_by_process[history.process_of(txn) as usize];
         if *previous != NO_INDEX {
             self.edges.push(*previous, EdgeKind::SessionOrder, txn);
@@ -275,7 +275,7 @@ impl DependencyGraphBuilder {
 
     /// Adds the pending anti-dependency edges, which lead from the readers of a list or register version to the transactions that
     /// later appended to it or overwrote it. Returns the cost in steps.
-    fn add_anti_dependencies(&mut self, history: &TransactionHistory, facts: &ReadWriteIndex) -> u32 {
+    fn add_anti_dependencies(&mut self, history: &TransactionHistory, index: &ReadWriteIndex) -> u32 {
         self.pending_anti_dependency_sources.sort_unstable();
         self.pending_anti_dependency_sources.dedup();
         self.pending_anti_dependency_targets.sort_unstable();
@@ -288,14 +288,14 @@ impl DependencyGraphBuilder {
             if history.data_type() == KeyDataType::Lists {
                 let last = self.last_and_acked_writer_by_key[of as usize];
                 for (_, writer) in group {
-                    self.add_write_write_edges(facts, last, *writer);
+                    self.add_write_write_edges(index, last, *writer);
                 }
             }
             from += readers[from..].partition_point(|(other, _)| *other < of);
             let count = readers[from..].partition_point(|(other, _)| *other == of);
             self.connect_readers_to_writers(&readers[from..from + count], group);
         }
-        debug_assert!(facts.external_read_count() >= readers.len());
+        debug_assert!(index.external_read_count() >= readers.len());
         (readers.len() + writers.len()) as u32
     }
 

@@ -104,7 +104,7 @@ pub struct IsolationReport {
     /// The reason for each model that was checked but left undecided.
     undecided_reasons: LiteMap<Model, UndecidedReason>,
     /// For each model that was proved directly rather than through a stronger one, the order of transactions that proves it.
-    witnesses: LiteMap<Model, WitnessOrder>,
+    witness_order_by_model: LiteMap<Model, WitnessOrder>,
     default_undecided_reason: UndecidedReason,
 }
 
@@ -112,10 +112,10 @@ impl IsolationReport {
     /// Returns an order that proves that `model` holds, with the model that the order was found for: `model` itself if it has its
     /// own witness, or else the strongest model with a witness that implies it. Returns `None` if there is no such witness.
     pub fn witness_for(&self, model: Model) -> Option<(Model, &WitnessOrder)> {
-        if let Some(own) = self.witnesses.get(&model) {
+        if let Some(own) = self.witness_order_by_model.get(&model) {
             return Some((model, own));
         }
-        let above = self.witnesses.iter().filter(|(shown, _)| shown.is_at_least_as_strong_as(model));
+        let above = self.witness_order_by_model.iter().filter(|(shown, _)| shown.is_at_least_as_strong_as(model));
         above
             .max_by_key(|(shown, _)| shown.all_implied_models().count())
             .map(|(shown, witness)| (*shown, witness))
@@ -297,7 +297,7 @@ pub struct IsolationCheck {
     pending_tasks: std::collections::VecDeque<ModelCheckTask>,
     satisfied_models: Vec<Model>,
     undecided_reasons: LiteMap<Model, UndecidedReason>,
-    witnesses: LiteMap<Model, WitnessOrder>,
+    witness_order_by_model: LiteMap<Model, WitnessOrder>,
     report: Option<IsolationReport>,
 }
 
@@ -322,7 +322,7 @@ impl IsolationCheck {
             pending_tasks: Default::default(),
             satisfied_models: Vec::new(),
             undecided_reasons: LiteMap::default(),
-            witnesses: LiteMap::default(),
+            witness_order_by_model: LiteMap::default(),
             report: None,
         }
     }
@@ -350,18 +350,18 @@ impl IsolationCheck {
             findings,
             statuses: ModelStatuses::from_results(self.findings.anomalies(), std::iter::empty()),
             undecided_reasons: LiteMap::default(),
-            witnesses: LiteMap::default(),
+            witness_order_by_model: LiteMap::default(),
             default_undecided_reason: UndecidedReason::BudgetExhausted,
         }
     }
 
-    /// Checks `history` against the models in `goal` in a single call, within about `step_budget` steps, and returns the report.
+    /// Checks `history` against `models` in a single call, within about `step_budget` steps, and returns the report.
     pub fn run_to_completion(
         history: Arc<TransactionHistory>,
-        goal: ModelsToDecide,
+        models: ModelsToDecide,
         step_budget: u64,
     ) -> IsolationReport {
-        let mut examination = Self::new(history, goal, step_budget);
+        let mut examination = Self::new(history, models, step_budget);
         loop {
             examination.advance(u64::MAX);
             if let Some(report) = examination.report.take() {
@@ -668,7 +668,7 @@ impl IsolationCheck {
         }
         for model in [task.checked_model()].iter().chain(task.extra_models_proved_by_success()) {
             self.satisfied_models.push(*model);
-            self.witnesses.insert(*model, witness.clone());
+            self.witness_order_by_model.insert(*model, witness.clone());
         }
     }
 
@@ -687,10 +687,10 @@ impl IsolationCheck {
         for order in ExtraOrderingEdges::ALL {
             let (uncommitted, committed) = read_uncommitted_and_committed_models(order);
             for model in [uncommitted, committed] {
-                let has_witness = self.witnesses.keys().any(|shown| shown.is_at_least_as_strong_as(model));
+                let has_witness = self.witness_order_by_model.keys().any(|shown| shown.is_at_least_as_strong_as(model));
                 if statuses.get(model) == ModelStatus::Holds && !has_witness {
                     let order = self.topological_witness(model == committed, order);
-                    self.witnesses.insert(model, WitnessOrder::Order(order));
+                    self.witness_order_by_model.insert(model, WitnessOrder::Order(order));
                 }
             }
         }
@@ -703,7 +703,7 @@ impl IsolationCheck {
             findings,
             statuses,
             undecided_reasons: std::mem::take(&mut self.undecided_reasons),
-            witnesses: std::mem::take(&mut self.witnesses),
+            witness_order_by_model: std::mem::take(&mut self.witness_order_by_model),
             default_undecided_reason: match self
                 .read_write_index
                 .as_ref()
@@ -718,7 +718,7 @@ impl IsolationCheck {
     /// Returns a topological order of transactions that proves read committed if `for_read_committed` is true, or else read
     /// uncommitted. The former covers all transactions known to have committed; the latter only those whose commit was
     /// acknowledged.
-    fn topological_witness(&self, for_read_committed: bool, order: ExtraOrderingEdges) -> Vec<u32> {
+    fn topological_witness(&self, for_read_committed: bool, extra_edges: ExtraOrderingEdges) -> Vec<u32> {
         let Some(facts) = &self.read_write_index else { return Vec::new() };
         let counts = |node: u32| {
             node >= self.history.len()
@@ -731,9 +731,9 @@ impl IsolationCheck {
         let keeps = |kind: EdgeKind| match kind {
             EdgeKind::WriteWrite => true,
             EdgeKind::WriteRead => for_read_committed,
-            EdgeKind::SessionOrder => order != ExtraOrderingEdges::DataDependenciesOnly,
+            EdgeKind::SessionOrder => extra_edges != ExtraOrderingEdges::DataDependenciesOnly,
             EdgeKind::RealTime | EdgeKind::ContinuesFromAuxiliaryNode => {
-                order == ExtraOrderingEdges::RealTime
+                extra_edges == ExtraOrderingEdges::RealTime
             }
             EdgeKind::ReadWrite | EdgeKind::InferredCommitOrder => false,
         };

@@ -467,12 +467,12 @@ impl PathFinder {
     }
 
     /// Finds a short cycle, as (kind, target) pairs, that consists of one of `closing_edges` and a path back to that edge's
-    /// source over the edge kinds in `return_kinds`. Tries at most [`MAX_CYCLE_CLOSING_EDGES_TRIED`] of them and keeps the
+    /// source over the edge kinds in `return_path_kinds`. Tries at most [`MAX_CYCLE_CLOSING_EDGES_TRIED`] of them and keeps the
     /// shortest. `steps_left` limits the search only after a first cycle is found.
     pub(crate) fn shortest_cycle(
         graph: &Graph,
         closing_edges: impl Iterator<Item = (u32, EdgeKind, u32)>,
-        return_kinds: EdgeKindSet,
+        return_path_kinds: EdgeKindSet,
         steps_left: &mut u64,
     ) -> Option<Vec<(EdgeKind, u32)>> {
         let mut finder = Self::new(graph);
@@ -482,7 +482,7 @@ impl PathFinder {
             // budget.
             let before = if best.is_some() { (*steps_left).min(200_000) } else { u64::MAX };
             let mut here = before;
-            let found = finder.shortest_path(graph, return_kinds, to, from, &mut here);
+            let found = finder.shortest_path(graph, return_path_kinds, to, from, &mut here);
             *steps_left = steps_left.saturating_sub(before - here);
             let Some(found) = found else { continue };
             let length =

@@ -146,8 +146,8 @@ impl TransactionHistoryBuilder {
         Ok(())
     }
 
-    fn intern_micro_op(&mut self, step: &TransactionStepInput, is_acknowledged: bool) -> MicroOp {
-        match step {
+    fn intern_micro_op(&mut self, input: &TransactionStepInput, is_acknowledged: bool) -> MicroOp {
+        match input {
             TransactionStepInput::Append { key, value } => {
                 let key = self.intern_key(key);
                 MicroOp::Append { key, version: self.intern_version(key, value) }

@@ -232,8 +232,8 @@ impl TransactionHistory {
     }
 
     /// Returns the micro-operation with this history-wide index. [`Self::micro_op_range`] gives the indexes of one transaction.
-    pub fn micro_op(&self, step_index: u32) -> MicroOp {
-        self.micro_ops[step_index as usize]
+    pub fn micro_op(&self, history_wide_index: u32) -> MicroOp {
+        self.micro_ops[history_wide_index as usize]
     }
 
     /// The elements of a list as versions of its key, oldest first.

@@ -62,13 +62,13 @@ impl ModelHierarchyDiagram {
     /// Lays out the given models.
     pub fn from_models(models: ModelSet) -> ModelHierarchyDiagram {
         let members: Vec<Model> = models.iter().collect();
-        let covers = direct_implication_pairs(&members);
-        let layer = assign_layers(members.len(), &covers);
+        let edges = direct_implication_pairs(&members);
+        let layer = assign_layers(members.len(), &edges);
         let mut layout = LayeredLayout::new(layer, members.len());
         let chains: Vec<Vec<Vertex>> =
-            covers.iter().map(|(from, to)| layout.connect_via_dummy_vertices(*from, *to)).collect();
+            edges.iter().map(|(from, to)| layout.connect_via_dummy_vertices(*from, *to)).collect();
         layout.minimize_crossings();
-        let spot = layout.coordinates();
+        let spot = layout.vertex_positions_per_mille();
         // Leave out the bend points, which share the rows with the models.
         let models = layout.vertices_by_layer.iter().flatten().filter(|vertex| **vertex < members.len());
         let placed = models.map(|vertex| PositionedModel {
@@ -84,7 +84,7 @@ impl ModelHierarchyDiagram {
         };
         ModelHierarchyDiagram {
             models: placed.collect(),
-            lines: covers.iter().zip(&chains).map(line).collect(),
+            lines: edges.iter().zip(&chains).map(line).collect(),
             layers: layout.vertices_by_layer.len() as u32,
         }
     }
@@ -111,29 +111,29 @@ impl ModelHierarchyDiagram {
 fn direct_implication_pairs(members: &[Model]) -> Vec<(Vertex, Vertex)> {
     let implied: Vec<ModelSet> = members.iter().map(|member| member.all_implied_models()).collect();
     let is_above = |a: Vertex, b: Vertex| a != b && implied[a].contains(members[b]);
-    let mut covers = Vec::new();
+    let mut edges = Vec::new();
     for from in 0..members.len() {
         for to in (0..members.len()).filter(|to| is_above(from, *to)) {
             if !(0..members.len()).any(|between| is_above(from, between) && is_above(between, to)) {
-                covers.push((from, to));
+                edges.push((from, to));
             }
         }
     }
-    covers
+    edges
 }
 
-/// Returns each vertex's layer, 0 being the top, given the (upper, lower) edges in `covers`. A vertex's layer is the length of
+/// Returns each vertex's layer, 0 being the top, given the (upper, lower) pairs in `edges`. A vertex's layer is the length of
 /// the longest path down to it, except that a vertex with no parent goes directly above its highest child.
-fn assign_layers(vertex_count: usize, covers: &[(Vertex, Vertex)]) -> Vec<u32> {
+fn assign_layers(vertex_count: usize, edges: &[(Vertex, Vertex)]) -> Vec<u32> {
     let mut layer: Vec<u32> = vec![0; vertex_count];
     for _ in 0..vertex_count {
-        for (from, to) in covers {
+        for (from, to) in edges {
             layer[*to] = layer[*to].max(layer[*from] + 1);
         }
     }
     for vertex in 0..vertex_count {
-        if covers.iter().all(|(_, to)| *to != vertex) {
-            let below = covers.iter().filter(|(from, _)| *from == vertex).map(|(_, to)| layer[*to]).min();
+        if edges.iter().all(|(_, to)| *to != vertex) {
+            let below = edges.iter().filter(|(from, _)| *from == vertex).map(|(_, to)| layer[*to]).min();
             layer[vertex] = below.map_or(0, |below| below.saturating_sub(1));
         }
     }
@@ -249,7 +249,7 @@ impl LayeredLayout {
     }
 
     /// The (x, y) position of each vertex, in thousandths of the drawing's width and height.
-    fn coordinates(&self) -> Vec<(u32, u32)> {
+    fn vertex_positions_per_mille(&self) -> Vec<(u32, u32)> {
         let mut coordinates = vec![(0, 0); self.layer_by_vertex.len()];
         let depth = self.vertices_by_layer.len() as u32;
         for (row, layer) in self.vertices_by_layer.iter().zip(0..) {

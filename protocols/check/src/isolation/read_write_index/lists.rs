@@ -125,12 +125,12 @@ impl ReadWriteIndexBuilder {
     }
 
     /// Checks one list read by the transaction being indexed for anomalies, and records the part that other transactions wrote as
-    /// an external read. `step` is the read's index within the transaction.
+    /// an external read. `op_index` is the read's index within the transaction.
     pub(super) fn process_list_read(
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
-        step: u32,
+        op_index: u32,
         key: u32,
         list: ObservedListHandle,
     ) {
@@ -146,12 +146,12 @@ impl ReadWriteIndexBuilder {
         if let Some(expected) = expected {
             findings.record(Anomaly::Internal, || AnomalyProof::Internal {
                 transaction: txn,
-                step,
+                step: op_index,
                 expected,
             });
         }
         let state = self.key_state_mut(key);
-        state.last_read_micro_op = step;
+        state.last_read_micro_op = op_index;
         state.appends_since_last_read = 0;
         state.longest_list_prefix_read =
             state.longest_list_prefix_read.max(list.len_if_prefix_of_longest().unwrap_or(0));
@@ -323,10 +323,10 @@ fn find_reader_of_element(history: &TransactionHistory, key: u32, index: u32) ->
     (0..history.len()).find(saw).unwrap_or(NO_INDEX)
 }
 
-/// The list that micro-operation `step` of `txn` read, counting from 0 within the transaction, or `None` if it is not a list read
+/// The list that micro-operation `op_index` of `txn` read, counting from 0 within the transaction, or `None` if it is not a list read
 /// with a known result.
-fn list_read_at_step(history: &TransactionHistory, txn: u32, step: u32) -> Option<ObservedListHandle> {
-    match history.micro_op(history.micro_op_range(txn).start + step) {
+fn list_read_at_step(history: &TransactionHistory, txn: u32, op_index: u32) -> Option<ObservedListHandle> {
+    match history.micro_op(history.micro_op_range(txn).start + op_index) {
         MicroOp::Read { seen: ReadResult::List(list), .. } => Some(list),
         _ => None,
     }

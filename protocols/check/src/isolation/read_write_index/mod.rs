@@ -453,7 +453,7 @@ impl ReadWriteIndexBuilder {
         &mut self,
         history: &TransactionHistory,
         findings: &mut AnomalyFindings,
-        is_list: bool,
+        is_list_history: bool,
     ) {
         self.index.read_offsets_by_txn.push(self.index.external_reads.len() as u32);
         if self.index.commit_status_by_txn[self.current_item_in_pass as usize] != CommitStatus::Acknowledged {
@@ -469,7 +469,7 @@ impl ReadWriteIndexBuilder {
                     self.key_state_mut(key);
                 }
                 MicroOp::Read { key, seen: ReadResult::Version(version) } => {
-                    debug_assert!(!is_list);
+                    debug_assert!(!is_list_history);
                     self.process_register_read(history, findings, step, key, version);
                 }
                 MicroOp::Read { key, seen: ReadResult::List(list) } => {
