@@ -1,13 +1,13 @@
 //! Finds the point of no return: the step after which a run's violation became all but inevitable.
 //!
 //! The failing run is forked at several moments. From each moment it is continued a hundred times with the same faults
-//! and fresh randomness ([`Command::Redraw`]). The fraction of these *futures* that also violate the guarantee
+//! and fresh randomness ([`Command::Redraw`]). The fraction of these *continuations* that also violate the guarantee
 //! estimates the probability of failure from that moment. The step at which this probability jumps is the point of no
 //! return.
 //!
-//! Each future is a pure function of its number ([`ForkPlan::run_for_forked_future`]), so futures can run on any thread and in any order.
-//! They are numbered round-robin across the moments: one round gives every moment a sample, and later rounds refine the
-//! curve.
+//! Each continuation is a pure function of its number ([`ForkPlan::run_for_forked_future`]), so continuations can run on any
+//! thread and in any order. They are numbered round-robin across the moments: one round gives every moment a sample, and later
+//! rounds refine the curve.
 //!
 //! [`FailureProbabilityEstimate::confidence_interval`] gives the 95 % confidence interval of each estimate (Wilson 1927).
 
@@ -22,7 +22,7 @@ use sim::trace::HistoryStep;
 
 /// The maximum number of moments at which the run is forked.
 pub const MAX_FORK_POINTS: usize = 40;
-/// The default number of futures (reseeded runs) to simulate from each fork point.
+/// The default number of continuations (reseeded runs) to simulate from each fork point.
 pub const DEFAULT_FUTURES_PER_FORK: u32 = 100;
 /// A jump in failure probability is reported only if the fork points before and after it each have at least this many conclusive
 /// results.
@@ -47,7 +47,7 @@ pub struct ForkPoint {
     pub between: usize,
 }
 
-/// The futures (reseeded continuations of a failing run) to simulate: the base run, the violation to look for and the fork
+/// The reseeded continuations of a failing run to simulate: the base run, the violation to look for and the fork
 /// points.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ForkPlan {
@@ -58,21 +58,21 @@ pub struct ForkPlan {
     futures_per_fork: u32,
 }
 
-/// How many of the reseeded continuations (futures) from one fork point violated the guarantee.
+/// How many of the reseeded continuations from one fork point violated the guarantee.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct FailureProbabilityEstimate {
-    /// The number of futures (reseeded runs) from this fork point that gave a conclusive result.
+    /// The number of continuations (reseeded runs) from this fork point that gave a conclusive result.
     pub tried: u32,
-    /// How many of the `tried` futures violated the guarantee.
+    /// How many of the `tried` continuations violated the guarantee.
     pub broken: u32,
-    /// The lowest index among this fork point's futures that violated the guarantee, or `None` if none did.
+    /// The lowest index among this fork point's continuations that violated the guarantee, or `None` if none did.
     pub breaks: Option<u32>,
-    /// The lowest index among this fork point's futures in which the guarantee held, or `None` if there is none.
+    /// The lowest index among this fork point's continuations in which the guarantee held, or `None` if there is none.
     pub escapes: Option<u32>,
 }
 
 impl FailureProbabilityEstimate {
-    /// The fraction of futures that violated the guarantee, or `None` if there are no samples.
+    /// The fraction of continuations that violated the guarantee, or `None` if there are no samples.
     pub fn failure_fraction(&self) -> Option<f64> {
         (self.tried > 0).then(|| f64::from(self.broken) / f64::from(self.tried))
     }
@@ -131,7 +131,7 @@ impl ForkPlan {
         let (goal, first_violation_time, event) = first_violation(playback)?;
         let mut base_run = playback.run().clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
-        // Give all futures the same length, long enough to catch a violation that merely comes later. With chaos, the
+        // Give all continuations the same length, long enough to catch a violation that merely comes later. With chaos, the
         // faults depend on the length of the run, so it must not change.
         if base_run.chaos == ChaosLevel::None {
             let after = Span(MIN_SIMULATED_TIME_PAST_VIOLATION.0.max(first_violation_time.0 / 4));
@@ -157,7 +157,7 @@ impl ForkPlan {
         self.first_violation_time
     }
 
-    /// The run that all futures are forked from.
+    /// The run that all continuations are forked from.
     pub fn base_run(&self) -> &Run {
         &self.base_run
     }
@@ -167,7 +167,7 @@ impl ForkPlan {
         &self.fork_points
     }
 
-    /// The total number of futures (reseeded runs) to simulate, over all fork points.
+    /// The total number of continuations (reseeded runs) to simulate, over all fork points.
     pub fn future_count(&self) -> u64 {
         self.fork_points.len() as u64 * u64::from(self.futures_per_fork)
     }
@@ -177,27 +177,27 @@ impl ForkPlan {
         self.fork_points.is_empty()
     }
 
-    /// Converts a future's number in the whole plan to `(fork point index, index among that fork point's futures)`. Futures are
-    /// numbered round-robin across the fork points.
-    fn fork_and_future_index(&self, future_number: u64) -> (usize, u32) {
+    /// Converts a continuation's number in the whole plan to `(fork point index, index among that fork point's continuations)`.
+    /// Continuations are numbered round-robin across the fork points.
+    fn fork_and_future_index(&self, continuation_number: u64) -> (usize, u32) {
         let steps = self.fork_points.len().max(1) as u64;
-        ((future_number % steps) as usize, (future_number / steps) as u32)
+        ((continuation_number % steps) as usize, (continuation_number / steps) as u32)
     }
 
-    /// Returns the base run, reseeded at fork point `fork_index`. Each `future_index` gives different randomness from that point
-    /// onwards. Returns `None` if there is no such fork point.
-    pub fn run_for_forked_future(&self, fork_index: usize, future_index: u32) -> Option<Run> {
+    /// Returns the base run, reseeded at fork point `fork_index`. Each `continuation_index` gives different randomness from that
+    /// point onwards. Returns `None` if there is no such fork point.
+    pub fn run_for_forked_future(&self, fork_index: usize, continuation_index: u32) -> Option<Run> {
         let at = self.fork_points.get(fork_index)?.at;
         let mut run = self.base_run.clone();
         let index = run.commands.partition_point(|timed| timed.at <= at);
-        run.commands.insert(index, TimedCommand::new(at, Command::Redraw(future_index.saturating_add(1))));
+        run.commands.insert(index, TimedCommand::new(at, Command::Redraw(continuation_index.saturating_add(1))));
         Some(run)
     }
 
-    /// Simulates one future (a reseeded run) to completion, identified by its number in the whole plan. Returns whether it
+    /// Simulates one continuation (a reseeded run) to completion, identified by its number in the whole plan. Returns whether it
     /// violates the guarantee, or `None` if the result is inconclusive.
-    pub fn simulate_future(&self, future_number: u64) -> Option<bool> {
-        let (step, which) = self.fork_and_future_index(future_number);
+    pub fn simulate_future(&self, continuation_number: u64) -> Option<bool> {
+        let (step, which) = self.fork_and_future_index(continuation_number);
         let mut check = ExecutionUntilViolation::new(self.run_for_forked_future(step, which)?, self.goal);
         while !check.advance_and_check_done(u64::MAX) {}
         was_goal_violated(check)
@@ -206,9 +206,9 @@ impl ForkPlan {
 
 /// Returns whether a finished simulation violated the guarantee or invariant being analysed, or `None` if the simulator or the
 /// checkers gave up before reaching a verdict.
-fn was_goal_violated(check: ExecutionUntilViolation) -> Option<bool> {
-    let holds = check.is_goal_known_to_hold();
-    let broke = check.violation().is_some();
+fn was_goal_violated(finished_attempt: ExecutionUntilViolation) -> Option<bool> {
+    let holds = finished_attempt.is_goal_known_to_hold();
+    let broke = finished_attempt.violation().is_some();
     (broke || holds).then_some(broke)
 }
 
@@ -252,8 +252,8 @@ pub struct FailureForecaster {
     failure_probability_estimates: Vec<FailureProbabilityEstimate>,
     finished_future_count: u64,
     next_future_number: u64,
-    /// The partly simulated future (reseeded run) that the next call to [`Self::advance_and_check_done`] resumes, with its number
-    /// in the plan.
+    /// The partly simulated continuation (reseeded run) that the next call to [`Self::advance_and_check_done`] resumes, with its
+    /// number in the plan.
     future_being_simulated: Option<(u64, ExecutionUntilViolation)>,
 }
 
@@ -281,30 +281,30 @@ impl FailureForecaster {
         &self.failure_probability_estimates
     }
 
-    /// The number of futures (reseeded runs) simulated so far, including inconclusive ones.
+    /// The number of continuations (reseeded runs) simulated so far, including inconclusive ones.
     pub fn finished_future_count(&self) -> u64 {
         self.finished_future_count
     }
 
-    /// Whether all the futures (reseeded runs) in the plan have been simulated.
+    /// Whether all the continuations (reseeded runs) in the plan have been simulated.
     pub fn is_done(&self) -> bool {
         self.finished_future_count >= self.plan.future_count()
     }
 
-    /// Records the result of a future: whether it violated the guarantee, or `None` if it was inconclusive.
-    pub fn record_result(&mut self, future_number: u64, violated: Option<bool>) {
-        let (step, which) = self.plan.fork_and_future_index(future_number);
+    /// Records the result of a continuation: whether it violated the guarantee, or `None` if it was inconclusive.
+    pub fn record_result(&mut self, continuation_number: u64, violated: Option<bool>) {
+        let (step, which) = self.plan.fork_and_future_index(continuation_number);
         let Some(point) = self.failure_probability_estimates.get_mut(step) else { return };
         self.finished_future_count += 1;
         let Some(violated) = violated else { return };
         point.tried += 1;
         point.broken += u32::from(violated);
-        // Keep the lowest index, so that the result does not depend on which future finished first.
+        // Keep the lowest index, so that the result does not depend on which continuation finished first.
         let kept = if violated { &mut point.breaks } else { &mut point.escapes };
         *kept = Some(kept.map_or(which, |known| known.min(which)));
     }
 
-    /// Simulates about `max_events` events on this thread. Returns true when every future has finished.
+    /// Simulates about `max_events` events on this thread. Returns true when every continuation has finished.
     pub fn advance_and_check_done(&mut self, max_events: u64) -> bool {
         if self.next_future_number >= self.plan.future_count() && self.future_being_simulated.is_none() {
             return true;
@@ -343,7 +343,7 @@ impl FailureForecaster {
         pairs.max_by(|a, b| (a.after - a.before).total_cmp(&(b.after - b.before)))
     }
 
-    /// Estimates at which point of the run the violation became likely, from the futures (reseeded runs) simulated so far.
+    /// Estimates at which point of the run the violation became likely, from the continuations (reseeded runs) simulated so far.
     pub fn estimate_when_violation_became_likely(&self) -> PointOfNoReturn {
         if let Some(jump) = self.largest_probability_jump() {
             return PointOfNoReturn::At(jump);
@@ -362,7 +362,7 @@ impl FailureForecaster {
         } else if first.confidence_interval().0 > 1.0 - MIN_PROBABILITY_JUMP {
             PointOfNoReturn::BeforeRunStart
         } else if last.confidence_interval().1 <= 1.0 - MIN_PROBABILITY_JUMP {
-            // The violation itself acts as a final step, after which every future has failed.
+            // The violation itself acts as a final step, after which every continuation has failed.
             PointOfNoReturn::AvoidableUntilViolation
         } else {
             PointOfNoReturn::ProbabilityRisesGradually

@@ -160,8 +160,8 @@ impl SvgWriter<'_> {
         LEFT_MARGIN + (self.right_edge_x() - LEFT_MARGIN) * (at.since(self.selection.from).0 as f64 / span)
     }
 
-    fn role_colour(&self, rank: RoleCategory) -> Rgb {
-        match rank {
+    fn role_colour(&self, role: RoleCategory) -> Rgb {
+        match role {
             RoleCategory::Leader => self.style.leader,
             RoleCategory::Candidate => self.style.candidate,
             RoleCategory::Follower | RoleCategory::Learner | RoleCategory::Client => self.style.follower,
@@ -327,14 +327,14 @@ impl SvgWriter<'_> {
         kind: &str,
         (x, y): (f64, f64),
         colour: &str,
-        label_boxes: &mut Vec<[f64; 4]>,
+        placed_label_boxes: &mut Vec<[f64; 4]>,
     ) {
         let wide = kind.chars().count() as f64 * CHAR_WIDTH;
         let place = [x + 4.0, y - 9.0, x + 4.0 + wide, y + 3.0];
         let meets = |other: &[f64; 4]| {
             place[0] < other[2] && other[0] < place[2] && place[1] < other[3] && other[1] < place[3]
         };
-        if place[2] > self.right_edge_x() || label_boxes.iter().any(meets) {
+        if place[2] > self.right_edge_x() || placed_label_boxes.iter().any(meets) {
             return;
         }
         let (ground, kind) = (hex_colour(self.style.ground), escape_xml(kind));
@@ -343,7 +343,7 @@ impl SvgWriter<'_> {
              paint-order=\"stroke\">{kind}</text>",
             place[0]
         ));
-        label_boxes.push(place);
+        placed_label_boxes.push(place);
     }
 
     // --- lanes ---

@@ -22,12 +22,12 @@ use sim::time::{RunPosition, Span, Time};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AdversaryMove {
     /// Replaces any partition with one that leaves the target in a minority.
-    Isolate,
+    IsolateInMinority,
     /// Replaces any partition with one between the target and a single peer.
     PartitionFromOnePeer,
     /// Replaces any partition with one that blocks only what the target sends.
     BlockOutgoing,
-    /// Like [`AdversaryMove::Isolate`], but messages wait at the boundary and arrive, stale, when it ends.
+    /// Like [`AdversaryMove::IsolateInMinority`], but messages wait at the boundary and arrive, stale, when it ends.
     HoldMessages,
     /// Ends any partition.
     HealPartition,
@@ -53,7 +53,7 @@ enum AdversaryMove {
 /// Every fault that the adversary can inject, as `(move, fault class, weight)`. A move is used only if the lab tolerates its
 /// fault class, and a higher weight makes it more likely.
 const WEIGHTED_MOVES: [(AdversaryMove, FaultClass, usize); 14] = [
-    (AdversaryMove::Isolate, FaultClass::Partition, 8),
+    (AdversaryMove::IsolateInMinority, FaultClass::Partition, 8),
     (AdversaryMove::HoldMessages, FaultClass::Delay, 4),
     (AdversaryMove::PartitionFromOnePeer, FaultClass::Partition, 2),
     (AdversaryMove::BlockOutgoing, FaultClass::OneWayPartition, 1),
@@ -272,7 +272,7 @@ impl Adversary {
         let late = Span::millis(self.rng.random_between(50, 1_500));
         let commands = match (kind, message) {
             (
-                AdversaryMove::Isolate
+                AdversaryMove::IsolateInMinority
                 | AdversaryMove::HoldMessages
                 | AdversaryMove::PartitionFromOnePeer
                 | AdversaryMove::BlockOutgoing
@@ -322,20 +322,20 @@ impl Adversary {
         commands.into_iter().map(|command| TimedCommand::new(at, command)).collect()
     }
 
-    /// Returns the commands that heal the current partition, if any, and then create the partition that the move `kind` calls for
+    /// Returns the commands that heal the current partition, if any, and then create the partition that `adversary_move` calls for
     /// between `target` and `peers`.
     fn replace_partition(
         &mut self,
-        kind: AdversaryMove,
+        adversary_move: AdversaryMove,
         target: ActorSelector,
         mut peers: Vec<ActorSelector>,
     ) -> Vec<Command> {
         let mut commands: Vec<Command> = self.reconnect_command.take().into_iter().collect();
-        if kind == AdversaryMove::HealPartition || peers.is_empty() {
+        if adversary_move == AdversaryMove::HealPartition || peers.is_empty() {
             return commands;
         }
         // In a cluster of five or more, some peers may join the target's minority.
-        let companions = if matches!(kind, AdversaryMove::Isolate | AdversaryMove::HoldMessages) {
+        let companions = if matches!(adversary_move, AdversaryMove::IsolateInMinority | AdversaryMove::HoldMessages) {
             peers.len() as u64 / 2
         } else {
             0
@@ -343,7 +343,7 @@ impl Adversary {
         let companions = self.rng.random_below(companions).max(self.rng.random_below(companions)) as usize;
         let minority: Vec<ActorSelector> = std::iter::once(target).chain(peers.drain(..companions)).collect();
         self.reconnect_command = Some(Command::Mend(None));
-        match kind {
+        match adversary_move {
             AdversaryMove::HoldMessages => {
                 self.reconnect_command = Some(Command::Release(LinkSelector::All));
                 let links = minority

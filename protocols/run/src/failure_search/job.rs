@@ -27,7 +27,7 @@ pub(super) enum JobPlan {
     /// The [`CandidateRunGenerator::candidate_run`] with this number.
     GeneratedRun(CandidateRunGenerator, u64),
     SingleFault(SingleFaultCandidate),
-    Exploration(ExplorationPlan),
+    AdversarialExploration(ExplorationPlan),
 }
 
 /// The plan for an exploration: a run that continues from a branch point while an adversary injects faults, after which all
@@ -125,7 +125,7 @@ impl SearchJob {
                     ExecutionUntilViolation::new(hunt.candidate_run(*number), self.goal),
                 ),
                 JobPlan::SingleFault(SingleFaultCandidate { start_point, .. })
-                | JobPlan::Exploration(ExplorationPlan { start_point, .. }) => {
+                | JobPlan::AdversarialExploration(ExplorationPlan { start_point, .. }) => {
                     SearchJobPhase::ReplayingToStartPoint(start_point.resume_from_nearest_keyframe())
                 }
             },
@@ -157,7 +157,7 @@ impl SearchJob {
                 execution.add_commands(fault.commands.clone());
                 SearchJobPhase::CheckingGoal(ExecutionUntilViolation::resume(execution, self.goal))
             }
-            JobPlan::Exploration(plan)
+            JobPlan::AdversarialExploration(plan)
                 if plan.start_point.replay_towards_start_point(&mut execution, max_events) =>
             {
                 self.events_replayed_to_start_point = execution.event_count().0;
@@ -188,7 +188,7 @@ impl SearchJob {
         mut explorer: Box<ActiveExploration>,
         max_events: u64,
     ) -> SearchJobPhase {
-        let (JobPlan::Exploration(plan), Some(explored)) = (&self.plan, &mut self.result.exploration_record)
+        let (JobPlan::AdversarialExploration(plan), Some(explored)) = (&self.plan, &mut self.result.exploration_record)
         else {
             return SearchJobPhase::Done;
         };
@@ -230,26 +230,26 @@ impl SearchJob {
         SearchJobPhase::Exploring(explorer)
     }
 
-    fn finish_checking(&mut self, check: ExecutionUntilViolation) -> SearchJobPhase {
+    fn finish_checking(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
         match &self.plan {
-            JobPlan::GeneratedRun(_, 0) if check.violation().is_none() => {
-                self.result.base_run_single_faults = single_faults::list_single_faults(&check.execution);
+            JobPlan::GeneratedRun(_, 0) if finished_attempt.violation().is_none() => {
+                self.result.base_run_single_faults = single_faults::list_single_faults(&finished_attempt.execution);
             }
-            JobPlan::Exploration(_) | JobPlan::SingleFault(_) if check.violation().is_some() => {
+            JobPlan::AdversarialExploration(_) | JobPlan::SingleFault(_) if finished_attempt.violation().is_some() => {
                 self.result.attempt_result.events +=
-                    check.event_count() - std::mem::take(&mut self.events_replayed_to_start_point);
+                    finished_attempt.event_count() - std::mem::take(&mut self.events_replayed_to_start_point);
                 return SearchJobPhase::ReplayingToConfirmFailure(ExecutionUntilViolation::new(
-                    check.run, self.goal,
+                    finished_attempt.run, self.goal,
                 ));
             }
             _ => {}
         }
-        self.record_outcome(check)
+        self.record_outcome(finished_attempt)
     }
 
-    fn record_outcome(&mut self, check: ExecutionUntilViolation) -> SearchJobPhase {
-        self.result.attempt_result.events += check.event_count() - self.events_replayed_to_start_point;
-        let (run, broken) = check.into_run_and_violation();
+    fn record_outcome(&mut self, finished_attempt: ExecutionUntilViolation) -> SearchJobPhase {
+        self.result.attempt_result.events += finished_attempt.event_count() - self.events_replayed_to_start_point;
+        let (run, broken) = finished_attempt.into_run_and_violation();
         self.result.attempt_result.found = broken.map(|broken| (run, broken));
         SearchJobPhase::Done
     }

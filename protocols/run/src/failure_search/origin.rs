@@ -19,7 +19,7 @@ enum BranchPointSource {
     ReplayFromStart,
     /// Replay from this earlier branch point. Its run is identical to ours up to that point.
     ReplayFromEarlierStartPoint(Arc<BranchPoint>),
-    Keyframe(Box<ExecutionSnapshot>),
+    CachedSnapshot(Box<ExecutionSnapshot>),
 }
 
 impl BranchPoint {
@@ -40,12 +40,12 @@ impl BranchPoint {
         self.state_source.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Resumes the run from the latest keyframe at or before [`BranchPoint::at`].
+    /// Resumes the run from the latest cached snapshot at or before [`BranchPoint::at`].
     pub fn resume_from_nearest_keyframe(&self) -> RunExecution {
         let mut execution = match &*self.lock_state_source() {
             BranchPointSource::ReplayFromStart => return RunExecution::new(&self.run),
             BranchPointSource::ReplayFromEarlierStartPoint(earlier) => earlier.resume_from_nearest_keyframe(),
-            BranchPointSource::Keyframe(keyframe) => keyframe.resume(),
+            BranchPointSource::CachedSnapshot(keyframe) => keyframe.resume(),
         };
         execution.set_commands(self.run.commands.clone());
         execution
@@ -58,8 +58,8 @@ impl BranchPoint {
             return false;
         }
         let mut source = self.lock_state_source();
-        if !matches!(*source, BranchPointSource::Keyframe(_)) {
-            *source = BranchPointSource::Keyframe(Box::new(execution.snapshot()));
+        if !matches!(*source, BranchPointSource::CachedSnapshot(_)) {
+            *source = BranchPointSource::CachedSnapshot(Box::new(execution.snapshot()));
         }
         true
     }

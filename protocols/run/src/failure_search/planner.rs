@@ -55,7 +55,7 @@ impl std::fmt::Display for SingleFaultCoverage {
 enum SearchStrategy {
     GeneratedRun,
     SingleFault,
-    Exploration,
+    AdversarialExploration,
 }
 
 pub(super) struct SearchJobPlanner {
@@ -164,7 +164,7 @@ impl SearchJobPlanner {
         let candidates = if is_early { 150 } else { 15 };
         let shares = [
             (SearchStrategy::GeneratedRun, candidates),
-            (SearchStrategy::Exploration, 85),
+            (SearchStrategy::AdversarialExploration, 85),
             (SearchStrategy::SingleFault, 100),
         ];
         let available = shares.into_iter().take(if self.untried_single_faults.is_empty() { 2 } else { 3 });
@@ -176,7 +176,7 @@ impl SearchJobPlanner {
         let strategy = self.next_strategy();
         let plan = match self.untried_single_faults.pop_if(|_| strategy == SearchStrategy::SingleFault) {
             Some(fault) => JobPlan::SingleFault(fault),
-            None if strategy == SearchStrategy::Exploration => JobPlan::Exploration(self.plan_exploration()),
+            None if strategy == SearchStrategy::AdversarialExploration => JobPlan::AdversarialExploration(self.plan_exploration()),
             None => {
                 self.next_candidate_number += 1;
                 JobPlan::GeneratedRun(self.candidate_generator.clone(), self.next_candidate_number - 1)

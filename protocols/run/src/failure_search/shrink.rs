@@ -721,18 +721,18 @@ fn without_node(run: &Run, node: u32, seed_offset: u64) -> Option<Run> {
 }
 
 /// Renumbers the nodes after `removed_node` in a command's text. Returns `None` if the command names that node.
-fn renumber_nodes(text: &str, removed_node: u32) -> Option<String> {
+fn renumber_nodes(command_text: &str, removed_node: u32) -> Option<String> {
     let (mut new, mut from) = (String::new(), 0);
-    for (range, number) in find_node_ids(text) {
-        new.push_str(&text[from..range.start]);
+    for (range, number) in find_node_ids(command_text) {
+        new.push_str(&command_text[from..range.start]);
         match number.cmp(&removed_node) {
-            Ordering::Less => new.push_str(&text[range.clone()]),
+            Ordering::Less => new.push_str(&command_text[range.clone()]),
             Ordering::Equal => return None,
             Ordering::Greater => new.push_str(&format!("n{}", number - 1)),
         }
         from = range.end;
     }
-    Some(new + &text[from..])
+    Some(new + &command_text[from..])
 }
 
 /// Finds the node IDs in a command's text, as whole words. Yields each one's byte range and number.
