@@ -199,11 +199,11 @@ pub(crate) fn find_command_outside_fault_model(
     run: &Run,
     claim: &GuaranteeClaim,
     guarantee: &str,
-    terms: &[CheckedGuarantee],
+    checked_guarantees: &[CheckedGuarantee],
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
     let lab = run.lab();
-    let claimed = terms.iter().filter(|term| term.not_offered_reason.is_none());
+    let claimed = checked_guarantees.iter().filter(|term| term.not_offered_reason.is_none());
     let elsewhere =
         claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !claim.stands.contains(class));
     let word = |class: &FaultClass| match class {

@@ -116,12 +116,12 @@ fn command_fires_timer_of(trace: &Trace, mark_index: u32, actor: Option<ActorId>
 #[derive(Clone, Debug, Default, PartialEq)]
 struct TimeByActor {
     time_by_node: Vec<Option<Time>>,
-    clients: Vec<Option<Time>>,
+    time_by_client: Vec<Option<Time>>,
 }
 
 impl TimeByActor {
     fn get(&self, actor: ActorId) -> Option<Time> {
-        let all = if actor.is_client() { &self.clients } else { &self.time_by_node };
+        let all = if actor.is_client() { &self.time_by_client } else { &self.time_by_node };
         all.get(usize::from(actor.number())).copied().flatten()
     }
 
@@ -129,7 +129,7 @@ impl TimeByActor {
     #[inline]
     fn set_if_absent(&mut self, actor: Option<ActorId>, at: Time) {
         let Some(actor) = actor else { return };
-        let all = if actor.is_client() { &mut self.clients } else { &mut self.time_by_node };
+        let all = if actor.is_client() { &mut self.time_by_client } else { &mut self.time_by_node };
         let index = usize::from(actor.number());
         if index >= all.len() {
             all.resize(index + 1, None);
@@ -193,9 +193,9 @@ fn causal_past_and_last_times(trace: &Trace, event: EventId) -> (EventSet, TimeB
 }
 
 #[inline(always)]
-fn insert_event_if(cause: EventId, is_in_past: bool, bitmap: &mut [u64]) {
-    if let Some(word) = bitmap.get_mut((cause.0 / 64) as usize) {
-        *word |= u64::from(is_in_past) << (cause.0 % 64);
+fn insert_event_if(event: EventId, is_in_past: bool, bitmap: &mut [u64]) {
+    if let Some(word) = bitmap.get_mut((event.0 / 64) as usize) {
+        *word |= u64::from(is_in_past) << (event.0 % 64);
     }
 }
 

@@ -63,21 +63,21 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
 
 /// Returns the first difference at or after event `from`, or `None` if the traces agree as far as both have been
 /// computed.
-pub fn first_divergence(here: &Trace, there: &Trace, from: EventId) -> Option<TraceDivergence> {
+pub fn first_divergence(shown_trace: &Trace, other_trace: &Trace, from: EventId) -> Option<TraceDivergence> {
     let start = usize::try_from(from.0).ok()?;
-    let both = here.events.len().min(there.events.len());
+    let both = shown_trace.events.len().min(other_trace.events.len());
     let pairs = (start..both)
-        .zip(here.events.range(start.min(both)..both).zip(there.events.range(start.min(both)..both)));
+        .zip(shown_trace.events.range(start.min(both)..both).zip(other_trace.events.range(start.min(both)..both)));
     let mut pairs = pairs.into_iter();
-    let found = pairs.find(|(_, (a, b))| comparable_event(here, *a) != comparable_event(there, *b));
+    let found = pairs.find(|(_, (a, b))| comparable_event(shown_trace, *a) != comparable_event(other_trace, *b));
     let same = EventId(found.map_or(both, |(index, _)| index) as u64);
-    if let Some(difference) = first_different_fact(here, there, from..same) {
+    if let Some(difference) = first_different_fact(shown_trace, other_trace, from..same) {
         return Some(difference);
     }
     let (index, (a, b)) = found?;
     let event = EventId(index as u64);
     let told = |trace: &Trace, record| Some(TraceExplainer::new(trace).describe_event(event, record));
-    Some(TraceDivergence { at: a.at.min(b.at), event, here: told(here, a), there: told(there, b) })
+    Some(TraceDivergence { at: a.at.min(b.at), event, here: told(shown_trace, a), there: told(other_trace, b) })
 }
 
 /// Compares the facts that the actors reported during `events` in the two traces. Returns the first difference, or `None` if
@@ -85,8 +85,8 @@ pub fn first_divergence(here: &Trace, there: &Trace, from: EventId) -> Option<Tr
 ///
 /// Two runs can have exactly the same events and still differ: a store that refuses a write replies at the same time as one
 /// that accepts it.
-pub fn first_different_fact(here: &Trace, there: &Trace, events: Range<EventId>) -> Option<TraceDivergence> {
-    let [mut ours, mut theirs] = [here, there].map(|trace| {
+pub fn first_different_fact(shown_trace: &Trace, other_trace: &Trace, events: Range<EventId>) -> Option<TraceDivergence> {
+    let [mut ours, mut theirs] = [shown_trace, other_trace].map(|trace| {
         let first = trace.facts.first_index_at_or_after(events.start);
         trace.facts.range(first..trace.facts.first_index_at_or_after(events.end).max(first))
     });

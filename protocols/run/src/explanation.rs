@@ -80,8 +80,8 @@ fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String 
 }
 
 /// Returns a phrase that says how a message was lost, such as "is blocked by a partition".
-fn describe_loss(end: MessageOutcome) -> &'static str {
-    match end {
+fn describe_loss(outcome: MessageOutcome) -> &'static str {
+    match outcome {
         MessageOutcome::LostToPartition => "is blocked by a partition",
         MessageOutcome::DroppedByCommand => "is dropped",
         MessageOutcome::ReceiverDown => "is lost, because the receiver is down",
@@ -408,18 +408,18 @@ impl<'a> TraceExplainer<'a> {
     }
 
     /// Returns the events of the commands that influenced the events in `path`. These are the commands in `path` itself, those
-    /// that caused the loss of a message sent by an event in `path` between `first` and `last`, and those that led to a timeout
+    /// that caused the loss of a message sent by an event in `path` between `first_event` and `last_event`, and those that led to a timeout
     /// in `path`.
     fn commands_influencing_causal_path(
         &self,
         path: &SortedSet<EventId>,
-        first: EventId,
-        last: EventId,
+        first_event: EventId,
+        last_event: EventId,
     ) -> SortedSet<EventId> {
         let story = &self.trace.story;
         let mut commands = SortedSet::new();
         let at = |event: EventId| self.trace.event(event).map_or(Time::ZERO, |record| record.at);
-        for arrow in story.arrows.range(story.arrow_indices_between(at(first), at(last))) {
+        for arrow in story.arrows.range(story.arrow_indices_between(at(first_event), at(last_event))) {
             if arrow.end.is_lost() && path.contains(&arrow.sent_by) {
                 commands.extend(self.loss_cause_finder().cause_of_loss(&arrow).map(|mark| mark.event));
             }

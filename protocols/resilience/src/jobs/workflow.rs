@@ -37,8 +37,8 @@ impl ReplayCursor<'_> {
 }
 
 /// Replays this version of the workflow code against `recorded`, and returns what the code does next.
-pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: &[u8]) -> ReplayOutcome {
-    let result = purchase_workflow(&mut ReplayCursor(recorded.iter()), version, recipients);
+pub fn replay_workflow(recorded: &[RecordedActivity], code_version: u32, recipients: &[u8]) -> ReplayOutcome {
+    let result = purchase_workflow(&mut ReplayCursor(recorded.iter()), code_version, recipients);
     result.err().unwrap_or(ReplayOutcome::Completed)
 }
 
@@ -47,13 +47,13 @@ pub fn replay_workflow(recorded: &[RecordedActivity], version: u32, recipients: 
 /// call or a mismatch.
 fn purchase_workflow(
     cursor: &mut ReplayCursor<'_>,
-    version: u32,
+    code_version: u32,
     recipients: &[u8],
 ) -> Result<(), ReplayOutcome> {
     if cursor.replay_activity(Activity::AskAiModel)? == ActivityResult::BuyLater {
         cursor.replay_activity(Activity::Sleep)?;
     }
-    let pays_first = version % 2 == 1;
+    let pays_first = code_version % 2 == 1;
     if pays_first {
         cursor.replay_activity(Activity::Pay)?;
     }

@@ -161,16 +161,16 @@ impl Monitor {
         }
     }
 
-    /// Records whether an order that ended at `at` met the latency target (`in_time`), and reports a violation if most recent
+    /// Records whether an order that ended at `at` met the latency target (`met_target`), and reports a violation if most recent
     /// orders missed it. Returns false, recording nothing, if the order overlapped a fault or the recovery period after one.
-    fn track_latency(&mut self, at: Time, latency: Span, in_time: bool, report: &mut MonitorReport) -> bool {
+    fn track_latency(&mut self, at: Time, latency: Span, met_target: bool, report: &mut MonitorReport) -> bool {
         let Some(since) = self.health.healthy_since() else { return false };
         // At the start of a run there is nothing to recover from.
         let due = if since == Time::ZERO { since } else { since + self.max_client_recovery_time };
         if due + latency > at {
             return false;
         }
-        self.latency_target_outcomes.record(in_time);
+        self.latency_target_outcomes.record(met_target);
         if self.latency_target_outcomes.is_success_rate_below(50, MIN_LATENCY_SAMPLES) {
             let (orders, limit) = (self.latency_target_outcomes.describe_successes(), self.latency_target);
             let sentence = format!("{orders} orders completed within {limit}, although there were no faults");

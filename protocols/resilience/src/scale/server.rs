@@ -281,9 +281,9 @@ impl Server {
         self.reply_to_client(read.client, read.request_id, ClientResponse::Found(found), context);
     }
 
-    fn reply_to_client(&self, to: ActorId, number: u64, answer: ClientResponse, context: &mut Context<'_>) {
+    fn reply_to_client(&self, to: ActorId, request_id: u64, answer: ClientResponse, context: &mut Context<'_>) {
         let servers = self.cluster_members(context.settings().nodes);
-        context.send(to, Message::Reply { number, answer, at: self.applied_index, servers });
+        context.send(to, Message::Reply { number: request_id, answer, at: self.applied_index, servers });
     }
 
     // --- replication ---

@@ -20,7 +20,7 @@ struct OrderStepRequest {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Microservice {
-    step: OrderStep,
+    handled_step: OrderStep,
     journal: GroupCommitJournal,
     shop_state: ShopState,
     /// For each client, the reservation request that is waiting for a response from the external supplier.
@@ -40,11 +40,11 @@ impl Microservice {
         context.report_fact(Fact::Serves { part: NodeRole::Service(step) });
         let (journal, shop_state) = (GroupCommitJournal::default(), disk.books.clone());
         let utilisation_meter = UtilisationMeter::start(context);
-        Self { step, journal, shop_state, calls_awaiting_partner: SortedMap::new(), utilisation_meter }
+        Self { handled_step: step, journal, shop_state, calls_awaiting_partner: SortedMap::new(), utilisation_meter }
     }
 
     pub fn step(&self) -> OrderStep {
-        self.step
+        self.handled_step
     }
 
     pub fn utilisation_meter(&self) -> &UtilisationMeter {
@@ -59,7 +59,7 @@ impl Microservice {
         match event {
             Event::Message { from, message: Message::Do { id, order, step, upto, price, undo } } => {
                 self.utilisation_meter.spend_cpu_on_peer_messages(2, context);
-                if step == self.step {
+                if step == self.handled_step {
                     let (order_id, item_count, unit_price, is_compensation) = (id, upto, price, undo);
                     let request =
                         OrderStepRequest { from, order_id, order, item_count, unit_price, is_compensation };
@@ -68,7 +68,7 @@ impl Microservice {
             }
             // Only the order service stores orders.
             Event::Message { from, message: Message::Look { number, whom, .. } }
-                if self.step == OrderStep::RecordOrder =>
+                if self.handled_step == OrderStep::RecordOrder =>
             {
                 self.utilisation_meter.spend_cpu_on_client_work(context.settings().query, context);
                 self.utilisation_meter.record_read();
@@ -91,9 +91,9 @@ impl Microservice {
     /// Handles a call. A reservation that needs the slow external partner waits on a timer, without blocking other calls.
     fn on_request(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
         let OrderStepRequest { order_id: id, order, item_count, unit_price, .. } = request;
-        let reserves = self.step == OrderStep::ReserveItems && !request.is_compensation;
+        let reserves = self.handled_step == OrderStep::ReserveItems && !request.is_compensation;
         let needs_partner = reserves && order.good == PARTNER_SUPPLIED_ITEM;
-        let decision = || self.shop_state.evaluate_step(self.step, id, &order, item_count, unit_price, false);
+        let decision = || self.shop_state.evaluate_step(self.handled_step, id, &order, item_count, unit_price, false);
         if !(needs_partner && matches!(decision(), OrderStepDecision::New(_))) {
             return self.apply_step(request, context);
         }
@@ -109,7 +109,7 @@ impl Microservice {
 
     fn apply_step(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
         let OrderStepRequest { order_id: id, order, item_count: upto, is_compensation: undo, .. } = request;
-        let (OrderId { client, number }, step) = (id, self.step);
+        let (OrderId { client, number }, step) = (id, self.handled_step);
         self.utilisation_meter.spend_cpu_on_client_work(context.settings().step, context);
         let twice = context.settings().runs_old_code_version(Architecture::Microservices, context.me());
         let price = if step == OrderStep::LookUpPrice { order.unit_price() } else { request.unit_price };
@@ -124,7 +124,7 @@ impl Microservice {
                     format!("ignores a call for order {number} from {client}, which has already finished")
                 });
             }
-            OrderStepDecision::Duplicate => context.rule("step", || match self.step {
+            OrderStepDecision::Duplicate => context.rule("step", || match self.handled_step {
                 OrderStep::LookUpPrice => format!("prices {} at {price} coins each", order.good),
                 _ => format!("recognises a duplicate call for {client}'s order and only replies"),
             }),

@@ -176,8 +176,8 @@ impl Settings {
     }
 
     /// Returns true if the `half_deployed` pothole left this node on the old code, which misreads the gift flag.
-    pub fn runs_old_code_version(&self, shape: Architecture, node: ActorId) -> bool {
-        let not_upgraded = match shape {
+    pub fn runs_old_code_version(&self, architecture: Architecture, node: ActorId) -> bool {
+        let not_upgraded = match architecture {
             Architecture::Monolith => ActorId::node(self.nodes),
             Architecture::Microservices => Self::service_node(OrderStep::ChargeClient),
         };

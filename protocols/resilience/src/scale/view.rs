@@ -62,13 +62,13 @@ fn node_role(actor: &Actor) -> Option<NodeRole> {
 }
 
 /// Returns a short name for a node's role, such as `pricing`, to label a bar in a chart.
-fn short_role_title(part: NodeRole) -> &'static str {
-    match part {
+fn short_role_title(role: NodeRole) -> &'static str {
+    match role {
         NodeRole::FrontEnd => "front end",
         NodeRole::Service(OrderStep::LookUpPrice) => "pricing",
         NodeRole::Service(OrderStep::ReserveItems) => "inventory",
         NodeRole::Service(OrderStep::RecordOrder) => "orders",
-        _ => part.display_role().label,
+        _ => role.display_role().label,
     }
 }
 
