@@ -191,13 +191,13 @@ const ARROW_HIT_RADII: [f32; 2] = [5.0, 14.0];
 const MAX_CAUSAL_CHAIN_LENGTH: usize = 24;
 
 /// The timeline's preferred height in points: the header, one lane per actor (taller for clients) and the scrubber.
-pub fn preferred_height(story: &TimelineData) -> f32 {
-    HEADER_HEIGHT + lane_layout::preferred_height_of_lanes(story) + FOOTER_HEIGHT
+pub fn preferred_height(timeline_data: &TimelineData) -> f32 {
+    HEADER_HEIGHT + lane_layout::preferred_height_of_lanes(timeline_data) + FOOTER_HEIGHT
 }
 
 /// The minimum height, in points, at which all lanes are visible.
-pub fn min_height(story: &TimelineData) -> f32 {
-    HEADER_HEIGHT + lane_layout::min_height_of_lanes(story) + FOOTER_HEIGHT
+pub fn min_height(timeline_data: &TimelineData) -> f32 {
+    HEADER_HEIGHT + lane_layout::min_height_of_lanes(timeline_data) + FOOTER_HEIGHT
 }
 
 /// The areas of the timeline, in screen coordinates.

@@ -148,19 +148,19 @@ impl TimelinePainter<'_> {
         &mut self,
         rect: Rect,
         operation: &OperationRecord,
-        in_proof: bool,
+        in_counterexample: bool,
         selected: bool,
     ) {
         let palette = self.palette();
         let colour =
-            if in_proof { palette.broken } else { self.faded_if_future(palette.soft, operation.invoked) };
+            if in_counterexample { palette.broken } else { self.faded_if_future(palette.soft, operation.invoked) };
         let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
         let stroke =
-            Stroke::new(if in_proof { spacing::LINE_WIDTH + 0.3 } else { spacing::LINE_WIDTH }, colour);
+            Stroke::new(if in_counterexample { spacing::LINE_WIDTH + 0.3 } else { spacing::LINE_WIDTH }, colour);
         let round = CornerRadius::same(4);
         let open = matches!(operation.outcome, OperationOutcome::Pending | OperationOutcome::Unknown)
             || self.is_result_hidden(operation);
-        let ground = if in_proof { palette.broken_ground } else { palette.canvas };
+        let ground = if in_counterexample { palette.broken_ground } else { palette.canvas };
         if !open {
             self.shapes.push(RectShape::new(rect, round, ground, stroke, StrokeKind::Inside).into());
         } else {
@@ -203,13 +203,13 @@ impl TimelinePainter<'_> {
 
     /// Paints an operation's label inside its box `rect` if it fits, or else above it, omitting a label that would overlap
     /// another. If the lanes leave no space above, the label goes beside the box, but only if the operation is in the
-    /// counterexample (`in_proof`) or few operations are in view (`is_sparse`).
+    /// counterexample (`in_counterexample`) or few operations are in view (`has_few_operations`).
     fn paint_operation_label(
         &mut self,
         rect: Rect,
         operation: &OperationRecord,
-        in_proof: bool,
-        is_sparse: bool,
+        in_counterexample: bool,
+        has_few_operations: bool,
     ) {
         let palette = self.palette();
         let text = if self.is_result_hidden(operation) {
@@ -220,7 +220,7 @@ impl TimelinePainter<'_> {
         let style = LabelStyle::monospace(TextSize::Small);
         let size = self.labels.cached_galley(self.painter, style, &text).size();
         let colour =
-            if in_proof { palette.broken } else { self.faded_if_future(palette.text, operation.invoked) };
+            if in_counterexample { palette.broken } else { self.faded_if_future(palette.text, operation.invoked) };
         let colour = self.dimmed_colour(colour, self.operation_visibility(operation));
         let visible = rect.intersect(self.room);
         if visible.width() >= size.x + 12.0 {
@@ -244,7 +244,7 @@ impl TimelinePainter<'_> {
                 (rect.right_center() + vec2(4.0, 0.0), Align2::LEFT_CENTER),
                 (rect.left_center() - vec2(4.0, 0.0), Align2::RIGHT_CENTER),
             ];
-            for place in beside.into_iter().filter(|_| in_proof || is_sparse) {
+            for place in beside.into_iter().filter(|_| in_counterexample || has_few_operations) {
                 let ground = place.1.anchor_size(place.0, size);
                 if self.room.contains_rect(ground) && self.is_area_free(ground) {
                     self.shapes.push(Shape::rect_filled(ground, CornerRadius::same(3), palette.canvas));
@@ -263,7 +263,7 @@ impl TimelinePainter<'_> {
             let ground = Align2::CENTER_BOTTOM.anchor_size(pos2(middle, rect.top()), size);
             !crosses(middle) && self.room.x_range().contains(middle + half) && self.is_area_free(ground)
         };
-        let over = in_proof.then_some([rect.center().x, rect.left() + half, rect.right() - half]);
+        let over = in_counterexample.then_some([rect.center().x, rect.left() + half, rect.right() - half]);
         let usual = rect.center().x.min(self.room.right() - half);
         let usual = if crosses(usual) { now - half - 4.0 } else { usual };
         let middle = over.into_iter().flatten().find(|middle| is_free(*middle)).unwrap_or(usual);

@@ -172,24 +172,24 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Paints the names to the left of the lanes. In `is_simplified` mode, the single client is called "you".
+    /// Paints the names to the left of the lanes. If `labels_client_as_you` is set, the single client is called "you".
     pub fn paint_lane_names(
         &mut self,
-        story: &TimelineData,
+        timeline_data: &TimelineData,
         right_x: f32,
-        is_simplified: bool,
+        labels_client_as_you: bool,
         is_selected: impl Fn(sim::ActorId) -> bool,
     ) {
         let palette = self.palette();
         let style = LabelStyle::proportional(TextSize::Label, FontWeight::Semibold);
-        for lane in &story.lanes {
+        for lane in &timeline_data.lanes {
             let Some(y) = self.sight.rows.lane_y(lane.actor) else { continue };
             let at = pos2(right_x, self.sight.top + y);
             if !self.room.y_range().expand(6.0).contains(at.y) {
                 continue;
             }
             let colour = if is_selected(lane.actor) { palette.act } else { palette.soft };
-            let name = if is_simplified && lane.actor.is_client() { "you" } else { &*lane.name };
+            let name = if labels_client_as_you && lane.actor.is_client() { "you" } else { &*lane.name };
             let room = right_x - self.painter.clip_rect().left();
             let fits = self.labels.cached_galley(self.painter, style, name).size().x <= room;
             // Abbreviate `process 12` to `p12` if it does not fit.
@@ -273,10 +273,10 @@ impl<'a> TimelinePainter<'a> {
         }
     }
 
-    /// Returns `colour` faded towards the background as far as the causal filter's `highlight` requires.
+    /// Returns `colour` faded towards the background as far as the causal filter's `visibility` requires.
     /// [`CausalVisibility::Normal`] leaves it unchanged.
-    pub(super) fn dimmed_colour(&self, colour: Color32, highlight: CausalVisibility) -> Color32 {
-        match highlight {
+    pub(super) fn dimmed_colour(&self, colour: Color32, visibility: CausalVisibility) -> Color32 {
+        match visibility {
             CausalVisibility::Normal => colour,
             CausalVisibility::StartedButOutcomeUnseen => {
                 blend_colours(colour, self.palette().canvas, DIMMED_ARROW_FADE_AMOUNT / 2)
@@ -289,10 +289,10 @@ impl<'a> TimelinePainter<'a> {
 
     /// Dims the parts of the lanes that the causal filter treats as concurrent or unknown, and draws a ring around the event that
     /// the filter is focused on, if any. Does nothing without a filter.
-    pub fn paint_causal_filter_dimming(&mut self, story: &TimelineData) {
+    pub fn paint_causal_filter_dimming(&mut self, timeline_data: &TimelineData) {
         let Some(lens) = self.sight.lens else { return };
         let veil = self.palette().canvas.gamma_multiply(f32::from(DIMMED_ARROW_FADE_AMOUNT) / 255.0);
-        for lane in &story.lanes {
+        for lane in &timeline_data.lanes {
             let (Some(y), Some((until, from))) =
                 (self.sight.rows.lane_y(lane.actor), lens.dimmed_lane_interval(lane.actor))
             else {

@@ -89,13 +89,13 @@ impl Timeline {
     }
 
     /// Chooses this frame's visible range, before the user's zooming and panning are applied. `unit_axis` is used only to convert
-    /// times to axis positions. While a pointer button is down (`is_pressed`), the range does not jump to a requested range or to
+    /// times to axis positions. While a pointer button is down (`is_pointer_down`), the range does not jump to a requested range or to
     /// `auto_fit_target`.
     fn next_visible_range(
         &mut self,
         inputs: &TimelineInputs<'_>,
         unit_axis: TimeAxis<'_>,
-        is_pressed: bool,
+        is_pointer_down: bool,
     ) -> VisibleRange {
         let run_end = unit_axis.time_to_axis_position(axis_end_time(inputs));
         let (before, now) = (
@@ -111,7 +111,7 @@ impl Timeline {
         if previous_range.is_none() && self.previous_view.is_some() {
             (self.last_auto_fit_range, self.is_range_auto_fitted) = (None, false);
         }
-        if inputs.going_to.is_none() && !is_pressed {
+        if inputs.going_to.is_none() && !is_pointer_down {
             if let Some((from, to)) = self.requested_range.take() {
                 self.has_user_zoomed_or_panned = true;
                 let from = unit_axis.time_to_axis_position(from);
@@ -131,7 +131,7 @@ impl Timeline {
         // Keep the window still during a drag, and while the playhead stays where it was dropped.
         let stays_still = self.previous_playhead == inputs.moment.at
             || self.dropped_playhead_time == Some(inputs.moment.at)
-            || self.dropped_playhead_time.is_some() && is_pressed;
+            || self.dropped_playhead_time.is_some() && is_pointer_down;
         match previous_range {
             None => usual,
             Some(window) if stays_still => window,

@@ -151,19 +151,19 @@ pub(super) fn draw_grid<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, grid: 
     }
 }
 
-/// Draws a row's column pointers (labelled triangles that each mark a column) in the area `below` it. If a column is out of view,
+/// Draws a row's column pointers (labelled triangles that each mark a column) in `area_below_row`. If a column is out of view,
 /// its triangle points towards it from the edge.
 fn draw_column_pointers<'a>(
     pen: &mut DiagramPainter<'_, 'a>,
     row: &'a GridRow,
-    below: Rect,
+    area_below_row: Rect,
     column_left_x: &dyn Fn(usize) -> f32,
     visible_range: &Range<usize>,
 ) {
     for (number, (index, item)) in row.column_pointers.iter().enumerate() {
         let (x, y) = (
             column_left_x(*index),
-            below.top() + (number % 3) as f32 * LABEL_LINE_HEIGHT + LABEL_LINE_HEIGHT / 2.0,
+            area_below_row.top() + (number % 3) as f32 * LABEL_LINE_HEIGHT + LABEL_LINE_HEIGHT / 2.0,
         );
         let direction = match *index {
             index if index < visible_range.start => Vec2::LEFT,
@@ -173,7 +173,7 @@ fn draw_column_pointers<'a>(
         pen.draw_triangle(pos2(x, y) + direction * 4.0, direction, pen.line_colour(item.style));
         pen.label_obstacles.push(Rect::from_center_size(pos2(x, y), vec2(7.0, 7.0)));
         let places = [(pos2(x + 7.0, y), Align2::LEFT_CENTER), (pos2(x - 7.0, y), Align2::RIGHT_CENTER)];
-        pen.try_draw_label(&places, item, below);
+        pen.try_draw_label(&places, item, area_below_row);
     }
 }
 

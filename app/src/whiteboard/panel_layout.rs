@@ -93,10 +93,10 @@ fn captions_height(captions: &[Caption]) -> f32 {
 pub(super) fn lay_out_panels(
     ui: &Ui,
     labels: &mut LabelCache,
-    picture: &Whiteboard,
+    whiteboard: &Whiteboard,
     size: Vec2,
 ) -> (Vec<LaidOutPanel>, Vec2) {
-    let panels = &picture.panels;
+    let panels = &whiteboard.panels;
     let mut pen = DiagramPainter::new(ChartPainter::new(ui.painter().clone(), theme::palette(ui), labels));
     let size_hints: Vec<DiagramSizeHint> =
         panels.iter().map(|panel| diagram_size_hint(&mut pen, &panel.diagram, size.x)).collect();
@@ -138,13 +138,13 @@ pub(super) fn lay_out_panels(
 fn lay_out_panel<'a>(
     mut pen: DiagramPainter<'_, 'a>,
     panel: &'a Panel,
-    place: Rect,
+    panel_rect: Rect,
     size_hint: DiagramSizeHint,
     [above, below]: &[Vec<Caption>; 2],
 ) -> LaidOutPanel {
     let diagram_viewport = Rect::from_x_y_ranges(
-        place.x_range(),
-        place.top() + captions_height(above)..=place.bottom() - captions_height(below),
+        panel_rect.x_range(),
+        panel_rect.top() + captions_height(above)..=panel_rect.bottom() - captions_height(below),
     );
     let diagram_size = vec2(diagram_viewport.width().max(size_hint.min_size.x), diagram_viewport.height());
     draw_diagram(&mut pen, Rect::from_min_size(Pos2::ZERO, diagram_size), &panel.diagram);
@@ -158,9 +158,9 @@ fn lay_out_panel<'a>(
     let end =
         drawn.map(|rect| rect.bottom() + 6.0).reduce(f32::max).unwrap_or(diagram_size.y).min(diagram_size.y);
     let mut caption_layer = CachedShapeLayer::default();
-    for (list, mut y) in [(above, place.top()), (below, diagram_viewport.top() + end + PANEL_CAPTION_GAP)] {
+    for (list, mut y) in [(above, panel_rect.top()), (below, diagram_viewport.top() + end + PANEL_CAPTION_GAP)] {
         for (galley, style) in list {
-            let at = pos2(place.left(), y.round());
+            let at = pos2(panel_rect.left(), y.round());
             caption_layer.text_rects.push(Rect::from_min_size(at, galley.size()));
             caption_layer.shapes.push(Shape::galley(
                 at,

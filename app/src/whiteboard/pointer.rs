@@ -25,7 +25,7 @@ struct CommandArgumentPrompt {
 /// The whiteboard's input state, which holds the prompt for a command's argument while one is open.
 #[derive(Default)]
 pub(super) struct WhiteboardInteraction {
-    prompt: Option<CommandArgumentPrompt>,
+    argument_prompt: Option<CommandArgumentPrompt>,
 }
 
 /// An item's label on one line.
@@ -42,22 +42,22 @@ fn parse_command_action(playback: &Playback, text: &str) -> Result<UiAction, Str
 }
 
 impl WhiteboardInteraction {
-    /// Handles hovering and clicking on one panel's diagram. `hits` lists the diagram's items with their rectangles, relative to
+    /// Handles hovering and clicking on one panel's diagram. `item_rects` lists the diagram's items with their rectangles, relative to
     /// the top-left corner of `panel`. Only items that run a command become widgets, because a whiteboard can have hundreds of
     /// items.
     pub fn handle_panel_input(
         &mut self,
         ui: &Ui,
         panel: &Response,
-        hits: &[(Rect, DiagramItem)],
+        item_rects: &[(Rect, DiagramItem)],
         playback: &Playback,
         actions: &mut Vec<UiAction>,
     ) {
-        let hits = || hits.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
+        let item_rects = || item_rects.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
         let is_button = |item: &DiagramItem| {
             matches!(item.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_))
         };
-        for (index, (rect, item)) in hits().filter(|(_, item)| is_button(item)).enumerate() {
+        for (index, (rect, item)) in item_rects().filter(|(_, item)| is_button(item)).enumerate() {
             let button = ui.interact(rect, panel.id.with(index), Sense::click());
             let name = if item.tooltip.is_empty() { &item.text } else { &item.tooltip };
             button.widget_info(|| WidgetInfo::labeled(Role::Button, true, name));
@@ -74,7 +74,7 @@ impl WhiteboardInteraction {
             }
         }
         let Some(at) = panel.hover_pos().or(panel.interact_pointer_pos()) else { return };
-        let Some((rect, item)) = hits().rfind(|(rect, _)| rect.contains(at)) else { return };
+        let Some((rect, item)) = item_rects().rfind(|(rect, _)| rect.contains(at)) else { return };
         if panel.clicked() {
             self.handle_click(rect, item, playback, actions);
         }
@@ -104,7 +104,7 @@ impl WhiteboardInteraction {
             }
             ClickAction::PromptForCommand(command_template) => {
                 let (command_template, question) = (command_template.clone(), item.tooltip.clone());
-                self.prompt = Some(CommandArgumentPrompt {
+                self.argument_prompt = Some(CommandArgumentPrompt {
                     command_template,
                     question,
                     anchor_rect,
@@ -120,7 +120,7 @@ impl WhiteboardInteraction {
     /// Shows the prompt, if one is open. If the command is rejected, the typed text stays in the field with the error below
     /// it.
     pub fn show_command_prompt(&mut self, ui: &Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
-        let Some(prompt) = &mut self.prompt else { return };
+        let Some(prompt) = &mut self.argument_prompt else { return };
         let (mut is_open, mut is_done) = (true, false);
         let is_new = std::mem::take(&mut prompt.was_just_opened);
         let closes =
@@ -152,7 +152,7 @@ impl WhiteboardInteraction {
             }
         });
         if is_done || !is_open {
-            self.prompt = None;
+            self.argument_prompt = None;
         }
     }
 }

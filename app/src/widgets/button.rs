@@ -30,7 +30,7 @@ pub struct Button<'a> {
     icon: Option<Icon>,
     full_width: bool,
     large: bool,
-    selected: Option<bool>,
+    toggle_state: Option<bool>,
 }
 
 impl<'a> Button<'a> {
@@ -43,7 +43,7 @@ impl<'a> Button<'a> {
             icon: None,
             full_width: false,
             large: false,
-            selected: None,
+            toggle_state: None,
         }
     }
 
@@ -84,13 +84,13 @@ impl<'a> Button<'a> {
 
     /// Makes this a toggle button, which is highlighted while `selected` is true.
     pub fn selected(self, selected: bool) -> Self {
-        Self { selected: Some(selected), ..self }
+        Self { toggle_state: Some(selected), ..self }
     }
 
     /// Shows the button.
     pub fn show(self, ui: &mut Ui) -> Response {
         let palette = theme::palette(ui);
-        let (rest, ink) = match (self.kind, self.selected) {
+        let (rest, ink) = match (self.kind, self.toggle_state) {
             (ButtonKind::Primary, _) | (ButtonKind::Secondary, Some(true)) => (palette.act, palette.on_act),
             (ButtonKind::Secondary, _) => (palette.raised, palette.text),
         };
@@ -117,7 +117,7 @@ impl<'a> Button<'a> {
         let height =
             theme::control_height(ui).max(if self.large { spacing::LARGE_CONTROL_HEIGHT } else { 0.0 });
         let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::click());
-        match self.selected {
+        match self.toggle_state {
             Some(selected) => set_accessible_selection(ui, &response, Role::Button, selected, self.label),
             None => set_accessible_name(ui, &response, Role::Button, self.label),
         }

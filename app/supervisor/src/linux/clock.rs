@@ -61,8 +61,8 @@ impl VirtualClock {
         self.wall_offset_ns = i128::from(clocks.wall_ns) - i128::from(clocks.monotonic_ns);
     }
 
-    pub fn advance_to(&mut self, time: u64) {
-        self.now = self.now.max(time);
+    pub fn advance_to(&mut self, time_ns: u64) {
+        self.now = self.now.max(time_ns);
     }
 
     /// Returns a clock's reading in nanoseconds, after advancing virtual time by a random fraction of a microsecond. Two readings
@@ -88,7 +88,7 @@ impl VirtualClock {
     }
 
     fn peek_reading(&self, kind: ClockKind) -> u64 {
-        saturate_to_u64(i128::from(self.now) + self.offset(kind))
+        saturate_to_u64(i128::from(self.now) + self.offset_from_virtual_time(kind))
     }
 
     /// Returns the virtual time that is `duration` nanoseconds from now.
@@ -99,10 +99,10 @@ impl VirtualClock {
     /// Returns the virtual time at which the clock `kind` will show `reading`, assuming that the wall clock does not jump first.
     /// Both are in nanoseconds.
     pub fn deadline_for_clock_reading(&self, kind: ClockKind, reading: u64) -> u64 {
-        if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset(kind)) }
+        if reading == u64::MAX { reading } else { saturate_to_u64(i128::from(reading) - self.offset_from_virtual_time(kind)) }
     }
 
-    fn offset(&self, kind: ClockKind) -> i128 {
+    fn offset_from_virtual_time(&self, kind: ClockKind) -> i128 {
         match kind {
             ClockKind::Wall => self.wall_offset_ns,
             ClockKind::Monotonic => i128::from(INITIAL_UPTIME_NS),
