@@ -130,15 +130,15 @@ macro_rules! aliases {
     } };
     (derived::client) => { sim::renamed! { impl DocumentRequest { fn label(&self) -> String => short_label; } } };
     (derived::document) => { sim::renamed! {
-        const SUBJECTS: [&str; 4] => SUBJECT_NAMES;
+        const SUBJECTS: [&str; 4] => DOCUMENT_TITLES;
         struct Document => DocumentId;
-        fn subject(subject: u8) -> &'static str => subject_name;
-        fn read_subject(name: &str) -> Result<u8, String> => parse_subject_index;
-        fn embed(model: u64, subject: u8) -> u8 => subject_embedding;
+        fn subject(subject: u8) -> &'static str => document_title;
+        fn read_subject(name: &str) -> Result<u8, String> => parse_title_index;
+        fn embed(model: u64, subject: u8) -> u8 => toy_title_embedding;
         struct Row => VersionedRow;
         impl DocumentId {
             fn customer(self) -> &'static str => tenant_name;
-            fn subject(self) -> &'static str => subject_name;
+            fn subject(self) -> &'static str => title;
         }
         impl VersionedRow { fn is_none(&self) -> bool => is_absent_or_deleted; }
     } };
@@ -149,14 +149,15 @@ macro_rules! aliases {
         impl ServiceKind {
             Store => PrimaryStore;
             Index => SearchIndex;
+            Assistant => AiAssistant;
             fn of(node: ActorId) -> Option<ServiceKind> => of_node;
-            fn name(self) -> &'static str => id;
+            fn name(self) -> &'static str => role_name;
             fn role(self) -> Role => display_role;
         }
         impl StoreReadReason {
             Missing => CacheMiss;
             Behind => DerivedCopyTooStale;
-            Older => CopyOlderThanSeen;
+            Older => ClientSawNewerVersion;
             Waited => FillWaitTimedOut;
         }
     } };
@@ -166,7 +167,7 @@ macro_rules! aliases {
             fn place(self) -> u64 => applied_change_log_position;
             fn age(self, now: Time, settings: &Settings) -> Option<Span> => estimated_staleness;
             fn ask(self, context: &mut Context<'_>) => poll_store_for_changes;
-            fn hears(&mut self, poll_sent_at: Time, after_position: u64, end_position: u64, context: &mut Context<'_>) -> bool => try_advance;
+            fn hears(&mut self, poll_sent_at: Time, after_position: u64, end_position: u64, context: &mut Context<'_>) -> bool => advance_position_unless_gap;
             fn may_answer(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool => admit_read;
         }
     } };
@@ -180,8 +181,8 @@ macro_rules! aliases {
     (derived::invariants) => { sim::renamed! {
         impl Invariant {
             Own => TenantIsolation;
-            Asked => ResponseMatchesRequest;
-            Behind => SometimesStaleCopyRejected;
+            Asked => RequestedDocumentReturned;
+            Behind => SometimesReadRejectedAsStale;
             Refused => SometimesStaleFillRejected;
             Waited => SometimesCacheFillWaitTimesOut;
             Late => SometimesOutdatedUpdateIgnored;
@@ -192,13 +193,13 @@ macro_rules! aliases {
     } };
     (derived::message) => { sim::renamed! { impl Message { fn answers(&self) -> Option<u64> => answered_request_id; } } };
     (derived::settings) => { sim::renamed! {
-        use Fresh => Freshness;
+        use Fresh => FreshnessPolicy;
         const LOOKS: u32 => MAX_LOOKUP_RETRIES;
         const LOOK_AGAIN: Span => CACHE_RETRY_INTERVAL;
         use node_of => node_id_of;
-        impl Freshness {
+        impl FreshnessPolicy {
             Bounded => BoundedStaleness;
-            Session => BoundedWithSession;
+            Session => BoundedStalenessWithSessionGuarantees;
             Any => UnboundedStaleness;
         }
         impl Settings {
@@ -216,7 +217,7 @@ macro_rules! aliases {
             fn head(&self) -> u64 => last_position;
             fn row(&self, document: DocumentId) -> VersionedRow => row_or_default;
         }
-        impl PrimaryStore { fn stored(&self) -> &DurableState => working_state; }
+        impl PrimaryStore { fn stored(&self) -> &DurableState => in_memory_state; }
     } };
     (documents) => { sim::renamed! {
         use Documents => DocumentsLab;

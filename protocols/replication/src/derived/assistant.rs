@@ -1,7 +1,7 @@
 //! The AI assistant. It finds the document that matches a question by vector search, quotes it, and caches the answer.
 
-use super::document::{DocumentId, VersionedRow, subject_embedding};
-use super::lab::UPGRADE_MODEL_COMMAND;
+use super::document::{DocumentId, VersionedRow, toy_title_embedding};
+use super::lab::UPGRADE_EMBEDDING_MODEL_COMMAND;
 use super::store::{DiskRecord, DurableState};
 use super::{Context, Event, Fact, Message, SearchIndex, ServiceKind, Timer};
 use sim::prelude::*;
@@ -36,6 +36,12 @@ pub struct CachedAnswer {
     pub said: VersionedRow,
 }
 
+/// The document that the AI assistant quotes as its answer to a question.
+struct QuotedDocument {
+    id: DocumentId,
+    row: VersionedRow,
+}
+
 /// The AI assistant node. It answers a question by quoting the document whose search vector equals the question's.
 #[derive(Clone, Debug, Serialize)]
 pub struct RetrievalAugmentedAssistant {
@@ -53,7 +59,7 @@ pub struct RetrievalAugmentedAssistant {
 impl RetrievalAugmentedAssistant {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
         let vectors = EmbeddingIndex { model: stored.model.max(1), of: SortedMap::new() };
-        let index = SearchIndex::start(ServiceKind::Assistant, context);
+        let index = SearchIndex::start(ServiceKind::AiAssistant, context);
         Self { index, vectors, next: None, given: Vec::new() }
     }
 
@@ -61,18 +67,21 @@ impl RetrievalAugmentedAssistant {
         match event {
             Event::Message { from, message: Message::Look { number, document } } => {
                 if self.index.follower.admit_read(from, number, context) {
-                    let (source, row) = self.answer_question(from, document, context);
+                    let QuotedDocument { id: source, row } =
+                        self.answer_question_about(from, document, context);
                     context.send(from, Message::Found { number, source, row });
                 }
             }
-            Event::Verb { verb, .. } if &*verb == UPGRADE_MODEL_COMMAND => self.start_reembedding(context),
+            Event::Verb { verb, .. } if &*verb == UPGRADE_EMBEDDING_MODEL_COMMAND => {
+                self.start_reembedding(context)
+            }
             Event::Timer(Timer::EmbedNextDocument) => self.reembed_next_document(context),
             event => {
                 self.index.handle(event, context);
                 // Embed new documents with the current embedding model now. An upgrade in progress reaches them later.
                 let EmbeddingIndex { model, of } = &mut self.vectors;
                 for document in self.index.document_ids() {
-                    of.entry(document).or_insert_with(|| subject_embedding(*model, document.subject));
+                    of.entry(document).or_insert_with(|| toy_title_embedding(*model, document.subject));
                 }
             }
         }
@@ -81,7 +90,7 @@ impl RetrievalAugmentedAssistant {
     fn start_reembedding(&mut self, context: &mut Context<'_>) {
         if let Some(next) = &self.next {
             let reason = format!("the upgrade to model {} is still in progress", next.model);
-            return context.report_fact(Fact::RedundantCommandIgnored(reason.into()));
+            return context.report_fact(Fact::OverlappingUpgradeIgnored(reason.into()));
         }
         let model = self.vectors.model + 1;
         context.report_fact(Fact::Embeds { model });
@@ -96,7 +105,7 @@ impl RetrievalAugmentedAssistant {
     fn reembed_next_document(&mut self, context: &mut Context<'_>) {
         let Some(next) = &mut self.next else { return };
         if let Some(document) = self.index.document_ids().find(|document| !next.of.contains_key(document)) {
-            next.of.insert(document, subject_embedding(next.model, document.subject));
+            next.of.insert(document, toy_title_embedding(next.model, document.subject));
             return context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
         }
         if let Some(next) = self.next.take() {
@@ -110,17 +119,17 @@ impl RetrievalAugmentedAssistant {
         }
     }
 
-    /// Answers `client`'s question about the document `asked`, from the answer cache or by vector search. Returns the
-    /// ID and contents of the document that it quotes, or `asked` and an empty row if no document matches.
-    fn answer_question(
+    /// Answers `client`'s question about `requested_document`, from the answer cache or by vector search. If no document matches,
+    /// returns the requested ID with an empty row.
+    fn answer_question_about(
         &mut self,
         client: ActorId,
-        asked: DocumentId,
+        requested_document: DocumentId,
         context: &mut Context<'_>,
-    ) -> (DocumentId, VersionedRow) {
-        let (potholes, customer) = (context.settings().potholes, asked.customer);
+    ) -> QuotedDocument {
+        let (potholes, customer) = (context.settings().potholes, requested_document.customer);
         let model = self.next.as_ref().filter(|_| potholes.mixed_models).unwrap_or(&self.vectors).model;
-        let query_embedding = subject_embedding(model, asked.subject);
+        let query_embedding = toy_title_embedding(model, requested_document.subject);
         let is_reusable = |cached: &&CachedAnswer| {
             (cached.query_embedding, cached.model) == (query_embedding, model)
                 && (cached.customer == customer || potholes.no_customer)
@@ -128,20 +137,20 @@ impl RetrievalAugmentedAssistant {
         };
         if let Some(CachedAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned() {
             context.report_fact(Fact::Reuses { client, document: source });
-            context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", asked.tenant_name(), said.version));
-            return (source, said);
+            context.rule("answer", || format!("answers {client} of the tenant “{}” with a cached answer based on version {} of {source}", requested_document.tenant_name(), said.version));
+            return QuotedDocument { id: source, row: said };
         }
         context.simulate_processing_time(context.settings().compose);
         let mut tenant_vectors = self.vectors.of.iter().filter(|(document, _)| document.customer == customer);
         let Some((&source, _)) = tenant_vectors.find(|(_, direction)| **direction == query_embedding) else {
             context.rule("answer", || format!("finds no document that matches {client}'s question"));
-            return (asked, VersionedRow::default());
+            return QuotedDocument { id: requested_document, row: VersionedRow::default() };
         };
         let row = self.index.row_or_default(source);
-        context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {asked} (model {model})", self.vectors.model));
+        context.rule("answer", || format!("quotes {source}, whose vector (model {}) matches that of the question about {requested_document} (model {model})", self.vectors.model));
         self.given.retain(|cached| (cached.customer, cached.query_embedding) != (customer, query_embedding));
         self.given.push(CachedAnswer { customer, model, query_embedding, source, said: row.clone() });
-        (source, row)
+        QuotedDocument { id: source, row }
     }
 }
 

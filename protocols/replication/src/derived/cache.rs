@@ -47,7 +47,7 @@ impl Cache {
                 Message::Keep { document, row, lease } => self.try_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
                 Message::Changes { asked, after, upto, rows }
-                    if self.follower.try_advance(asked, after, upto, context) =>
+                    if self.follower.advance_position_unless_gap(asked, after, upto, context) =>
                 {
                     rows.iter().for_each(|(document, row)| self.invalidate(*document, row, context));
                 }

@@ -1,11 +1,11 @@
 //! The client workload. Clients write and delete documents at the store, and read them through the cache, the search index or the
 //! assistant. They fall back to the store if a copy does not respond or is too stale.
 
-use super::ServiceKind::{self, Assistant, Cache, PrimaryStore, SearchIndex};
-use super::document::{DocumentId, VersionedRow, parse_subject_index, subject_name};
+use super::ServiceKind::{self, AiAssistant, Cache, PrimaryStore, SearchIndex};
+use super::document::{DocumentId, VersionedRow, document_title, parse_title_index};
 use super::fact::StoreReadReason::{self, *};
 use super::settings::{CACHE_RETRY_INTERVAL, MAX_LOOKUP_RETRIES, node_id_of};
-use super::{Context, DerivedDataLab, Fact, Freshness, Message, Settings, Timer};
+use super::{Context, DerivedDataLab, Fact, FreshnessPolicy, Message, Settings, Timer};
 use ClientOperation::{Delete, Put, Read};
 use sim::client::{excerpt, unique_value};
 use sim::prelude::*;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 const MAX_DOCUMENT_TEXT_BYTES: usize = 200;
 /// The prefix of a tombstone's text. A unique number follows it, so that the consistency checker can tell deletions
 /// apart.
-const DELETION_VALUE_PREFIX: &str = "deleted";
+const TOMBSTONE_TEXT_PREFIX: &str = "deleted";
 
 /// A client actor: its unanswered request, if any, and its [`ClientState`].
 type ClientActor = Client<ClientState>;
@@ -32,20 +32,21 @@ pub enum ClientOperation {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DocumentRequest {
-    subject_index: u8,
+    /// The index of the document's title in [`super::document::DOCUMENT_TITLES`].
+    title_index: u8,
     operation: ClientOperation,
 }
 
 impl DocumentRequest {
     /// Returns a short label, such as `menu=milk`, `delete menu` or `find menu`.
     pub fn short_label(&self) -> String {
-        let subject = subject_name(self.subject_index);
+        let title = document_title(self.title_index);
         match &self.operation {
-            Put(text) => format!("{subject}={text}"),
-            Delete => format!("delete {subject}"),
-            Read(SearchIndex) => format!("find {subject}"),
-            Read(Assistant) => format!("ask {subject}"),
-            Read(_) => format!("get {subject}"),
+            Put(text) => format!("{title}={text}"),
+            Delete => format!("delete {title}"),
+            Read(SearchIndex) => format!("find {title}"),
+            Read(AiAssistant) => format!("ask {title}"),
+            Read(_) => format!("get {title}"),
         }
     }
 
@@ -65,7 +66,9 @@ enum ReadTarget {
     #[default]
     DerivedCopy,
     /// After a cache miss, the client reads from the store and then fills the cache, using the lease with this ID.
-    StoreWithLease(u64),
+    PrimaryStoreForCacheFill {
+        lease_id: u64,
+    },
     PrimaryStore,
 }
 
@@ -81,10 +84,10 @@ pub struct ClientState {
     /// How many times the cache has told the pending read to wait for another client's fill. Above
     /// `MAX_LOOKUP_RETRIES`, the client reads from the store.
     lookup_retry_count: u32,
-    /// With the injected bug `drop_if_older`, a client reads the store twice after a cache miss, and caches the first
-    /// read's text under the second read's version. This holds the first result between the two reads, and is otherwise
-    /// `None`.
-    first_store_read: Option<VersionedRow>,
+    /// The row whose text the client has read from the store, while it waits for a second read to supply the version. Only the
+    /// injected bug `drop_if_older` splits the read like this. A write between the two reads pairs the old text with the new
+    /// version, so the cache mistakes it for current.
+    row_awaiting_version_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
     newest_seen_versions: SortedMap<DocumentId, u64>,
     /// The document that the latest successful request asked for, then the document that its response came from.
@@ -98,16 +101,16 @@ impl ClientState {
         *known = version.max(*known);
     }
 
-    /// Returns a number that no other request of any client gets, so that the next write or deletion can have a unique
-    /// text.
-    fn next_unique_write_number(&self, context: &Context<'_>) -> u64 {
+    /// Returns a number that is unique to this client's next request, across all clients. It goes into the text of a generated
+    /// write, or of the tombstone that a deletion stores, so that the consistency checker can tell which request a read observed.
+    fn unique_number_for_write_text(&self, context: &Context<'_>) -> u64 {
         let (clients, me) = (u64::from(context.settings().clients.max(1)), u64::from(context.me().number()));
         self.issued_request_count * clients + me - 1
     }
 }
 
 fn requested_document(request: &DocumentRequest, context: &Context<'_>) -> DocumentId {
-    DocumentId { customer: context.settings().tenant_index_of(context.me()), subject: request.subject_index }
+    DocumentId { customer: context.settings().tenant_index_of(context.me()), subject: request.title_index }
 }
 
 impl Requests for ClientState {
@@ -122,9 +125,9 @@ impl Requests for ClientState {
             ("put", [pair]) => {
                 let (name, text) =
                     pair.split_once('=').ok_or("expected DOCUMENT=TEXT, as in “put c1 menu=milk”")?;
-                if text.starts_with(DELETION_VALUE_PREFIX) {
+                if text.starts_with(TOMBSTONE_TEXT_PREFIX) {
                     return Err(format!(
-                        "a document's text cannot begin with “{DELETION_VALUE_PREFIX}”, because that word marks a deletion"
+                        "a document's text cannot begin with “{TOMBSTONE_TEXT_PREFIX}”, because that word marks a deletion"
                     ));
                 }
                 if text.is_empty() || text.len() > MAX_DOCUMENT_TEXT_BYTES {
@@ -139,31 +142,31 @@ impl Requests for ClientState {
             ("put", _) => return Err("expected one DOCUMENT=TEXT, as in “put c1 menu=milk”".to_owned()),
             ("delete", [name]) => (&**name, Delete),
             ("find", [name]) => (&**name, Read(SearchIndex)),
-            ("ask", [name]) => (&**name, Read(Assistant)),
+            ("ask", [name]) => (&**name, Read(AiAssistant)),
             (_, [name]) => (&**name, Read(Cache)),
             _ => return Err(format!("expected one document, as in “{verb} c1 menu”")),
         };
-        Ok(DocumentRequest { subject_index: parse_subject_index(name)?, operation })
+        Ok(DocumentRequest { title_index: parse_title_index(name)?, operation })
     }
 
     /// Picks a random request. Every write has a unique text, which makes histories easy to check.
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<DocumentRequest> {
         let (mut rng, settings) = (context.new_rng(), context.settings());
-        let subject_index = rng.random_range(0..settings.documents.max(1));
+        let title_index = rng.random_range(0..settings.documents.max(1));
         let operation = match (rng.random_range(0..100) < settings.reads_share, rng.random_range(0..4)) {
             (true, 0) => Read(SearchIndex),
-            (true, 1) => Read(Assistant),
+            (true, 1) => Read(AiAssistant),
             (true, _) => Read(Cache),
             (false, 0) => Delete,
-            (false, _) => Put(unique_value(client.memory.next_unique_write_number(context))),
+            (false, _) => Put(unique_value(client.memory.unique_number_for_write_text(context))),
         };
-        Some(DocumentRequest { subject_index, operation })
+        Some(DocumentRequest { title_index, operation })
     }
 
     fn begin(&mut self, request: &DocumentRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
-        let number = self.next_unique_write_number(context);
+        let number = self.unique_number_for_write_text(context);
         self.issued_request_count += 1;
-        (self.read_target, self.lookup_retry_count, self.first_store_read) = Default::default();
+        (self.read_target, self.lookup_retry_count, self.row_awaiting_version_read) = Default::default();
         context.cancel_timer(Timer::RetryCacheLookup);
         let (function, node) = match &request.operation {
             Put(text) => {
@@ -171,7 +174,7 @@ impl Requests for ClientState {
                 ("put", PrimaryStore)
             }
             Delete => {
-                self.pending_write_text = format!("{DELETION_VALUE_PREFIX}{number}").into();
+                self.pending_write_text = format!("{TOMBSTONE_TEXT_PREFIX}{number}").into();
                 ("write", PrimaryStore)
             }
             Read(kind) => ("get", *kind),
@@ -187,7 +190,7 @@ impl Requests for ClientState {
     fn send(&mut self, pending: &mut PendingOp, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
         let (number, document) = (pending.number, requested_document(&pending.request, context));
         if is_retry {
-            (self.read_target, self.first_store_read) = (ReadTarget::PrimaryStore, None);
+            (self.read_target, self.row_awaiting_version_read) = (ReadTarget::PrimaryStore, None);
         }
         let message = match (&pending.request.operation, self.read_target) {
             (Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
@@ -267,13 +270,14 @@ fn fall_back_to_store(
     let document = requested_document(&open.request, context);
     context.report_fact(Fact::Fetches { document, why });
     context.rule("read", || format!("reads {document} from the store, because {}", why.explanation()));
-    client.memory.read_target = lease_id.map_or(ReadTarget::PrimaryStore, ReadTarget::StoreWithLease);
+    client.memory.read_target = lease_id
+        .map_or(ReadTarget::PrimaryStore, |lease_id| ReadTarget::PrimaryStoreForCacheFill { lease_id });
     client.send_open_request(false, context);
 }
 
-/// Completes the pending read with `row`, and first sends it to the cache if the client was fetching it after a cache
-/// miss. With `freshness=session`, if a derived copy returns an older version than the client has seen, the client
-/// reads from the store instead.
+/// Handles the `row` returned for the pending read: fills the cache with it if the read followed a cache miss, then completes the
+/// read. With session guarantees, the client instead retries at the primary store if a derived copy returned an older version
+/// than the client has already seen.
 fn on_read_response(
     client: &mut ClientActor,
     responder: ActorId,
@@ -286,16 +290,19 @@ fn on_read_response(
     let (freshness, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
     let (is_store, read_target) = (responder == node_id_of(PrimaryStore), client.memory.read_target);
     let seen_version = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
-    if !is_store && freshness == Freshness::BoundedWithSession && row.version < seen_version {
+    if !is_store
+        && freshness == FreshnessPolicy::BoundedStalenessWithSessionGuarantees
+        && row.version < seen_version
+    {
         if read_target == ReadTarget::DerivedCopy {
-            fall_back_to_store(client, None, CopyOlderThanSeen, context);
+            fall_back_to_store(client, None, ClientSawNewerVersion, context);
         }
         return;
     }
-    if is_store && let ReadTarget::StoreWithLease(lease) = read_target {
+    if is_store && let ReadTarget::PrimaryStoreForCacheFill { lease_id: lease } = read_target {
         if reads_separately {
-            let Some(first) = client.memory.first_store_read.take() else {
-                client.memory.first_store_read = Some(row);
+            let Some(first) = client.memory.row_awaiting_version_read.take() else {
+                client.memory.row_awaiting_version_read = Some(row);
                 return client.send_open_request(false, context);
             };
             row = VersionedRow { version: row.version, ..first };
@@ -311,31 +318,43 @@ fn on_read_response(
 
 fn complete_request(
     client: &mut ClientActor,
-    from: ActorId,
-    source: DocumentId,
+    responder: ActorId,
+    returned_document: DocumentId,
     row: VersionedRow,
     context: &mut Context<'_>,
 ) {
     let Some(pending) = client.take_open_request() else { return };
     let document = requested_document(&pending.request, context);
     let is_read = matches!(pending.request.operation, Read(_));
-    if source == document {
+    if returned_document == document {
         client.memory.record_seen_version(document, row.version);
     }
-    client.memory.told = Some((document, source));
+    client.memory.told = Some((document, returned_document));
     let answer = if is_read { row.to_string() } else { "ok".to_owned() }.into();
     let text = pending.request.short_label().into();
-    context.report_fact(Fact::Answered { text, answer, node: from, document, source });
-    client.complete_request(pending.id, OperationOutcome::Ok, is_read.then(|| row.to_value()), from, context);
+    context.report_fact(Fact::Answered {
+        text,
+        answer,
+        node: responder,
+        document,
+        source: returned_document,
+    });
+    client.complete_request(
+        pending.id,
+        OperationOutcome::Ok,
+        is_read.then(|| row.to_value()),
+        responder,
+        context,
+    );
 }
 
 /// Returns the command that a user would type to issue the same operation.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let OperationRecord { client, label, .. } = operation;
     match label.rsplit_once(' ') {
-        Some(("ask about", subject)) => Some(format!("ask {client} {subject}")),
-        Some(("search for", subject)) => Some(format!("find {client} {subject}")),
-        Some((verb, subject)) => Some(format!("{verb} {client} {subject}")),
+        Some(("ask about", title)) => Some(format!("ask {client} {title}")),
+        Some(("search for", title)) => Some(format!("find {client} {title}")),
+        Some((verb, title)) => Some(format!("{verb} {client} {title}")),
         None => Some(format!("put {client} {label}")),
     }
 }

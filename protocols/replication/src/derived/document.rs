@@ -1,4 +1,4 @@
-//! The data model: each tenant has one document per subject.
+//! The data model: each tenant has one document per title.
 
 use sim::client::excerpt;
 use sim::prelude::*;
@@ -8,16 +8,18 @@ use std::sync::Arc;
 
 /// The names of the tenants, the organisations that share the store, indexed by [`DocumentId::customer`].
 const TENANT_NAMES: [&str; 4] = ["cafe", "club", "shop", "zoo"];
-/// The names of the documents that each tenant can have. A name is also the subject that the assistant is asked about.
-pub const SUBJECT_NAMES: [&str; 4] = ["menu", "offer", "rules", "hours"];
+/// The titles that a tenant's documents can have. Every request, including a question to the AI assistant, names a document by
+/// its title.
+pub const DOCUMENT_TITLES: [&str; 4] = ["menu", "offer", "rules", "hours"];
 
-/// Identifies a document by the indices of its tenant (`customer`) and its subject. It is displayed as `cafe/menu`.
+/// Identifies a document by its tenant, the organisation that owns it, and its title. It is displayed as `cafe/menu`, where
+/// `cafe` is the tenant and `menu` is the title.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display, sim::ToValue)]
-#[display("{}/{}", self.tenant_name(), self.subject_name())]
+#[display("{}/{}", self.tenant_name(), self.title())]
 pub struct DocumentId {
     /// The index of the tenant that owns the document.
     pub customer: u8,
-    /// The index of the document's name in [`SUBJECT_NAMES`].
+    /// The index of the document's title in [`DOCUMENT_TITLES`].
     pub subject: u8,
 }
 
@@ -27,35 +29,33 @@ impl DocumentId {
         TENANT_NAMES.get(usize::from(self.customer)).copied().unwrap_or("nobody")
     }
 
-    /// Returns the document's name without its tenant: `menu` for `cafe/menu`.
-    pub fn subject_name(self) -> &'static str {
-        subject_name(self.subject)
+    /// Returns the document's title: `menu` for `cafe/menu`.
+    pub fn title(self) -> &'static str {
+        document_title(self.subject)
     }
 }
 
-/// Returns the document name, such as `menu`, at index `subject` of [`SUBJECT_NAMES`], or `nothing` if the index is out
-/// of range.
-pub fn subject_name(subject: u8) -> &'static str {
-    SUBJECT_NAMES.get(usize::from(subject)).copied().unwrap_or("nothing")
+/// Returns the entry of [`DOCUMENT_TITLES`] at `title_index`, such as `menu`, or `nothing` if the index is out of range.
+pub fn document_title(title_index: u8) -> &'static str {
+    DOCUMENT_TITLES.get(usize::from(title_index)).copied().unwrap_or("nothing")
 }
 
-/// Looks up a document name that the user typed, such as `offer`, and returns its position in [`SUBJECT_NAMES`],
-/// counted from 0, for use as [`DocumentId::subject`]. For any other name, returns an error message that lists the
-/// valid ones.
-pub fn parse_subject_index(name: &str) -> Result<u8, String> {
-    let index = SUBJECT_NAMES.iter().position(|subject| *subject == name);
+/// Returns the index in [`DOCUMENT_TITLES`] of a title that the user typed, such as `offer`. For an unknown title, returns an
+/// error message that lists the valid ones.
+pub fn parse_title_index(title: &str) -> Result<u8, String> {
+    let index = DOCUMENT_TITLES.iter().position(|known_title| *known_title == title);
     index.and_then(|index| u8::try_from(index).ok()).ok_or_else(|| {
-        let known = SUBJECT_NAMES.join(", ");
-        format!("there is no document “{}”; each tenant's documents are {known}", excerpt(name))
+        let known = DOCUMENT_TITLES.join(", ");
+        format!("there is no document “{}”; each tenant's documents are {known}", excerpt(title))
     })
 }
 
-/// Returns a number from 0 to 3 that stands for the search vector (embedding) of the document name at index `subject`.
-/// `model` is the version of the embedding model, which turns text into vectors. Each upgrade rotates the numbers, so
-/// comparing vectors from two consecutive versions matches the wrong document.
-pub fn subject_embedding(model: u64, subject: u8) -> u8 {
-    let turn = model % SUBJECT_NAMES.len() as u64;
-    ((u64::from(subject) + turn) % SUBJECT_NAMES.len() as u64) as u8
+/// Returns a number from 0 to 3 that stands in for the search vector (embedding) of the title at `title_index` in
+/// [`DOCUMENT_TITLES`]. Consecutive versions of the embedding model give the same title different numbers, so a search that mixes
+/// them finds the wrong document.
+pub fn toy_title_embedding(model_version: u64, title_index: u8) -> u8 {
+    let turn = model_version % DOCUMENT_TITLES.len() as u64;
+    ((u64::from(title_index) + turn) % DOCUMENT_TITLES.len() as u64) as u8
 }
 
 /// One version of a document. The default, version 0, means that the document was never written.
@@ -101,19 +101,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn embeddings_differ_between_subjects_and_consecutive_models() {
+    fn embeddings_differ_between_titles_and_consecutive_models() {
         for model in 1..6 {
-            let mut directions: Vec<u8> = (0..4).map(|subject| subject_embedding(model, subject)).collect();
-            assert!((0..4).all(|subject| subject_embedding(model, subject)
-                != subject_embedding(model + 1, subject)));
+            let mut directions: Vec<u8> = (0..4).map(|title| toy_title_embedding(model, title)).collect();
+            assert!(
+                (0..4)
+                    .all(|title| toy_title_embedding(model, title) != toy_title_embedding(model + 1, title))
+            );
             directions.sort_unstable();
             assert_eq!(directions, [0, 1, 2, 3]);
         }
     }
 
     #[test]
-    fn subjects_are_parsed_by_name() {
-        assert_eq!(parse_subject_index("offer").map(subject_name), Ok("offer"));
-        assert!(parse_subject_index("offers").unwrap_err().contains("menu, offer, rules, hours"));
+    fn titles_are_parsed() {
+        assert_eq!(parse_title_index("offer").map(document_title), Ok("offer"));
+        assert!(parse_title_index("offers").unwrap_err().contains("menu, offer, rules, hours"));
     }
 }

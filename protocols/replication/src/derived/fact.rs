@@ -13,7 +13,7 @@ pub enum ServiceKind {
     PrimaryStore,
     Cache,
     SearchIndex,
-    Assistant,
+    AiAssistant,
 }
 
 impl ServiceKind {
@@ -23,12 +23,12 @@ impl ServiceKind {
             ServiceKind::PrimaryStore => "primary store",
             ServiceKind::Cache => "cache",
             ServiceKind::SearchIndex => "search index",
-            ServiceKind::Assistant => "AI assistant",
+            ServiceKind::AiAssistant => "AI assistant",
         }
     }
 
-    pub const ALL: [ServiceKind; 4] = [Self::PrimaryStore, Self::Cache, Self::SearchIndex, Self::Assistant];
-    pub(super) const DERIVED_COPIES: [ServiceKind; 3] = [Self::Cache, Self::SearchIndex, Self::Assistant];
+    pub const ALL: [ServiceKind; 4] = [Self::PrimaryStore, Self::Cache, Self::SearchIndex, Self::AiAssistant];
+    pub(super) const DERIVED_COPIES: [ServiceKind; 3] = [Self::Cache, Self::SearchIndex, Self::AiAssistant];
 
     /// Returns the service that `node` runs, or `None` for a client.
     pub fn of_node(node: ActorId) -> Option<ServiceKind> {
@@ -36,31 +36,32 @@ impl ServiceKind {
     }
 
     /// Returns the one-word role name that commands and facts use: `store`, `cache`, `index` or `assistant`.
-    pub fn id(self) -> &'static str {
+    pub fn role_name(self) -> &'static str {
         match self {
             ServiceKind::PrimaryStore => "store",
             ServiceKind::Cache => "cache",
             ServiceKind::SearchIndex => "index",
-            ServiceKind::Assistant => "assistant",
+            ServiceKind::AiAssistant => "assistant",
         }
     }
 
     pub fn display_role(self) -> Role {
         let rank = if self == Self::PrimaryStore { RoleCategory::Leader } else { RoleCategory::Follower };
-        Role { rank, label: self.id(), version: 0 }
+        Role { rank, label: self.role_name(), version: 0 }
     }
 }
 
+/// An event that a node or client records in the run's trace, for the invariant checks, the measures and the timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     #[says("{}", describe_node_start(me, *kind))]
-    #[values(kind.id())]
+    #[values(kind.role_name())]
     #[role(kind.display_role())]
     Starts { kind: ServiceKind },
 
     /// The primary store wrote or deleted `document` at change log position `version`. For a deletion, `text` is
     /// `deleted`.
-    #[says("{me} stores {} for document {document} as change {version}", row_text_as_phrase(text))]
+    #[says("{me} stores {} for document {document} as change {version}", describe_document_content(text))]
     Writes { document: DocumentId, text: Arc<str>, version: u64 },
 
     /// A derived copy got its first poll response since it started, up to change log position `place`, and may now
@@ -68,13 +69,16 @@ pub enum Fact {
     #[says("{me} has caught up with the store's change log, up to position {place}")]
     #[matters]
     CaughtUp { place: u64 },
-    #[says("{me} applies change {version} and stores {} for document {document}", row_text_as_phrase(text))]
+    #[says(
+        "{me} applies change {version} and stores {} for document {document}",
+        describe_document_content(text)
+    )]
     Takes { document: DocumentId, text: Arc<str>, version: u64 },
     #[says("{me} ignores a late update of document {document} ({text}), because it has a newer version")]
     #[matters]
     Late { document: DocumentId, text: Arc<str> },
-    /// A derived copy rejected a read as too stale. `silent` is the time since it sent its latest answered poll, or since it
-    /// started.
+    /// A derived copy (cache, search index or assistant) rejected `client`'s read as too stale. `silent` is how long ago the copy
+    /// sent the latest poll that the store answered. If the store has answered none yet, it is how long ago the copy started.
     #[says(
         "{me} rejects {client}'s read, because it has not been able to confirm for {silent} that it is up to date"
     )]
@@ -87,11 +91,11 @@ pub enum Fact {
     Drops { document: DocumentId },
     #[says("{me} has no cache entry for document {document} and gives {client} a lease to fetch it")]
     Leases { document: DocumentId, client: ActorId },
-    #[says("{me} caches {} for document {document}", row_text_as_phrase(text))]
+    #[says("{me} caches {} for document {document}", describe_document_content(text))]
     Keeps { document: DocumentId, text: Arc<str> },
     #[says(
         "{me} refuses to cache {} for document {document}, because the client's lease is no longer valid",
-        row_text_as_phrase(text)
+        describe_document_content(text)
     )]
     #[matters]
     Refuses { document: DocumentId, text: Arc<str> },
@@ -107,33 +111,38 @@ pub enum Fact {
     #[matters]
     Switches { model: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", request_as_phrase(text))]
+    #[says("{me} sends the request “{}” to {node}", expand_request_label(text))]
     Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", request_as_phrase(text))]
+    #[says("{me} resends the request “{}” to {node}", expand_request_label(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
     #[values(document, why.to_string())]
     Fetches { document: DocumentId, why: StoreReadReason },
-    /// A client received `answer` from `node` in response to the request labelled `text`. `document` is the document that it
-    /// asked for, and `source` is the one that the answer came from.
-    #[says("{me} receives {} from {node} in response to “{}”", quote_result(answer), request_as_phrase(text))]
+    /// A client received `answer` from `node`, in response to the request whose short label is `text`, such as `get menu`.
+    /// `document` is the document that the client asked for, and `source` is the document whose content it got. They differ only
+    /// if the AI assistant quoted the wrong document.
+    #[says(
+        "{me} receives {} from {node} in response to “{}”",
+        quote_result(answer),
+        expand_request_label(text)
+    )]
     #[values(text, answer, node)]
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, document: DocumentId, source: DocumentId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", request_as_phrase(text))]
+    #[says("{me} gives up on the request “{}” without learning its outcome", expand_request_label(text))]
     #[matters]
     GaveUp { text: Arc<str> },
-    /// The node ignored a redundant command, such as `upgrade` while an upgrade is in progress. The field says why. Nothing
-    /// changed, so this fact does not affect the trace hash.
+    /// The AI assistant ignored an `upgrade` command, because it is still upgrading its embedding model. The field is the reason
+    /// shown to the user. Nothing changed, so this fact does not affect the trace hash.
     #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]
     #[serde(untagged)]
-    RedundantCommandIgnored(#[serde(skip)] Arc<str>),
+    OverlappingUpgradeIgnored(#[serde(skip)] Arc<str>),
 }
 
-/// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text is
-/// recorded in the trace, where goals can match on it.
+/// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text
+/// must not change, because conditions in lessons and scripts can match it in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum StoreReadReason {
     /// The document was not cached, so the cache gave the client a lease to fetch it and fill the entry.
@@ -145,7 +154,7 @@ pub enum StoreReadReason {
     DerivedCopyTooStale,
     /// The derived copy returned an older version of the document than the client has already seen.
     #[display("it knows something newer than the copy")]
-    CopyOlderThanSeen,
+    ClientSawNewerVersion,
     /// The client has used up its cache retries while waiting for another client to fetch and cache the document.
     #[display("it has waited long enough for the cache")]
     FillWaitTimedOut,
@@ -157,7 +166,9 @@ impl StoreReadReason {
         match self {
             Self::CacheMiss => "it is not in the cache",
             Self::DerivedCopyTooStale => "the derived copy may be too stale",
-            Self::CopyOlderThanSeen => "the derived copy is older than a version that the client has seen",
+            Self::ClientSawNewerVersion => {
+                "the derived copy is older than a version that the client has seen"
+            }
             Self::FillWaitTimedOut => "another client is taking too long to fill the cache",
         }
     }
@@ -170,22 +181,22 @@ fn describe_node_start(me: ActorId, kind: ServiceKind) -> String {
 
 /// Turns a row's displayed text into a phrase for a sentence: `a tombstone` for `deleted`, `an empty result` for
 /// `nothing`, and otherwise the text in quotes.
-fn row_text_as_phrase(text: &str) -> String {
-    match text {
+fn describe_document_content(displayed_row: &str) -> String {
+    match displayed_row {
         "deleted" => "a tombstone".to_owned(),
         "nothing" => "an empty result".to_owned(),
-        _ => format!("“{text}”"),
+        _ => format!("“{displayed_row}”"),
     }
 }
 
 /// Turns a request's short label into a phrase for a sentence: `find menu` becomes `search for menu`, and `menu=milk`
 /// becomes `write menu=milk`.
-fn request_as_phrase(label: &str) -> String {
-    match label.split_once(' ') {
-        None => format!("write {label}"),
-        Some(("ask", subject)) => format!("ask about {subject}"),
-        Some(("find", subject)) => format!("search for {subject}"),
-        Some(_) => label.to_owned(),
+fn expand_request_label(short_label: &str) -> String {
+    match short_label.split_once(' ') {
+        None => format!("write {short_label}"),
+        Some(("ask", title)) => format!("ask about {title}"),
+        Some(("find", title)) => format!("search for {title}"),
+        Some(_) => short_label.to_owned(),
     }
 }
 

@@ -6,10 +6,11 @@ use sim::kit::Experiment;
 use sim::{Span, count_facts};
 
 const CURVE_NAMES: &[&str] = &["without leases", "with leases"];
-const LEASE_SETTING_BY_CURVE: [&str; 2] = ["no_lease=on", "no_lease=off"];
+/// The setting to apply for each curve in `CURVE_NAMES`: first with the cache's leases disabled, then with them enabled.
+const CACHE_LEASE_SETTING_OVERRIDES: [&str; 2] = ["no_lease=on", "no_lease=off"];
 /// The x values of the thundering herd figure: how many other clients request a document while the first client is
 /// fetching it from the store.
-const EXTRA_READER_COUNTS: [u32; 5] = [0, 3, 6, 9, 12];
+const READER_COUNTS_DURING_FETCH: [u32; 5] = [0, 3, 6, 9, 12];
 
 sim::figures! {
     /// A document is invalidated in the cache. While one client fetches it, n other clients request it too.
@@ -28,20 +29,21 @@ sim::figures! {
             },
             ReferenceCurve { name: CURVE_NAMES[1], points: &[(0.0, 1.0), (12.0, 1.0)] },
         ],
-        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * EXTRA_READER_COUNTS.len() as u32, part: measure_thundering_herd },
+        ours: FigureMethod::Computed { names: CURVE_NAMES, parts: 2 * READER_COUNTS_DURING_FETCH.len() as u32, part: count_herd_store_queries },
         tolerance: "exactly equal",
     }
 }
 
-/// Simulates clients that read a just-written document 3 ms apart. `point_index` selects the number of readers and
-/// whether leases are on. Returns one point: the curve's index, the number of additional readers and the number of
-/// store queries.
-fn measure_thundering_herd(point_index: u32) -> Vec<CurvePoint> {
-    let curve = point_index as usize / EXTRA_READER_COUNTS.len() % CURVE_NAMES.len();
-    let others = EXTRA_READER_COUNTS[point_index as usize % EXTRA_READER_COUNTS.len()];
+/// Counts the queries that reach the store when one client misses the cache and others then request the same document, 3 ms
+/// apart. Scenarios 0 to 4 run without cache leases and 5 to 9 with them, each group stepping through
+/// `READER_COUNTS_DURING_FETCH`. Returns a single figure point: the curve's index, the number of other readers and the number of
+/// queries.
+fn count_herd_store_queries(scenario_index: u32) -> Vec<CurvePoint> {
+    let curve = scenario_index as usize / READER_COUNTS_DURING_FETCH.len() % CURVE_NAMES.len();
+    let others = READER_COUNTS_DURING_FETCH[scenario_index as usize % READER_COUNTS_DURING_FETCH.len()];
     let trace = Experiment::new(&super::LAB)
         .set("load=off customers=1 latency_min=10ms latency_max=10ms work=0s")
-        .set(&format!("clients={} {}", others + 1, LEASE_SETTING_BY_CURVE[curve]))
+        .set(&format!("clients={} {}", others + 1, CACHE_LEASE_SETTING_OVERRIDES[curve]))
         .command("200ms put c1 menu=milk")
         .commands((0..=others).map(|other| format!("{}ms get c{} menu", 1_000 + 3 * other, other + 1)))
         .run(Span::secs(2));
@@ -54,8 +56,8 @@ mod tests {
 
     #[test]
     fn leases_reduce_a_herd_to_one_query() {
-        for part in 0..2 * EXTRA_READER_COUNTS.len() as u32 {
-            let [(curve, others, asked)] = measure_thundering_herd(part)[..] else {
+        for part in 0..2 * READER_COUNTS_DURING_FETCH.len() as u32 {
+            let [(curve, others, asked)] = count_herd_store_queries(part)[..] else {
                 panic!("no point in part {part}")
             };
             let rule = if curve == 0 { 1.0 + others } else { 1.0 };

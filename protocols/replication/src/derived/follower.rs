@@ -2,7 +2,7 @@
 //! latest answered poll to bound its staleness.
 
 use super::settings::node_id_of;
-use super::{Context, Fact, Freshness, Message, ServiceKind, Settings, Timer};
+use super::{Context, Fact, FreshnessPolicy, Message, ServiceKind, Settings, Timer};
 use sim::prelude::*;
 
 /// The part of a derived copy (cache, search index or assistant) that polls the store's change log and tracks how stale
@@ -14,8 +14,8 @@ pub struct ChangeLogFollower {
     /// The send time of the latest answered poll, on the copy's clock. The copy has every write acknowledged before then. `None`
     /// until the first response.
     last_answered_poll_sent_at: Option<Time>,
-    /// When the copy last started, on its own clock. Until its first poll is answered, a rejected read reports the time
-    /// since then.
+    /// When the copy last started, on its own clock. If the copy rejects a read before the store has answered any poll, the trace
+    /// shows it as out of sync since this time.
     started_at: Time,
 }
 
@@ -31,8 +31,9 @@ impl ChangeLogFollower {
         self.applied_change_log_position
     }
 
-    /// Returns the time from when the latest answered poll was sent until `now`, on this node's clock, or `None` if no
-    /// poll has been answered. The injected bug `silence_is_fresh` makes that time zero.
+    /// Returns an upper bound on how stale this copy is at `now`: the age of the latest poll that the store answered, on this
+    /// node's clock. Returns `None` if the store has answered no poll yet. The injected bug `silence_is_fresh` replaces the bound
+    /// with zero.
     pub fn estimated_staleness(self, now: Time, settings: &Settings) -> Option<Span> {
         let synced_at = self.last_answered_poll_sent_at?;
         Some(if settings.potholes.silence_is_fresh { Span::ZERO } else { now.since(synced_at) })
@@ -44,28 +45,34 @@ impl ChangeLogFollower {
         context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
     }
 
-    /// Handles the response to the poll sent at `polled_at`, which holds the changes after log position `after`, up
-    /// to `upto`. Advances this copy's position to at least `upto`, and returns true if the caller should apply the
-    /// changes. Returns false and changes nothing if the copy has not reached `after`, since it would miss changes.
-    pub fn try_advance(&mut self, polled_at: Time, after: u64, upto: u64, context: &mut Context<'_>) -> bool {
+    /// Handles a poll response that covers the change log from just past `after_position` through `end_position`. If this copy
+    /// has not reached `after_position`, it would miss changes, so this does nothing and returns false. Otherwise it records that
+    /// the copy was up to date at `poll_sent_at`, advances its position, and returns true so that the caller applies the changes.
+    pub fn advance_position_unless_gap(
+        &mut self,
+        poll_sent_at: Time,
+        after_position: u64,
+        end_position: u64,
+        context: &mut Context<'_>,
+    ) -> bool {
         let applied = self.applied_change_log_position;
-        if after > applied {
+        if after_position > applied {
             context.rule("follow", || {
-                format!("ignores the changes after position {after}, because it has only reached position {applied}")
+                format!("ignores the changes after position {after_position}, because it has only reached position {applied}")
             });
             return false;
         }
         if self.last_answered_poll_sent_at.is_none() {
-            context.report_fact(Fact::CaughtUp { place: upto });
+            context.report_fact(Fact::CaughtUp { place: end_position });
         }
-        if upto > applied {
+        if end_position > applied {
             context.rule("follow", || {
-                format!("advances from position {applied} to position {upto} of the change log")
+                format!("advances from position {applied} to position {end_position} of the change log")
             });
         }
-        self.applied_change_log_position = applied.max(upto);
+        self.applied_change_log_position = applied.max(end_position);
         // Responses can be reordered.
-        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(polled_at));
+        self.last_answered_poll_sent_at = self.last_answered_poll_sent_at.max(Some(poll_sent_at));
         true
     }
 
@@ -74,7 +81,7 @@ impl ChangeLogFollower {
     pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);
-        let bound = (settings.fresh != Freshness::UnboundedStaleness).then_some(settings.max_age);
+        let bound = (settings.fresh != FreshnessPolicy::UnboundedStaleness).then_some(settings.max_age);
         let is_fresh = age.is_some_and(|age| bound.is_none_or(|bound| age <= bound));
         let assumes_fresh = settings.potholes.silence_is_fresh;
         context.rule("freshness", || {

@@ -12,8 +12,8 @@ pub struct SearchIndex {
 }
 
 impl SearchIndex {
-    /// Creates an empty index and starts polling the store. `kind` is the service to report as started: the search
-    /// index, or the assistant, which has an index of its own.
+    /// Creates an empty index and starts polling the store. `kind` is the service that owns the index, either the search index or
+    /// the AI assistant, and the trace records that this service has started.
     pub fn start(kind: ServiceKind, context: &mut Context<'_>) -> Self {
         Self { follower: ChangeLogFollower::start(kind, context), row_by_document: SortedMap::new() }
     }
@@ -39,7 +39,7 @@ impl SearchIndex {
                 }
                 Message::Publish { document, row } => self.apply_change(document, &row, context),
                 Message::Changes { asked, after, upto, rows }
-                    if self.follower.try_advance(asked, after, upto, context) =>
+                    if self.follower.advance_position_unless_gap(asked, after, upto, context) =>
                 {
                     rows.iter().for_each(|(document, row)| self.apply_change(*document, row, context));
                 }

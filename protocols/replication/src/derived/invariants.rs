@@ -10,10 +10,10 @@ pub enum Invariant {
     TenantIsolation,
     /// A client that asks about one document never receives the contents of a different document.
     #[always("the answer is to the question")]
-    ResponseMatchesRequest,
+    RequestedDocumentReturned,
     /// A derived copy rejects a read because it has not heard from the store recently enough.
     #[sometimes("a copy says that it may be too old", when = Fact::Behind { .. })]
-    SometimesStaleCopyRejected,
+    SometimesReadRejectedAsStale,
     /// The cache rejects a fill because the document changed while the client was fetching it (Nishtala et al. 2013,
     /// section 3.2.1).
     #[sometimes("the cache does not keep a late answer", when = Fact::Refuses { .. })]

@@ -1,7 +1,7 @@
 //! The lab's metadata: its description, commands, cast and claimed guarantees.
 
 use super::settings::{Potholes, node_id_of};
-use super::{Freshness, Invariant, ServiceKind, Settings};
+use super::{FreshnessPolicy, Invariant, ServiceKind, Settings};
 use crate::notes::SettingNotes;
 use sim::prelude::*;
 
@@ -24,7 +24,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 
 /// The name of the command that makes the AI assistant recompute every document's search vector with the next version
 /// of its embedding model, the function that turns text into vectors.
-pub(super) const UPGRADE_MODEL_COMMAND: &str = "upgrade";
+pub(super) const UPGRADE_EMBEDDING_MODEL_COMMAND: &str = "upgrade";
 
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("put", "put c1 menu=milk", "The client writes one of its tenant's documents."),
@@ -37,13 +37,14 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
         "The client asks the AI assistant, which answers by quoting a document.",
     ),
     CommandSpec::operator(
-        UPGRADE_MODEL_COMMAND,
+        UPGRADE_EMBEDDING_MODEL_COMMAND,
         "upgrade n4",
         "The assistant upgrades to the next embedding model.",
     ),
 ];
 
-/// The faults that the lab tolerates and that chaos injects. Derived copies keep no documents on disk, so a crash wipes them.
+/// Returns the faults under which the lab's guarantees must hold, and which random fault injection may use: the simulator's
+/// standard set, plus upgrades of the assistant's embedding model.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[FaultClass::Verb("upgrade {node}")])
 }
@@ -53,14 +54,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
-    if settings.fresh != Freshness::UnboundedStaleness {
+    if settings.fresh != FreshnessPolicy::UnboundedStaleness {
         let bounded = |name| GuaranteeClaim::time_bounded(name, settings.real_time_staleness_bound(), faults);
         claims.extend(["bounded-staleness", "convergent"].map(bounded));
     }
-    if settings.fresh == Freshness::BoundedWithSession {
+    if settings.fresh == FreshnessPolicy::BoundedStalenessWithSessionGuarantees {
         claims.extend(["read-your-writes", "monotonic-reads"].map(always));
     }
-    claims.extend([Invariant::TenantIsolation.name(), Invariant::ResponseMatchesRequest.name()].map(always));
+    claims
+        .extend([Invariant::TenantIsolation.name(), Invariant::RequestedDocumentReturned.name()].map(always));
     if settings.can_guarantee_progress() {
         // A client that has just given up waits for its think time before the next request.
         let bound = settings.max_recovery_time() + settings.think * 2;
@@ -93,7 +95,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
     let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
     let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
-    let is_bounded = settings.fresh != Freshness::UnboundedStaleness;
+    let is_bounded = settings.fresh != FreshnessPolicy::UnboundedStaleness;
     if !is_bounded {
         notes.note_if_overridden("max_age", "fresh", "derived copies serve reads however stale they are");
     }

@@ -22,17 +22,18 @@ pub enum Message {
         None => "there is nothing to delete".to_owned(),
     })]
     Done { number: u64, version: Option<u64>, known: u64 },
-    #[says("read {}", document.subject_name())]
+    #[says("read {}", document.title())]
     #[detail("request {number}: read document {document} from the store")]
     #[asks]
     Read { number: u64, document: DocumentId },
 
     /// A client reads a document from a derived copy.
-    #[says("look up {}", document.subject_name())]
+    #[says("look up {}", document.title())]
     #[detail("request {number}: look up document {document}")]
     #[asks]
     Look { number: u64, document: DocumentId },
-    /// The response to a read. `source` is the document that `row` came from.
+    /// The response to a read: `row` is the content of the document `source`. That is the requested document, unless an injected
+    /// bug made the AI assistant quote a different one.
     #[says("{row}")]
     #[detail("response to request {number}: {}", describe_document_version(*source, row))]
     Found { number: u64, source: DocumentId, row: VersionedRow },
@@ -71,8 +72,8 @@ pub enum Message {
     #[detail("{}", if rows.is_empty() { format!("no changes after position {after}") } else { format!("the changes from position {after} to position {upto}: {}", list_document_changes(rows)) })]
     #[routine(rows.is_empty())]
     Changes { asked: Time, after: u64, upto: u64, rows: Arc<[(DocumentId, VersionedRow)]> },
-    /// Under the `dual_write` pothole, the store notifies a derived copy of one change. It is sent once, so a lost one
-    /// is never made up for.
+    /// With the injected bug `dual_write`, the store notifies a derived copy of one change. The store never resends the
+    /// notification, so the copy misses the change if the message is lost.
     #[says("{row}")]
     #[detail("change notification: {}", describe_document_version(*document, row))]
     Publish { document: DocumentId, row: VersionedRow },

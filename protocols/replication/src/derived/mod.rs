@@ -66,7 +66,7 @@ use fact::ServiceKind;
 use index::SearchIndex;
 use invariants::Invariant;
 use message::Message;
-use settings::{Freshness, Settings, node_id_of};
+use settings::{FreshnessPolicy, Settings, node_id_of};
 use sim::prelude::*;
 use std::sync::Arc;
 use store::{DiskRecord, DurableState, PrimaryStore};
@@ -123,7 +123,7 @@ impl Protocol for DerivedDataLab {
             Some(kind @ ServiceKind::SearchIndex) => {
                 Actor::Index(Box::new(SearchIndex::start(kind, context)))
             }
-            Some(ServiceKind::Assistant) => {
+            Some(ServiceKind::AiAssistant) => {
                 Actor::Assistant(Box::new(RetrievalAugmentedAssistant::start(stored, context)))
             }
         }
@@ -137,17 +137,21 @@ impl Protocol for DerivedDataLab {
     }
 
     fn who(role: &str, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        ServiceKind::ALL.iter().find(|kind| kind.id() == role).map(|kind| node_id_of(*kind))
+        ServiceKind::ALL.iter().find(|kind| kind.role_name() == role).map(|kind| node_id_of(*kind))
     }
 
     fn addressee(verb: &str, actor: ActorId, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        Some(if verb == lab::UPGRADE_MODEL_COMMAND { node_id_of(ServiceKind::Assistant) } else { actor })
+        Some(if verb == lab::UPGRADE_EMBEDDING_MODEL_COMMAND {
+            node_id_of(ServiceKind::AiAssistant)
+        } else {
+            actor
+        })
     }
 
     fn check_verb(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {
         match verb {
-            lab::UPGRADE_MODEL_COMMAND if arguments.is_empty() => Ok(()),
-            lab::UPGRADE_MODEL_COMMAND => {
+            lab::UPGRADE_EMBEDDING_MODEL_COMMAND if arguments.is_empty() => Ok(()),
+            lab::UPGRADE_EMBEDDING_MODEL_COMMAND => {
                 Err("expected nothing after the node's name, as in “upgrade n4”".to_owned())
             }
             _ => ClientState::read(verb, arguments).map(|_| ()),

@@ -3,6 +3,7 @@
 use super::{Actor, DerivedDataLab, Fact, Invariant, Settings};
 use sim::prelude::*;
 
+/// Checks during a run that every response contains the document that the client requested, from the client's own tenant.
 #[derive(Clone, Debug)]
 pub struct Monitor;
 
@@ -19,7 +20,7 @@ impl sim::Monitor<DerivedDataLab> for Monitor {
             let own = document.tenant_name();
             format!("{id} belongs to the tenant “{own}”, but received the contents of another tenant's document, {source}")
         });
-        report.violation_if(source.subject != document.subject, Invariant::ResponseMatchesRequest, || {
+        report.violation_if(source.subject != document.subject, Invariant::RequestedDocumentReturned, || {
             format!("{id} asked for document {document}, but received the contents of {source}")
         });
     }
@@ -40,9 +41,9 @@ mod tests {
         let document = |customer, subject| DocumentId { customer, subject };
         for (source, broken) in [
             (document(0, 0), &[][..]),
-            (document(0, 1), &[Invariant::ResponseMatchesRequest]),
+            (document(0, 1), &[Invariant::RequestedDocumentReturned]),
             (document(1, 0), &[Invariant::TenantIsolation]),
-            (document(1, 1), &[Invariant::TenantIsolation, Invariant::ResponseMatchesRequest]),
+            (document(1, 1), &[Invariant::TenantIsolation, Invariant::RequestedDocumentReturned]),
         ] {
             let mut report = MonitorReport::default();
             let (text, answer) = ("ask menu".into(), "milk".into());

@@ -2,6 +2,8 @@
 
 use sim::names::Name;
 
+/// The titles that the UI shows, and the aliases that users may type, for the IDs of this lab's settings, facts, messages and so
+/// on.
 pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("customers", "Tenants").with_alias("tenants"),

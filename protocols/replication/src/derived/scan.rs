@@ -12,10 +12,9 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<(Inv
             let sentence = format!("{id} received document {source}, which belongs to another tenant");
             violations.push((Invariant::TenantIsolation, sentence));
         }
-        if source.subject_name() != asked.subject_name() {
-            let sentence =
-                format!("{id} asked for the document “{}”, but received {source}", asked.subject_name());
-            violations.push((Invariant::ResponseMatchesRequest, sentence));
+        if source.title() != asked.title() {
+            let sentence = format!("{id} asked for the document “{}”, but received {source}", asked.title());
+            violations.push((Invariant::RequestedDocumentReturned, sentence));
         }
     }
     violations

@@ -1,19 +1,20 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
-use super::Invariant::{ResponseMatchesRequest, TenantIsolation};
+use super::Invariant::{RequestedDocumentReturned, TenantIsolation};
 use sim::{ActorId, Span};
 
 pub use super::fact::node_id_of;
 
 /// The freshness guarantee for reads from derived copies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
-pub enum Freshness {
+pub enum FreshnessPolicy {
     /// A copy serves reads only while it knows that its staleness is within the bound.
     #[named("bounded")]
     BoundedStaleness,
-    /// Like `Bounded`, but a client that has seen a newer version also falls back to the store.
+    /// A copy serves reads only while it knows that its staleness is within the bound. In addition, a client reads from the store
+    /// if a copy returns an older version of a document than the client has already seen.
     #[named("session")]
-    BoundedWithSession,
+    BoundedStalenessWithSessionGuarantees,
     /// A copy serves reads however stale it is, as most real systems do.
     #[named("any")]
     UnboundedStaleness,
@@ -35,7 +36,7 @@ pub struct Settings {
     /// reads.
     #[choice]
     #[live]
-    pub fresh: Freshness,
+    pub fresh: FreshnessPolicy,
     /// How long a derived copy may keep serving reads after it last confirmed that it was up to date.
     #[span(1s, 10ms..=600s)]
     pub max_age: Span,
@@ -100,7 +101,7 @@ pub struct Potholes {
     pub last_arrival_wins: bool,
     /// The assistant compares queries embedded by the new model with documents embedded by the old model. The vectors
     /// have the same length but belong to different spaces.
-    #[breaks("Mixed embedding models", ResponseMatchesRequest, "bounded-staleness", "convergent")]
+    #[breaks("Mixed embedding models", RequestedDocumentReturned, "bounded-staleness", "convergent")]
     pub mixed_models: bool,
     /// The assistant reuses a cached answer for any similar question, regardless of which tenant asks it.
     #[breaks("Answer cache shared across tenants", TenantIsolation, "bounded-staleness", "convergent")]
@@ -130,16 +131,16 @@ impl Settings {
     }
 
     /// Returns an upper bound on a client's response time after all faults have healed. It allows for timeouts, for waiting while
-    /// another client fills the cache, and for then querying the store. It also covers an fsync that began while the disk was 100
-    /// times slower, which still takes its full time.
+    /// another client fills the cache, and for then querying the store. Fault injection can slow a disk by a factor of up to 100,
+    /// so it also allows for one such slow fsync that is still in progress.
     pub fn max_recovery_time(&self) -> Span {
         let waits = (CACHE_RETRY_INTERVAL + self.latency_max * 2) * u64::from(MAX_LOOKUP_RETRIES);
         let store = self.latency_max * 2 + self.sync_max + self.max_store_queue_delay();
         self.timeout * 2 + waits + store * 2 + Span::millis(500).max(self.sync_max * 100)
     }
 
-    /// Returns true if clients wait long enough for a response and the store can keep up with its load, so that progress can be
-    /// claimed.
+    /// Returns true if these settings let the lab guarantee that requests complete once faults have healed: the store keeps up
+    /// with its load, and clients wait long enough for a response.
     pub fn can_guarantee_progress(&self) -> bool {
         let store_keeps_up = self.max_store_queue_delay() * 4 <= self.timeout && self.work * 100 <= self.poll;
         store_keeps_up && self.give_up >= self.max_recovery_time()

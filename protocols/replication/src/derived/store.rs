@@ -5,6 +5,14 @@ use super::{Context, DocumentId, Event, Fact, Message, ServiceKind, VersionedRow
 use sim::prelude::*;
 use std::sync::Arc;
 
+/// A write or deletion request that the store has handled, and its result.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+struct HandledWrite {
+    request_id: u64,
+    /// The document version that the request created, or `None` if there was nothing to delete.
+    created_version: Option<u64>,
+}
+
 /// What a node keeps on disk. The primary store keeps its documents and each client's latest write here. The AI
 /// assistant keeps only the version number of its embedding model, which turns text into search vectors.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -14,15 +22,15 @@ pub struct DurableState {
     /// The latest version of each document. A version number is also a change log position, so this map serves as the
     /// change log, without the entries that later writes replaced.
     latest_row_by_document: SortedMap<DocumentId, VersionedRow>,
-    /// For deduplicating retries: the ID of each client's latest write request, and the version that it created, if any.
-    last_write_by_client: SortedMap<ActorId, (u64, Option<u64>)>,
-    /// The version of the embedding model (the function that turns text into search vectors) that the AI assistant
-    /// resumes with after a restart. It is 0 until the first upgrade finishes, and the assistant then starts with
-    /// version 1.
+    /// Each client's latest write request, so that the store does not apply a retry twice.
+    last_write_by_client: SortedMap<ActorId, HandledWrite>,
+    /// The version of the embedding model (the function that turns text into search vectors) that the AI assistant resumes with
+    /// after a restart. 0 means that no upgrade has finished yet, so the assistant uses the initial version, 1.
     pub model: u64,
 }
 
-/// A disk write of the store or of the assistant.
+/// A record that a node writes to its disk. The primary store records the result of each write or deletion, and the AI assistant
+/// records each finished upgrade of its embedding model.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
     /// Stores `row` as the latest version of `document`. `client` and its request ID `number` are stored with it, so
@@ -41,11 +49,13 @@ impl DurableState {
         match write {
             DiskRecord::Change { client, number, document, row } => {
                 self.last_position = row.version;
-                self.last_write_by_client.insert(*client, (*number, Some(row.version)));
+                let handled = HandledWrite { request_id: *number, created_version: Some(row.version) };
+                self.last_write_by_client.insert(*client, handled);
                 self.latest_row_by_document.insert(*document, row.clone());
             }
             DiskRecord::Nothing { client, number } => {
-                _ = self.last_write_by_client.insert(*client, (*number, None))
+                let handled = HandledWrite { request_id: *number, created_version: None };
+                self.last_write_by_client.insert(*client, handled);
             }
             DiskRecord::Model(model) => self.model = *model,
         }
@@ -72,19 +82,19 @@ impl DurableState {
 #[derive(Clone, Debug, Serialize)]
 pub struct PrimaryStore {
     /// The current state, including writes that are not yet durable.
-    working_state: DurableState,
+    in_memory_state: DurableState,
     unsynced_writes: UnsyncedWrites,
 }
 
 impl PrimaryStore {
     pub fn start(stored: &DurableState, context: &mut Context<'_>) -> Self {
         context.report_fact(Fact::Starts { kind: ServiceKind::PrimaryStore });
-        Self { working_state: stored.clone(), unsynced_writes: UnsyncedWrites::default() }
+        Self { in_memory_state: stored.clone(), unsynced_writes: UnsyncedWrites::default() }
     }
 
     /// Returns the store's in-memory state, including writes that a crash could still lose.
-    pub fn working_state(&self) -> &DurableState {
-        &self.working_state
+    pub fn in_memory_state(&self) -> &DurableState {
+        &self.in_memory_state
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -95,8 +105,8 @@ impl PrimaryStore {
         };
         let response = match message {
             Message::Put { number, document, text, gone } => {
-                let (last_id, last_version) =
-                    self.working_state.last_write_by_client.get(&from).copied().unwrap_or_default();
+                let HandledWrite { request_id: last_id, created_version: last_version } =
+                    self.in_memory_state.last_write_by_client.get(&from).copied().unwrap_or_default();
                 if last_id > number {
                     return context.rule("write", || {
                         format!("ignores an old request, because {from} has since sent a newer one")
@@ -104,22 +114,28 @@ impl PrimaryStore {
                 }
                 let version = if last_id == number {
                     last_version
-                } else if gone && self.working_state.row_or_default(document).is_absent_or_deleted() {
+                } else if gone && self.in_memory_state.row_or_default(document).is_absent_or_deleted() {
                     self.apply_and_persist(DiskRecord::Nothing { client: from, number }, context);
                     None
                 } else {
-                    let version = self.working_state.last_position + 1;
+                    let version = self.in_memory_state.last_position + 1;
                     let row = VersionedRow { version, text, gone };
                     self.commit_change((from, number), document, row, context);
                     Some(version)
                 };
-                Message::Done { number, version, known: self.working_state.row_or_default(document).version }
+                Message::Done {
+                    number,
+                    version,
+                    known: self.in_memory_state.row_or_default(document).version,
+                }
             }
-            Message::Read { number, document } => {
-                Message::Found { number, source: document, row: self.working_state.row_or_default(document) }
-            }
+            Message::Read { number, document } => Message::Found {
+                number,
+                source: document,
+                row: self.in_memory_state.row_or_default(document),
+            },
             Message::Since { place, asked } => {
-                let (state, upto) = (&self.working_state, self.working_state.last_position);
+                let (state, upto) = (&self.in_memory_state, self.in_memory_state.last_position);
                 let skips_log = context.settings().potholes.dual_write && place > 0;
                 let rows: Arc<[_]> = if skips_log { [].into() } else { state.changes_after(place) };
                 context.rule("poll", || {
@@ -135,7 +151,7 @@ impl PrimaryStore {
     }
 
     fn apply_and_persist(&mut self, write: DiskRecord, context: &mut Context<'_>) {
-        self.working_state.apply(&write);
+        self.in_memory_state.apply(&write);
         self.unsynced_writes.write_and_sync(write, context);
     }
 

@@ -6,12 +6,12 @@
 
 use super::ServiceKind::{self, PrimaryStore};
 use super::assistant::{CachedAnswer, RetrievalAugmentedAssistant};
-use super::document::{DocumentId, SUBJECT_NAMES, VersionedRow};
+use super::document::{DOCUMENT_TITLES, DocumentId, VersionedRow};
 use super::{Actor, DerivedDataLab, DurableState, Settings, node_id_of};
 use sim::kit::inspector::*;
 
 /// The state of every node and client of this lab at the displayed time.
-pub(super) type LabState<'a> = Cluster<'a, DerivedDataLab>;
+pub(super) type ClusterState<'a> = Cluster<'a, DerivedDataLab>;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &DurableState, view: &mut ActorView) {
     let kind = ServiceKind::of_node(view.id);
@@ -21,7 +21,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
     let position = match state {
         Some(Actor::Store(store)) => {
             view.headline = "Primary store (the source of truth)".to_owned();
-            store.working_state().last_position()
+            store.in_memory_state().last_position()
         }
         Some(Actor::Cache(cache)) => {
             view.headline = "Cache of recently read documents".to_owned();
@@ -64,9 +64,13 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
 
 /// Returns the version of document `id` on the node that runs the service `kind`. Returns `None` if that node is a
 /// crashed derived copy, or is the cache and has no entry for the document.
-pub(super) fn row_held_by(cluster: &LabState<'_>, kind: ServiceKind, id: DocumentId) -> Option<VersionedRow> {
+pub(super) fn row_held_by(
+    cluster: &ClusterState<'_>,
+    kind: ServiceKind,
+    id: DocumentId,
+) -> Option<VersionedRow> {
     match cluster.actor_state(node_id_of(kind)) {
-        Some(Actor::Store(store)) => Some(store.working_state().row_or_default(id)),
+        Some(Actor::Store(store)) => Some(store.in_memory_state().row_or_default(id)),
         Some(Actor::Cache(cache)) => cache.cached_row(id).cloned(),
         Some(Actor::Index(index)) => Some(index.row_or_default(id)),
         Some(Actor::Assistant(assistant)) => Some(assistant.index.row_or_default(id)),
@@ -77,28 +81,28 @@ pub(super) fn row_held_by(cluster: &LabState<'_>, kind: ServiceKind, id: Documen
 
 /// Returns the primary store's version of `document`, from its disk if it is down, or an empty row with version 0 if
 /// the document was never written.
-pub(super) fn row_in_store(cluster: &LabState<'_>, document: DocumentId) -> VersionedRow {
+pub(super) fn row_in_store(cluster: &ClusterState<'_>, document: DocumentId) -> VersionedRow {
     row_held_by(cluster, PrimaryStore, document).unwrap_or_default()
 }
 
 // --- state panels ---
 
-pub(super) fn state_panels(cluster: &LabState<'_>) -> Vec<StatePanel> {
-    let assistant = cluster.actor_state(node_id_of(ServiceKind::Assistant)).and_then(Actor::assistant);
+pub(super) fn state_panels(cluster: &ClusterState<'_>) -> Vec<StatePanel> {
+    let assistant = cluster.actor_state(node_id_of(ServiceKind::AiAssistant)).and_then(Actor::assistant);
     vec![document_copies_table(cluster), cached_answers_table(assistant)]
 }
 
 /// Returns the documents to display: those that the automatic workload uses, plus any other for which `written`
 /// returns true.
 pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) -> bool) -> Vec<DocumentId> {
-    let of = |customer| (0..SUBJECT_NAMES.len() as u8).map(move |subject| DocumentId { customer, subject });
+    let of = |customer| (0..DOCUMENT_TITLES.len() as u8).map(move |subject| DocumentId { customer, subject });
     let is_shown = |document: &DocumentId| document.subject < settings.documents || written(*document);
     (0..settings.customers).flat_map(of).filter(is_shown).collect()
 }
 
 /// Builds the table of each node's version of every document, one row per node. Entries that differ from the store's
 /// are outlined.
-fn document_copies_table(cluster: &LabState<'_>) -> StatePanel {
+fn document_copies_table(cluster: &ClusterState<'_>) -> StatePanel {
     let all = shown_documents(cluster.settings, |document| row_in_store(cluster, document).version > 0);
     let row = |kind: ServiceKind| {
         let node = node_id_of(kind);
@@ -120,7 +124,7 @@ fn document_copies_table(cluster: &LabState<'_>) -> StatePanel {
         };
         let mut entries: Vec<TableEntry> = all.iter().copied().map(entry).collect();
         entries.push(TableEntry::new(format_staleness(cluster, kind)));
-        TableRow { actor: Some(node), name: format!("{node} {}", kind.id()).into(), entries }
+        TableRow { actor: Some(node), name: format!("{node} {}", kind.role_name()).into(), entries }
     };
     let columns = all.iter().map(DocumentId::to_string).chain(["estimated age".to_owned()]);
     let legend = "Outlined entries differ from the primary store. The last column shows each copy's own estimate of \
@@ -130,7 +134,7 @@ fn document_copies_table(cluster: &LabState<'_>) -> StatePanel {
 
 /// Formats a derived copy's estimate of its own staleness, as in `0.2 s old`, or `not synced`. Returns `down` for a
 /// crashed node, and an empty string for a running store.
-pub(super) fn format_staleness(cluster: &LabState<'_>, kind: ServiceKind) -> String {
+pub(super) fn format_staleness(cluster: &ClusterState<'_>, kind: ServiceKind) -> String {
     let node = node_id_of(kind);
     let follower = match cluster.actor_state(node) {
         Some(Actor::Cache(cache)) => cache.follower,
@@ -156,7 +160,7 @@ fn cached_answers_table(assistant: Option<&RetrievalAugmentedAssistant>) -> Stat
         let answer = if is_outdated { "outdated".to_owned() } else { current_row.to_string() };
         let texts = [given.source.to_string(), answer, given.model.to_string()];
         let entries = texts.map(|text| TableEntry::new(text).emphasised(tone)).into();
-        TableRow { actor: Some(node_id_of(ServiceKind::Assistant)), name: customer.into(), entries }
+        TableRow { actor: Some(node_id_of(ServiceKind::AiAssistant)), name: customer.into(), entries }
     };
     let legend = "The answers that the assistant has cached for each tenant. An answer is pale if its source \
                   document has changed since.";
@@ -177,6 +181,6 @@ mod tests {
         };
         assert_eq!(named(""), ["cafe/menu", "cafe/offer", "club/menu", "club/offer"]);
         assert_eq!(named("cafe/hours"), ["cafe/menu", "cafe/offer", "cafe/hours", "club/menu", "club/offer"]);
-        assert_eq!(ActorId::node(4), node_id_of(ServiceKind::Assistant));
+        assert_eq!(ActorId::node(4), node_id_of(ServiceKind::AiAssistant));
     }
 }

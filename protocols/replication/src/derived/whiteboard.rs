@@ -1,7 +1,7 @@
 //! The lab's whiteboard: the primary store above its derived copies, next to the history of one document.
 
 use super::ServiceKind::{self, PrimaryStore};
-use super::view::{self, LabState};
+use super::view::{self, ClusterState};
 use super::{Actor, DocumentId, Fact, node_id_of};
 use ItemStyle::{Down, Faint, InTransition, Leader, Plain, Violation};
 use sim::prelude::drawing::*;
@@ -15,25 +15,27 @@ const MAX_SHOWN_READS: usize = 3;
 
 /// A read that a client completed, reconstructed from the trace so that the whiteboard can draw it.
 #[derive(Clone, Copy)]
-struct ShownRead<'a> {
+struct CompletedRead<'a> {
     received_at: Time,
     client: ActorId,
-    /// The node that served the read.
-    node: ActorId,
-    /// The document that the client asked for.
-    requested: DocumentId,
-    /// The document whose content was returned. It differs from `requested` only if the assistant quoted the wrong one.
-    source: DocumentId,
+    served_by: ActorId,
+    requested_document: DocumentId,
+    /// The document whose content was returned. It differs from the requested one only if the assistant quoted the wrong
+    /// document.
+    returned_document: DocumentId,
     content: &'a str,
 }
 
-/// A change in a node's copy of a document: when it happened, and the text held from then on. `None` means that the
-/// node holds no copy.
-type TextChange = (Time, Option<String>);
+/// A change to one node's copy of a document.
+struct DocumentChange {
+    at: Time,
+    /// The text that the node holds from then on, or `None` if it no longer holds the document.
+    new_text: Option<String>,
+}
 
-pub(super) fn draw(cluster: &LabState<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
+pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let reads: Vec<_> = past.facts(past.time_window(TIMELINE_SPAN)).filter_map(extract_read).collect();
-    let bad_read = find_violating_read(past, &reads);
+    let violating_read = find_violating_read(past, &reads);
     let latest = past.facts::<Fact>((Time::ZERO, past.now())).rev().find_map(|(.., fact)| match fact {
         Fact::Writes { document, .. } | Fact::Answered { document, .. } => Some(*document),
         _ => None,
@@ -41,37 +43,51 @@ pub(super) fn draw(cluster: &LabState<'_>, past: &TraceSoFar<'_>) -> Whiteboard 
     // Under load, following the latest request would switch documents too fast to read.
     let latest = latest.filter(|_| !cluster.settings.load);
     let first = DocumentId { customer: 0, subject: 0 };
-    let document = bad_read.map(|it| it.requested).or(latest).unwrap_or(first);
-    let history = draw_document_history_panel(cluster, past, document, &reads, bad_read);
-    Whiteboard { panels: vec![draw_node_cards(cluster, document, bad_read), history] }
+    let document = violating_read.map(|it| it.requested_document).or(latest).unwrap_or(first);
+    let history = draw_document_history_panel(cluster, past, document, &reads, violating_read);
+    Whiteboard { panels: vec![draw_node_cards(cluster, document, violating_read), history] }
 }
 
-fn extract_read((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<ShownRead<'_>> {
+fn extract_read((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<CompletedRead<'_>> {
     let Fact::Answered { ref text, ref answer, node, document, source } = *fact else { return None };
     let is_read = !text.contains('=') && !text.starts_with("delete");
-    is_read.then_some(ShownRead { received_at, client, node, requested: document, source, content: answer })
+    is_read.then_some(CompletedRead {
+        received_at,
+        client,
+        served_by: node,
+        requested_document: document,
+        returned_document: source,
+        content: answer,
+    })
 }
 
 /// Returns the read among `reads` that demonstrates the violation on display, or `None` if there is no violation or no
 /// such read.
-fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[ShownRead<'a>]) -> Option<ShownRead<'a>> {
+fn find_violating_read<'a>(past: &TraceSoFar<'_>, reads: &[CompletedRead<'a>]) -> Option<CompletedRead<'a>> {
     let violation = past.shown_violation()?;
     let proof = past.counterexample_operations();
-    let is_proof = |read: &&ShownRead<'_>| {
+    let is_proof = |read: &&CompletedRead<'_>| {
         proof.iter().any(|it| (it.client, it.completed) == (read.client, Some(read.received_at)))
     };
-    let misdirected = reads.iter().find(|it| it.received_at == violation.at && it.source != it.requested);
-    let from_copy = reads.iter().filter(is_proof).rfind(|read| read.node != node_id_of(PrimaryStore));
+    let misdirected = reads
+        .iter()
+        .find(|it| it.received_at == violation.at && it.returned_document != it.requested_document);
+    let from_copy = reads.iter().filter(is_proof).rfind(|read| read.served_by != node_id_of(PrimaryStore));
     misdirected.or(from_copy).or_else(|| reads.iter().rfind(is_proof)).copied()
 }
 
-fn service_and_node_label(kind: ServiceKind) -> String {
+fn heading_for_service(kind: ServiceKind) -> String {
     format!("{} {}", kind.display_name(), node_id_of(kind))
 }
 
-/// Draws a card for each node that lists its documents, including `focus`, and highlights the stale ones. What
-/// `bad_read` returned is marked as a violation.
-fn draw_node_cards(cluster: &LabState<'_>, focus: DocumentId, bad_read: Option<ShownRead<'_>>) -> Panel {
+/// Draws one card per node, listing a few of the node's documents and highlighting the stale ones. The list always includes
+/// `focus`, the document whose history is drawn alongside. If a read violated a guarantee, it is `violating_read`, and the value
+/// that it returned is marked.
+fn draw_node_cards(
+    cluster: &ClusterState<'_>,
+    focus: DocumentId,
+    violating_read: Option<CompletedRead<'_>>,
+) -> Panel {
     let store_row = |document| view::row_in_store(cluster, document);
     let documents = view::shown_documents(cluster.settings, |document| store_row(document).version > 0);
     let focus_index = documents.iter().position(|it| *it == focus).unwrap_or(0);
@@ -85,9 +101,9 @@ fn draw_node_cards(cluster: &LabState<'_>, focus: DocumentId, bad_read: Option<S
             Some(Actor::Assistant(it)) if it.next.is_some() => ("upgrading its embedding model", Plain),
             _ => (&*format!("reports: {}", view::format_staleness(cluster, kind)), Plain),
         };
-        let heading = DiagramItem::new(&format!("{}\n{status}", service_and_node_label(kind)), style);
+        let heading = DiagramItem::new(&format!("{}\n{status}", heading_for_service(kind)), style);
         let mut card = GraphCard::new(heading.selecting(node));
-        let bad_read = bad_read.filter(|it| it.node == node);
+        let violating_read = violating_read.filter(|it| it.served_by == node);
         for &document in documents.iter().skip(first).take(MAX_DOCUMENTS_PER_CARD) {
             let row = view::row_held_by(cluster, kind, document);
             let text = row.as_ref().map_or_else(|| "–".to_owned(), ToString::to_string);
@@ -95,7 +111,11 @@ fn draw_node_cards(cluster: &LabState<'_>, focus: DocumentId, bad_read: Option<S
                 None => Faint,
                 Some(row) if row.text == store_row(document).text && row.is_absent_or_deleted() => Faint,
                 Some(row) if row.text == store_row(document).text => Plain,
-                _ if bad_read.is_some_and(|it| it.source == document && it.content == text) => Violation,
+                _ if violating_read
+                    .is_some_and(|it| it.returned_document == document && it.content == text) =>
+                {
+                    Violation
+                }
                 _ => InTransition,
             };
             let is_stale = matches!(style, Violation | InTransition);
@@ -103,7 +123,7 @@ fn draw_node_cards(cluster: &LabState<'_>, focus: DocumentId, bad_read: Option<S
             let line = DiagramItem::new(&format!("{document}: {text}"), style);
             card.lines.push(line.tooltip(&detail.unwrap_or_default()));
         }
-        if let Some(read) = bad_read.filter(|it| it.source != it.requested) {
+        if let Some(read) = violating_read.filter(|it| it.returned_document != it.requested_document) {
             card.lines.truncate(MAX_DOCUMENTS_PER_CARD - 1);
             card.lines.push(DiagramItem::new(&format!("told {}: {}", read.client, read.content), Violation));
         }
@@ -116,60 +136,60 @@ fn draw_node_cards(cluster: &LabState<'_>, focus: DocumentId, bad_read: Option<S
     Panel::new(&format!("The store and the copies fed by {feed}"), Diagram::Graph(graph))
 }
 
-/// Returns each change to document `id` on the node that runs the service `kind`, oldest first. It also covers twice
-/// `TIMELINE_SPAN` before the visible timeline, to find the value at its left edge. If there was no change, returns
-/// just the node's current value.
-fn text_history(
-    cluster: &LabState<'_>,
+/// Returns the changes to document `id` on the node that runs the service `kind`, oldest first, from the last `3 *
+/// TIMELINE_SPAN`. That reaches further back than the visible timeline, to find the value at its left edge. If nothing changed in
+/// that time, returns one entry with the node's current value.
+fn document_history_on_service(
+    cluster: &ClusterState<'_>,
     past: &TraceSoFar<'_>,
     kind: ServiceKind,
     id: DocumentId,
-) -> Vec<TextChange> {
+) -> Vec<DocumentChange> {
     use Fact::{Drops, Keeps, Starts, Takes, Writes};
     let from = Time(past.time_window(TIMELINE_SPAN).0.0.saturating_sub(TIMELINE_SPAN.0 * 2));
     let own = past.facts::<Fact>((from, past.now())).filter(|(_, node, _)| *node == node_id_of(kind));
     let change = |(at, _, fact): (Time, ActorId, &Fact)| match fact {
         Writes { document, text, .. } | Takes { document, text, .. } | Keeps { document, text } => {
-            (*document == id).then(|| (at, Some(text.to_string())))
+            (*document == id).then(|| DocumentChange { at, new_text: Some(text.to_string()) })
         }
-        Drops { document } if *document == id => Some((at, None)),
-        Starts { kind } if *kind != PrimaryStore => Some((at, None)),
+        Drops { document } if *document == id => Some(DocumentChange { at, new_text: None }),
+        Starts { kind } if *kind != PrimaryStore => Some(DocumentChange { at, new_text: None }),
         _ => None,
     };
-    let mut values: Vec<TextChange> = own.filter_map(change).collect();
+    let mut values: Vec<DocumentChange> = own.filter_map(change).collect();
     if values.is_empty() {
         let row = view::row_held_by(cluster, kind, id).filter(|row| row.version > 0);
-        values.push((from, row.map(|row| row.to_string())));
+        values.push(DocumentChange { at: from, new_text: row.map(|row| row.to_string()) });
     }
     values
 }
 
 /// Draws one document's value on each node over time, and the clients' reads of it.
 fn draw_document_history_panel(
-    cluster: &LabState<'_>,
+    cluster: &ClusterState<'_>,
     past: &TraceSoFar<'_>,
     document: DocumentId,
-    reads: &[ShownRead<'_>],
-    bad_read: Option<ShownRead<'_>>,
+    reads: &[CompletedRead<'_>],
+    violating_read: Option<CompletedRead<'_>>,
 ) -> Panel {
     let period = past.time_window(TIMELINE_SPAN);
     let mut lanes = Swimlanes::new(period);
-    let store_history = text_history(cluster, past, PrimaryStore, document);
+    let store_history = document_history_on_service(cluster, past, PrimaryStore, document);
     for kind in ServiceKind::ALL {
-        let (node, held) = (node_id_of(kind), text_history(cluster, past, kind, document));
-        let mut lane = past.lane_with_downtime(&service_and_node_label(kind), node, period);
-        for (index, (from, text)) in held.iter().enumerate().rev().take(40) {
-            let to = held.get(index + 1).map_or(past.now(), |(next, _)| *next);
+        let (node, held) = (node_id_of(kind), document_history_on_service(cluster, past, kind, document));
+        let mut lane = past.lane_with_downtime(&heading_for_service(kind), node, period);
+        for (index, DocumentChange { at: from, new_text: text }) in held.iter().enumerate().rev().take(40) {
+            let to = held.get(index + 1).map_or(past.now(), |next| next.at);
             let Some(value) = text.as_ref().filter(|_| to >= period.0) else { continue };
-            let is_stale = bad_read.is_some_and(|it| {
-                (it.node, it.source, it.content) == (node, document, value)
+            let is_stale = violating_read.is_some_and(|it| {
+                (it.served_by, it.returned_document, it.content) == (node, document, value)
                     && (*from..=to + cluster.settings.latency_max).contains(&it.received_at)
             });
             // The same value has the same colour on every node.
             let hash = value.bytes().map(u64::from).sum();
             let colour = if value == "deleted" { Plain } else { ItemStyle::series_colour_for(hash) };
             let stale_since =
-                || find_superseding_write(&store_history, value, to).map_or(*from, |it| it.0.max(*from));
+                || find_superseding_write(&store_history, value, to).map_or(*from, |it| it.at.max(*from));
             let split = if is_stale { stale_since() } else { to };
             if split > *from {
                 lane.add_bar(*from, split, DiagramItem::new(value, colour));
@@ -181,26 +201,35 @@ fn draw_document_history_panel(
         lanes.lanes.push(lane);
     }
     past.add_partition_bars(&mut lanes);
-    add_reads_lane(&mut lanes, document, reads, bad_read);
+    add_reads_lane(&mut lanes, document, reads, violating_read);
     let panel = Panel::new(&format!("History of {document}"), Diagram::Lanes(lanes));
     let legend = "Each copy lags behind the store. Its box highlights the documents that are stale.";
-    match bad_read {
+    match violating_read {
         Some(read) => panel.with_note(&describe_violating_read(&read, &store_history), Violation),
         None => panel.with_note(legend, Faint),
     }
 }
 
-/// Adds a lane with the latest reads of a document, each with an arrow from the node that served it.
-fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[ShownRead], bad_read: Option<ShownRead>) {
+/// Adds a lane with the latest reads of document `id`, each with an arrow from the node that served it. If a read violated a
+/// guarantee, it is `violating_read`, and the lane ends with that read highlighted.
+fn add_reads_lane(
+    lanes: &mut Swimlanes,
+    id: DocumentId,
+    reads: &[CompletedRead],
+    violating_read: Option<CompletedRead>,
+) {
     let mut readers = Lane::new(DiagramItem::new(&format!("clients of {}", id.tenant_name()), Plain));
-    let is_earlier = |read: &ShownRead<'_>| bad_read.is_none_or(|bad| read.received_at < bad.received_at);
-    let others = reads.iter().rev().filter(|it| it.requested == id && is_earlier(it)).take(MAX_SHOWN_READS);
-    for (read, style) in others.map(|read| (*read, Faint)).chain(bad_read.map(|read| (read, Violation))) {
+    let is_earlier =
+        |read: &CompletedRead<'_>| violating_read.is_none_or(|bad| read.received_at < bad.received_at);
+    let others =
+        reads.iter().rev().filter(|it| it.requested_document == id && is_earlier(it)).take(MAX_SHOWN_READS);
+    for (read, style) in others.map(|read| (*read, Faint)).chain(violating_read.map(|read| (read, Violation)))
+    {
         let text = if read.content.is_empty() { "an empty text" } else { read.content };
         let point_style = if style == Violation { style } else { Plain };
         let point = DiagramItem::new(&format!("{} reads {text}", read.client), point_style);
         readers.points.push((read.received_at, point));
-        if let Some(kind) = ServiceKind::of_node(read.node) {
+        if let Some(kind) = ServiceKind::of_node(read.served_by) {
             let (from, to) = ((kind as usize, read.received_at), (ServiceKind::ALL.len(), read.received_at));
             lanes.arrows.push(LaneArrow { from, to, item: DiagramItem::new("", style) });
         }
@@ -208,39 +237,47 @@ fn add_reads_lane(lanes: &mut Swimlanes, id: DocumentId, reads: &[ShownRead], ba
     lanes.lanes.push(readers);
 }
 
-/// Returns the entry of the store's `history` that last replaced `value` at or before `time`. If none did, returns the
-/// oldest entry, or `None` if the history starts after `time`.
-fn find_superseding_write<'a>(history: &'a [TextChange], value: &str, time: Time) -> Option<&'a TextChange> {
-    let earlier = &history[..history.partition_point(|(at, _)| *at <= time)];
+/// Returns the write that made `value` stale: the entry after its last occurrence in the store's `history`, ignoring entries
+/// later than `time`. If no entry replaced `value`, it is assumed to predate the history, so the first entry is returned. Returns
+/// `None` if there is no entry up to `time`.
+fn find_superseding_write<'a>(
+    history: &'a [DocumentChange],
+    value: &str,
+    time: Time,
+) -> Option<&'a DocumentChange> {
+    let earlier = &history[..history.partition_point(|change| change.at <= time)];
     let (_, older) = earlier.split_last()?;
-    let last_held = older.iter().rposition(|(_, text)| text.as_deref() == Some(value));
+    let last_held = older.iter().rposition(|change| change.new_text.as_deref() == Some(value));
     earlier.get(last_held.map_or(0, |index| index + 1))
 }
 
 /// Returns the whiteboard's note on why `read` is wrong: it returned a different document, an old text paired with a
 /// newer version number, or a value that the store had already replaced.
-fn describe_violating_read(read: &ShownRead<'_>, store_history: &[TextChange]) -> String {
-    let ShownRead { received_at, client, node, requested, source, content } = *read;
-    let server = ServiceKind::of_node(node).map_or("node", ServiceKind::display_name);
-    if source != requested {
-        let is_leak = source.customer != requested.customer;
+fn describe_violating_read(read: &CompletedRead<'_>, store_history: &[DocumentChange]) -> String {
+    let CompletedRead { received_at, client, served_by, requested_document, returned_document, content } =
+        *read;
+    let server = ServiceKind::of_node(served_by).map_or("node", ServiceKind::display_name);
+    if returned_document != requested_document {
+        let is_leak = returned_document.customer != requested_document.customer;
         let kind = if is_leak { "Data leak between tenants" } else { "Wrong document" };
         return format!(
-            "{kind}: {client} asked about {requested}, but the {server} answered “{content}” from {source}."
+            "{kind}: {client} asked about {requested_document}, but the {server} answered “{content}” from {returned_document}."
         );
     }
     if content.is_empty() {
         return format!(
-            "Torn read: {client} read the text and the version of {requested} separately, and paired the old text with the new version."
+            "Torn read: {client} read the text and the version of {requested_document} separately, and paired the old text with the new version."
         );
     }
     let ago = |since: &Time| format!("{:.1} s earlier", received_at.since(*since).seconds());
     let change = match find_superseding_write(store_history, content, received_at) {
-        Some((since, Some(value))) if value == "deleted" => {
+        Some(DocumentChange { at: since, new_text: Some(value) }) if value == "deleted" => {
             format!("had been deleted from the primary store {}", ago(since))
         }
-        Some((since, Some(value))) => format!("had changed to “{value}” in the primary store {}", ago(since)),
+        Some(DocumentChange { at: since, new_text: Some(value) }) => {
+            format!("had changed to “{value}” in the primary store {}", ago(since))
+        }
         _ => "had already changed in the primary store".to_owned(),
     };
-    format!("Stale read: the {server} gave {client} “{content}”, although {requested} {change}.")
+    format!("Stale read: the {server} gave {client} “{content}”, although {requested_document} {change}.")
 }
