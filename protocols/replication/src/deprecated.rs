@@ -661,14 +661,15 @@ macro_rules! aliases {
     } };
     (regions::durable) => { sim::renamed! {
         use Write => DiskRecord;
-        use Change => RangeUpdate;
+        use Change => RangeDiskRecord;
         struct Log => RangeDurableState;
+        impl RangeDiskRecord { Fits => LogMatchesLeader; }
     } };
     (regions::fact) => { sim::renamed! {
         impl ReplicaRole {
             Reader => NonVoter;
             fn name(self) -> &'static str => id;
-            fn role(self, range: RowRange, epoch: u64) -> Option<Role> => display_role;
+            fn role(self, range: RangeId, epoch: u64) -> Option<Role> => display_role;
         }
     } };
     (regions::invariants) => { sim::renamed! {
@@ -681,7 +682,7 @@ macro_rules! aliases {
             Stops => SometimesLeaderLeaseExpiry;
             Refused => SometimesStaleReadRejection;
             ThrownAway => SometimesDivergentWritesDiscarded;
-            Recognised => SometimesDuplicateRequest;
+            Recognised => SometimesDuplicateRequestDetected;
             GaveUp => SometimesClientGivesUp;
         }
     } };
@@ -699,7 +700,7 @@ macro_rules! aliases {
         struct Asker => RequestOrigin;
         struct Closed => ClosedTimestamp;
         impl ClientResponse { TooOld => ReplicaTooStale; }
-        impl Message { fn rows(&self) -> Option<RowRange> => row_range; }
+        impl Message { fn rows(&self) -> Option<RangeId> => range_id; }
     } };
     (regions::prevote) => { sim::renamed! {
         impl Replica {
@@ -709,15 +710,15 @@ macro_rules! aliases {
     } };
     (regions::region) => { sim::renamed! {
         const NODES: u16 => NODE_COUNT;
-        use Rows => RowRange;
+        use Rows => RangeId;
         use Copies => VoterPlacement;
         impl Region {
             fn of(actor: ActorId) -> Self => of_actor;
             fn name(self) -> &'static str => short_id;
             fn doors(self) -> [ActorId; 7] => gateway_preference_order;
         }
-        impl RowRange {
-            Open => Unrestricted;
+        impl RangeId {
+            Open => AnyRegion;
             Bound => EuOnly;
             fn of(key: &str) -> Self => of_key;
             fn home(self) -> Region => home_region;
@@ -752,15 +753,15 @@ macro_rules! aliases {
         use Copies => VoterPlacement;
         impl ReadPolicy { Near => NearestReplica; Home => LeaderOnly; }
         impl Settings {
-            fn voters(&self, range: RowRange) -> &'static [ActorId] => voter_nodes;
-            fn majority(&self, range: RowRange) -> usize => majority_size;
-            fn keepers(&self, range: RowRange) -> Vec<ActorId> => replica_nodes;
-            fn says_ok_alone(&self, range: RowRange) -> bool => acks_without_replication;
+            fn voters(&self, range: RangeId) -> &'static [ActorId] => voter_nodes;
+            fn majority(&self, range: RangeId) -> usize => majority_size;
+            fn keepers(&self, range: RangeId) -> Vec<ActorId> => replica_nodes;
+            fn says_ok_alone(&self, range: RangeId) -> bool => acks_without_replication;
             fn reads_near(&self) -> bool => allows_follower_reads;
             fn lease(&self) -> Span => lease_duration;
-            fn max_age_shown(&self) -> Span => local_staleness_bound;
+            fn max_age_shown(&self) -> Span => drift_adjusted_staleness_limit;
             fn is_timely(&self) -> bool => can_guarantee_progress;
-            fn recovery(&self) -> Span => max_recovery_time;
+            fn recovery(&self) -> Span => max_latency_after_healing;
         }
     } };
 }

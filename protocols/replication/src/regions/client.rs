@@ -2,7 +2,7 @@
 //! Clients in Europe also access an EU-only row.
 
 use super::message::{ClientResponse, Message, RequestOrigin};
-use super::{Context, Fact, MultiRegionLab, Region, RowRange, Settings, Timer};
+use super::{Context, Fact, MultiRegionLab, RangeId, Region, Settings, Timer};
 use crate::chain::client::{ClientRequest, parse_request};
 use crate::chain::message::ClientOperation;
 use crate::chain::settings::DEFAULT_KEY;
@@ -15,12 +15,12 @@ use std::sync::Arc;
 pub const EU_ONLY_KEY: &str = "eu/anna";
 /// The percentage of a European client's requests that go to the EU-only row.
 const EU_ONLY_ROW_REQUEST_PERCENT: u64 = 30;
-/// How many new requests it takes for a client to return to its nearest gateway (the node it sends requests to) after a
-/// timeout moved it to another one. The request that reaches this count goes to the nearest gateway.
-const REQUESTS_BEFORE_RETURN_TO_NEAREST_NODE: u8 = 8;
+/// After a timeout, a client switches to another gateway (the node that it sends requests to). It switches back to the nearest
+/// one on its nth new request after the latest timeout, where n is this number.
+const REQUESTS_UNTIL_GATEWAY_RESET: u8 = 8;
 /// The value at which a client's index into its list of nodes to try wraps to 0. The list has all 7 nodes, or only the
 /// 3 in Europe for an EU-only row, so wrapping at 7 × 3 lets retries cycle through either without skipping one.
-const GATEWAY_INDEX_WRAPS_AT: u8 = 21;
+const GATEWAY_ROTATION_PERIOD: u8 = 21;
 
 type SentRequest = OpenRequest<ClientRequest>;
 
@@ -30,15 +30,16 @@ pub struct ClientState {
     /// Which node the client sends requests to, as an index into its preference order, modulo that list's length. 0 is
     /// the nearest node, and a retry moves to the next.
     current_gateway_index: u8,
-    /// Counts down new requests after a timeout moved the client to another node. At 0, it uses its nearest node again.
-    requests_until_nearest_node: u8,
-    unique_write_values: UniqueValues,
+    /// The number of new requests left until the client switches back to its nearest gateway (the node that it sends requests
+    /// to). A timeout makes the client try another gateway and restarts this countdown.
+    requests_until_gateway_reset: u8,
+    write_value_generator: UniqueValues,
 }
 
 impl ClientState {
     /// Returns the node to send `operation` to. A client in Europe sends requests for EU-only rows only to nodes in Europe.
     fn gateway_for_operation(&self, client: ActorId, operation: &ClientOperation) -> ActorId {
-        let (region, rows) = (Region::of_actor(client), RowRange::of_key(operation.key()));
+        let (region, rows) = (Region::of_actor(client), RangeId::of_key(operation.key()));
         let is_compliant = |node: &ActorId| region != rows.home_region() || rows.may_be_stored_on(*node);
         let gateways: Vec<_> = region.gateway_preference_order().into_iter().filter(is_compliant).collect();
         gateways[usize::from(self.current_gateway_index) % gateways.len()]
@@ -64,7 +65,7 @@ impl Requests for ClientState {
         let ask = if kind < settings.reads_share {
             ClientOperation::Get { key }
         } else {
-            let value = client.memory.unique_write_values.next_value(me, settings.clients);
+            let value = client.memory.write_value_generator.next_value(me, settings.clients);
             ClientOperation::Put { key, value }
         };
         Some(ClientRequest { ask, only: None })
@@ -75,8 +76,8 @@ impl Requests for ClientState {
             ClientOperation::Get { .. } => ("read", None),
             ClientOperation::Put { value, .. } => ("write", Some(value.to_value())),
         };
-        self.requests_until_nearest_node = self.requests_until_nearest_node.saturating_sub(1);
-        if self.requests_until_nearest_node == 0 {
+        self.requests_until_gateway_reset = self.requests_until_gateway_reset.saturating_sub(1);
+        if self.requests_until_gateway_reset == 0 {
             self.current_gateway_index = 0;
         }
         let id = context.invoke_operation(function, request.ask.key(), input, request.ask.label());
@@ -88,8 +89,8 @@ impl Requests for ClientState {
         let text = pending.request.ask.label().into();
         if is_retry {
             if pending.request.only.is_none() {
-                self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_INDEX_WRAPS_AT;
-                self.requests_until_nearest_node = REQUESTS_BEFORE_RETURN_TO_NEAREST_NODE;
+                self.current_gateway_index = (self.current_gateway_index + 1) % GATEWAY_ROTATION_PERIOD;
+                self.requests_until_gateway_reset = REQUESTS_UNTIL_GATEWAY_RESET;
                 pending.node = self.gateway_for_operation(context.me(), &pending.request.ask);
             }
             context.report_fact(Fact::Retried { text, node: pending.node });
@@ -113,15 +114,15 @@ impl Requests for ClientState {
         let Message::Reply { asker, answer, node } = message else { return };
         let Some(pending) = client.take_request_if_current(asker.number, context) else { return };
         let (text, answer_label) = (pending.request.ask.label().into(), answer.label().into());
-        let is_open = RowRange::of_key(pending.request.ask.key()) == RowRange::Unrestricted;
+        let is_open = RangeId::of_key(pending.request.ask.key()) == RangeId::AnyRegion;
         let no_write = WriteId::default();
         let (outcome, output, id) = match answer {
             ClientResponse::Done { id } => (OperationOutcome::Ok, None, id),
             ClientResponse::Found(value) => (OperationOutcome::Ok, Some(value.to_value()), no_write),
             ClientResponse::ReplicaTooStale => (OperationOutcome::Failed, None, no_write),
         };
-        let (wrote, wrote_bound) = if is_open { (id, no_write) } else { (no_write, id) };
-        context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, wrote_bound });
+        let (wrote, eu_only_write) = if is_open { (id, no_write) } else { (no_write, id) };
+        context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, eu_only_write });
         client.complete_request(pending.id, outcome, output, node, context);
     }
 }

@@ -1,6 +1,6 @@
 //! Durable state: for each range that a node stores, its log and the highest epoch that it has accepted.
 
-use super::RowRange;
+use super::RangeId;
 use crate::chain::write_log::{LogEntry, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -8,23 +8,23 @@ use std::sync::Arc;
 /// One change to a node's durable state, as it is written to disk.
 #[derive(Clone, Debug, Serialize)]
 pub enum DiskRecord {
-    Log(RowRange, RangeUpdate),
-    /// Adds an EU-only key to the node's copy of the metadata that says where rows are stored. Only the
-    /// `keys_in_global_map` pothole writes this.
+    Log(RangeId, RangeDiskRecord),
+    /// Lists the key of an EU-only row in this node's copy of the row directory, the global metadata that lists each row's
+    /// region. Only the injected bug `keys_in_global_map` writes this.
     Lists(Arc<str>),
 }
 
 /// One change to the log or the epochs that a node persists for a range (a set of rows with its own leader).
 #[derive(Clone, Debug, Serialize)]
-pub enum RangeUpdate {
+pub enum RangeDiskRecord {
     /// Records this epoch (leadership term) as the highest that the replica has accepted, so that it rejects leaders of
     /// earlier epochs even after a restart.
     Promise(u64),
     /// Appends these entries to the log.
     Take(Arc<[LogEntry]>),
-    /// Records that the replica's log now agrees with the log of its current epoch's leader, although it may be
-    /// shorter. An election adopts the log for which this was recorded in the highest epoch.
-    Fits,
+    /// Records that the replica's log is a prefix of the leader's log in the current epoch (leadership term). Voters report the
+    /// latest epoch in which this held, so that a new leader can adopt the most recent log.
+    LogMatchesLeader,
     /// Replaces the log with a snapshot from another replica.
     Copy(Arc<WriteLog>),
     /// Compacts the log: drops the committed entries up to this position and keeps only their result.
@@ -42,22 +42,25 @@ pub struct RangeDurableState {
 }
 
 impl RangeDurableState {
-    pub fn apply(&mut self, change: &RangeUpdate) {
+    pub fn apply(&mut self, change: &RangeDiskRecord) {
         match change {
-            RangeUpdate::Promise(epoch) => self.promised = *epoch,
-            RangeUpdate::Take(entries) => entries.iter().for_each(|entry| self.history.append(entry.clone())),
-            RangeUpdate::Fits => self.fits = self.promised,
-            RangeUpdate::Copy(log) => (self.history, self.fits) = (WriteLog::clone(log), self.promised),
-            RangeUpdate::Fold(upto) => self.history.compact_through(*upto),
+            RangeDiskRecord::Promise(epoch) => self.promised = *epoch,
+            RangeDiskRecord::Take(entries) => {
+                entries.iter().for_each(|entry| self.history.append(entry.clone()))
+            }
+            RangeDiskRecord::LogMatchesLeader => self.fits = self.promised,
+            RangeDiskRecord::Copy(log) => (self.history, self.fits) = (WriteLog::clone(log), self.promised),
+            RangeDiskRecord::Fold(upto) => self.history.compact_through(*upto),
         }
     }
 }
 
+/// Everything that a node keeps on disk, and so still has after a crash.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Durable {
-    pub logs: SortedMap<RowRange, RangeDurableState>,
-    /// The EU-only keys in this node's copy of the metadata that says where rows are stored. It is empty unless the
-    /// `keys_in_global_map` pothole is on.
+    pub logs: SortedMap<RangeId, RangeDurableState>,
+    /// The keys of EU-only rows that are listed in this node's copy of the row directory, the global metadata that lists each
+    /// row's region. Only the injected bug `keys_in_global_map` adds any.
     pub listed: SortedSet<Arc<str>>,
 }
 

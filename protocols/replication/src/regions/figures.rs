@@ -20,16 +20,15 @@ sim::figures! {
         x: Axis::categories("client's region", &["east", "west", "Europe"]),
         y: Axis::linear("write latency", "ms"),
         published: &[bars!(SURVIVES_ZONE_FAILURE_LABEL => 0.0, 66.0, 60.0), bars!(SURVIVES_REGION_FAILURE_LABEL => 60.0, 126.0, 120.0)],
-        ours: FigureMethod::Computed { names: &[SURVIVES_ZONE_FAILURE_LABEL, SURVIVES_REGION_FAILURE_LABEL], parts: 6, part: measure_write_latency },
+        ours: FigureMethod::Computed { names: &[SURVIVES_ZONE_FAILURE_LABEL, SURVIVES_REGION_FAILURE_LABEL], parts: 6, part: measure_write_latency_point },
         tolerance: "within 0.01 ms",
     }
 }
 
-/// Simulates one write and returns its latency in ms as a figure point, or nothing if it did not finish. Indices 0 to 2
-/// use three voters in one region and 3 to 5 use five across regions, each with the client in the east, the west, then
-/// Europe.
-fn measure_write_latency(point_index: u32) -> Vec<CurvePoint> {
-    let (curve, region) = (point_index as usize / 3, point_index % 3);
+/// Simulates one write and returns its latency in ms as a figure point, or nothing if it did not finish. Scenarios 0 to 2 use
+/// three voters in one region and 3 to 5 use five across regions, each with the client in the east, the west, then Europe.
+fn measure_write_latency_point(scenario_index: u32) -> Vec<CurvePoint> {
+    let (curve, region) = (scenario_index as usize / 3, scenario_index % 3);
     let trace = Experiment::new(&super::LAB)
         .set("load=off latency_min=0s latency_max=0s sync_min=0s sync_max=0s work=0s")
         .set(["copies=zones", "copies=regions"][curve.min(1)])
@@ -46,7 +45,9 @@ mod tests {
     #[test]
     fn write_latency_matches_the_round_trips() {
         for part in 0..6 {
-            let [(curve, who, took)] = measure_write_latency(part)[..] else { panic!("one answer a part") };
+            let [(curve, who, took)] = measure_write_latency_point(part)[..] else {
+                panic!("one answer a part")
+            };
             let (_, expected) = FIGURES[0].published[curve].points[who as usize];
             assert!((took - expected).abs() < 0.01, "{who}, {}: {took} ms", FIGURES[0].published[curve].name);
         }

@@ -1,4 +1,4 @@
-//! The lab's invariants and coverage goals.
+//! The lab's invariants, which must always hold, and its coverage goals (`Sometimes…`), which some run should reach.
 
 use super::Fact;
 
@@ -32,7 +32,7 @@ pub enum Invariant {
     SometimesDivergentWritesDiscarded,
     /// A leader recognises a retried request and does not execute it again.
     #[sometimes("a repeated request is recognised", when = Fact::Recognised { .. })]
-    SometimesDuplicateRequest,
+    SometimesDuplicateRequestDetected,
     /// A client gives up on a request without learning its outcome.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,

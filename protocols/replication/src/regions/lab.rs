@@ -58,7 +58,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     }
     claims.extend([Invariant::DeposedLeaderNeverAcks, Invariant::DataResidency].map(|it| always(it.name())));
     if settings.can_guarantee_progress() {
-        claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
+        claims.push(GuaranteeClaim::liveness(settings.max_latency_after_healing(), false, &tolerated));
     }
     claims
 }

@@ -1,19 +1,18 @@
 //! The leader's side of a replica. It orders writes, replicates them, and replies once a quorum has them and its lease is valid.
 
-use super::durable::RangeUpdate;
+use super::durable::RangeDiskRecord;
 use super::message::ClosedTimestamp;
-use super::{ClientResponse, Context, Fact, Message, Replica, RequestOrigin, RowRange};
+use super::{ClientResponse, Context, Fact, Message, RangeId, Replica, RequestOrigin};
 use crate::chain::message::ClientOperation;
 use crate::chain::write_log::{LogEntry, WriteId};
-use PendingClientReply::{ValueOfKey, WriteAckAtPosition};
+use PendingClientReply::{ReadResult, WriteAck};
 use sim::prelude::*;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many samples of its commit position the leader takes, at most, in each `close_after` period (the setting for how
-/// far followers' reads trail the present). Followers serve reads at a sampled position, so more samples make those
-/// reads fresher but use more memory.
-const MAX_SAMPLES_PER_CLOSE_PERIOD: u64 = 16;
+/// The maximum number of [`ClosedTimestampCandidate`]s that wait at once to become old enough to send. A higher number lets the
+/// closed timestamp advance in smaller steps, which makes follower reads fresher but uses more memory.
+const MAX_CLOSED_TIMESTAMP_CANDIDATES: u64 = 16;
 
 /// The leader's view of one follower's replication progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -29,25 +28,27 @@ struct FollowerProgress {
     /// the first acknowledgement. The leader's lease is counted from these times.
     acked_message_sent_at: Option<Time>,
     /// The send time of the follower's latest acknowledgement, on the follower's clock.
-    last_ack_sent_at: Time,
+    follower_sent_ack_at: Time,
 }
 
 #[derive(Clone, Debug, Serialize)]
 enum PendingClientReply {
     /// The client waits for an acknowledgement of its write, which is due once this log position is committed.
-    WriteAckAtPosition(u64),
-    ValueOfKey(Arc<str>),
+    WriteAck { write_position: u64 },
+    /// The client waits for the committed value of `key`.
+    ReadResult { key: Arc<str> },
 }
 
-/// The leader's commit position at one moment when it could serve requests. Once the sample is as old as the
-/// `close_after` setting, the leader sends it to followers as the position at which they may serve reads.
+/// A future closed timestamp: the leader's promise to a follower that the log up to `commit_position` has every write
+/// acknowledged before a given time. The leader holds each candidate back for the delay in the `close_after` setting, then sends
+/// it to the followers.
 #[derive(Clone, Debug, Serialize)]
-struct CommitPositionSample {
+struct ClosedTimestampCandidate {
     taken_at: Time,
     commit_position: u64,
-    /// For each follower, when it sent its latest acknowledgement before this sample, on its own clock. The follower
-    /// later compares that time with the same clock to tell how stale the sample is.
-    follower_clock_times: Vec<(ActorId, Time)>,
+    /// The time to put in each follower's closed timestamp: when that follower sent its latest acknowledgement before `taken_at`.
+    /// Each time comes from the follower's own clock, so the follower can compute its staleness without synchronised clocks.
+    closed_time_by_follower: Vec<(ActorId, Time)>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -58,10 +59,10 @@ pub struct LeaderState {
     log_end_when_elected: u64,
     followers: SortedMap<ActorId, FollowerProgress>,
     pending_replies: Vec<(RequestOrigin, PendingClientReply)>,
-    commit_position_samples: VecDeque<CommitPositionSample>,
+    closed_timestamp_candidates: VecDeque<ClosedTimestampCandidate>,
     /// The node outside Europe to which the leader also sends the EU-only rows, in place of an unresponsive voter. It
     /// is `None` unless the `repair_abroad` pothole (an injected bug) has chosen one.
-    non_eu_replacement_node: Option<ActorId>,
+    silent_voter_replacement: Option<ActorId>,
 }
 
 impl Replica {
@@ -69,7 +70,7 @@ impl Replica {
         let (elected_at, log_end_when_elected) = (context.monotonic_time(), self.log_end());
         self.leader_last_heard_at = elected_at;
         self.leader_state = Some(LeaderState { elected_at, log_end_when_elected, ..LeaderState::default() });
-        self.report_role(context);
+        self.record_role_in_trace(context);
         self.replicate_to_followers(true, context);
         self.commit_and_reply_to_clients(context);
     }
@@ -113,19 +114,24 @@ impl Replica {
             context.rule("heartbeat", || "steps down, because no majority has renewed its lease for an election timeout since it expired".to_owned());
             return self.step_down_to_follower(context);
         }
-        self.sample_commit_position(context);
-        self.add_non_eu_replica_on_voter_timeout(context);
+        self.update_closed_timestamp_candidates(context);
+        self.inject_repair_abroad_bug(context);
         self.replicate_to_followers(true, context);
         self.try_transfer_leadership_to_home_region(context);
     }
 
     // --- requests ---
 
-    pub fn on_client_request(&mut self, by: RequestOrigin, ask: &ClientOperation, context: &mut Context<'_>) {
+    pub fn on_client_request(
+        &mut self,
+        origin: RequestOrigin,
+        operation: &ClientOperation,
+        context: &mut Context<'_>,
+    ) {
         use ClientOperation::{Get, Put};
-        let RequestOrigin { client, number, .. } = by;
-        let reply = match (ask, self.log().last_write_of(client)) {
-            (Get { key }, _) => ValueOfKey(Arc::clone(key)),
+        let RequestOrigin { client, number, .. } = origin;
+        let reply = match (operation, self.log().last_write_of(client)) {
+            (Get { key }, _) => ReadResult { key: Arc::clone(key) },
             (Put { .. }, Some((newest, _))) if newest > number => {
                 return context.rule("write", || {
                     format!("ignores an old request, because {client} has since sent request {newest}")
@@ -133,18 +139,18 @@ impl Replica {
             }
             (Put { .. }, Some((newest, position))) if newest == number => {
                 context.report_fact(Fact::Recognised { client, number });
-                WriteAckAtPosition(position)
+                WriteAck { write_position: position }
             }
             (Put { key, value }, _) => {
                 let id = WriteId { place: self.log_end() + 1, config: self.epoch() };
                 let (key, value) = (Arc::clone(key), Arc::clone(value));
                 self.append_write(LogEntry { id, client, number, key, value }, context);
-                WriteAckAtPosition(id.place)
+                WriteAck { write_position: id.place }
             }
         };
         let Some(leading) = &mut self.leader_state else { return };
         leading.pending_replies.retain(|(other, _)| other.client != client);
-        leading.pending_replies.push((by, reply));
+        leading.pending_replies.push((origin, reply));
         if self.has_lease_expired(context) {
             context.report_fact(Fact::NoLease { rows: self.range });
             context.rule("commit", || {
@@ -158,12 +164,12 @@ impl Replica {
         let (id, key, text) = (entry.id, Arc::clone(&entry.key), Arc::clone(&entry.value));
         let is_new = self.log().value_as_of(&key, self.log_end()).is_none();
         context.report_fact(Fact::Takes { id, key: Arc::clone(&key), text, from: None });
-        self.apply_and_persist(RangeUpdate::Take([entry].into()), context);
+        self.apply_and_persist(RangeDiskRecord::Take([entry].into()), context);
         self.replicate_to_followers(false, context);
         let range = self.range.display_name();
         let position = id.place;
         context.rule("write", || format!("sends write {position} to the other replicas of the {range} rows"));
-        if is_new && self.range == RowRange::EuOnly && context.settings().potholes.keys_in_global_map {
+        if is_new && self.range == RangeId::EuOnly && context.settings().potholes.keys_in_global_map {
             context.rule("write", || format!("sends the new key “{key}” to the metadata on every node"));
             for node in (1..=context.node_count()).map(ActorId::node) {
                 self.send_after_sync(node, Message::Lists { key: Arc::clone(&key) }, context);
@@ -200,12 +206,12 @@ impl Replica {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
         self.closed_timestamp = Some(ClosedTimestamp { place: committed, since: context.monotonic_time() });
         let Some(leading) = &mut self.leader_state else { return };
-        let is_due = |wants: &_| !matches!(*wants, WriteAckAtPosition(position) if position > committed);
+        let is_due = |wants: &_| !matches!(*wants, WriteAck { write_position } if write_position > committed);
         let due: Vec<_> = leading.pending_replies.extract_if(.., |(_, wants)| is_due(&*wants)).collect();
         for (origin, wants) in due {
             let answer = match wants {
-                ValueOfKey(key) => ClientResponse::Found(self.log().value_as_of(&key, committed).cloned()),
-                WriteAckAtPosition(place) => {
+                ReadResult { key } => ClientResponse::Found(self.log().value_as_of(&key, committed).cloned()),
+                WriteAck { write_position: place } => {
                     context.report_fact(Fact::Confirms { rows, epoch, client: origin.client });
                     let is_alone = context.settings().acks_without_replication(rows);
                     let unfenced = context.settings().potholes.promote_unfenced;
@@ -229,14 +235,14 @@ impl Replica {
         let Some(leading) = &self.leader_state else { return };
         let needed = leading.followers.values().map(|known| known.acked_position).min().unwrap_or_default();
         let Some(upto) = self.log().compaction_point(self.commit_position, needed) else { return };
-        self.apply_and_persist(RangeUpdate::Fold(upto), context);
+        self.apply_and_persist(RangeDiskRecord::Fold(upto), context);
     }
 
     // --- replication ---
 
     fn replicate_to_followers(&mut self, resend_unacked: bool, context: &mut Context<'_>) {
         let (me, mut copies) = (context.me(), context.settings().replica_nodes(self.range));
-        copies.extend(self.leader_state.as_ref().and_then(|leading| leading.non_eu_replacement_node));
+        copies.extend(self.leader_state.as_ref().and_then(|leading| leading.silent_voter_replacement));
         for follower in copies.into_iter().filter(|follower| *follower != me) {
             self.send_log_entries_to(follower, resend_unacked, context);
         }
@@ -250,10 +256,11 @@ impl Replica {
         let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
         let last = self.log().last_write_id();
         let Some(leading) = &mut self.leader_state else { return };
-        let oldest = leading.commit_position_samples.front().filter(|sample| sample.taken_at + lag <= sent);
-        let closed = oldest.and_then(|sample| {
-            let (_, since) = sample.follower_clock_times.iter().find(|(node, _)| *node == follower)?;
-            Some(ClosedTimestamp { place: sample.commit_position, since: *since })
+        let oldest =
+            leading.closed_timestamp_candidates.front().filter(|candidate| candidate.taken_at + lag <= sent);
+        let closed = oldest.and_then(|candidate| {
+            let (_, since) = candidate.closed_time_by_follower.iter().find(|(node, _)| *node == follower)?;
+            Some(ClosedTimestamp { place: candidate.commit_position, since: *since })
         });
         let known = leading.followers.get_mut(&follower).map(|known| {
             let already_sent = std::mem::replace(&mut known.last_sent_position, last.place);
@@ -292,8 +299,8 @@ impl Replica {
         let Some(leading) = &mut self.leader_state else { return };
         let known = leading.followers.entry(from).or_default();
         known.acked_message_sent_at = known.acked_message_sent_at.max(Some(echoed_sent_at));
-        if known.last_ack_sent_at <= ack_sent_at {
-            (known.last_ack_sent_at, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
+        if known.follower_sent_ack_at <= ack_sent_at {
+            (known.follower_sent_ack_at, known.can_reach_majority) = (ack_sent_at, can_reach_majority);
         }
         if logs_match {
             // A follower that requests entries has nothing beyond `last_write`, whatever it reported before: its disk may have been
@@ -313,27 +320,32 @@ impl Replica {
         self.commit_and_reply_to_clients(context);
     }
 
-    /// Records the leader's commit position, if it may serve requests and a sample is due, so that followers can later
-    /// serve reads at that position. Followers only get the newest sample that is as old as the `close_after` setting,
-    /// so this drops the samples before that one.
-    fn sample_commit_position(&mut self, context: &mut Context<'_>) {
+    /// Records the commit position as a future closed timestamp, if the leader may serve requests and has not recorded one too
+    /// recently. A candidate becomes ready to send after the delay in the `close_after` setting. Followers need only the newest
+    /// ready candidate, so older ones are dropped.
+    fn update_closed_timestamp_candidates(&mut self, context: &mut Context<'_>) {
         let (now, lag) = (context.monotonic_time(), context.settings().close_after);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
-        let samples = &mut leading.commit_position_samples;
-        let interval = Span(lag.0 / MAX_SAMPLES_PER_CLOSE_PERIOD);
-        if has_lease && samples.back().is_none_or(|last| last.taken_at + interval <= now) {
-            let follower_clock_times =
-                leading.followers.iter().map(|(node, known)| (*node, known.last_ack_sent_at)).collect();
-            samples.push_back(CommitPositionSample { taken_at: now, commit_position, follower_clock_times });
+        let candidates = &mut leading.closed_timestamp_candidates;
+        let interval = Span(lag.0 / MAX_CLOSED_TIMESTAMP_CANDIDATES);
+        if has_lease && candidates.back().is_none_or(|last| last.taken_at + interval <= now) {
+            let closed_time_by_follower =
+                leading.followers.iter().map(|(node, known)| (*node, known.follower_sent_ack_at)).collect();
+            candidates.push_back(ClosedTimestampCandidate {
+                taken_at: now,
+                commit_position,
+                closed_time_by_follower,
+            });
         }
-        while samples.get(1).is_some_and(|next| next.taken_at + lag <= now) {
-            samples.pop_front();
+        while candidates.get(1).is_some_and(|next| next.taken_at + lag <= now) {
+            candidates.pop_front();
         }
     }
 
-    /// Transfers leadership back to the home region, to a voter that has every committed write and can reach a majority.
-    /// Uncommitted writes are not required, because under load some are always in flight.
+    /// Hands leadership to a voter in the range's home region, once this replica has led from another region for two election
+    /// timeouts. Does nothing unless such a voter has responded recently, can reach a majority and has every committed write. The
+    /// voter may lack uncommitted writes, because under load some are always in flight.
     fn try_transfer_leadership_to_home_region(&mut self, context: &mut Context<'_>) {
         let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
@@ -358,10 +370,10 @@ impl Replica {
     /// Injects the `repair_abroad` bug, if it is on: when a voter for the EU-only rows has not responded for an
     /// election timeout, their leader starts replicating them to n4, in the US west region, which breaks data
     /// residency. Every European node already has a replica, so no compliant replacement exists.
-    fn add_non_eu_replica_on_voter_timeout(&mut self, context: &mut Context<'_>) {
+    fn inject_repair_abroad_bug(&mut self, context: &mut Context<'_>) {
         let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
         let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
-        if self.range != RowRange::EuOnly || !settings.potholes.repair_abroad {
+        if self.range != RangeId::EuOnly || !settings.potholes.repair_abroad {
             return;
         }
         let Some(leading) = &mut self.leader_state else { return };
@@ -370,8 +382,8 @@ impl Replica {
             **voter != me && now.since(answered.unwrap_or(leading.elected_at)) > election_timeout
         };
         let missing = voters.iter().find(is_silent).copied();
-        let (Some(missing), None) = (missing, leading.non_eu_replacement_node) else { return };
-        let node = *leading.non_eu_replacement_node.insert(ActorId::node(4));
+        let (Some(missing), None) = (missing, leading.silent_voter_replacement) else { return };
+        let node = *leading.silent_voter_replacement.insert(ActorId::node(4));
         context.report_fact(Fact::Repairs { rows: self.range, node, missing });
         context.rule("heartbeat", || format!("picks {node} without checking its region, because {missing} has been silent for more than {election_timeout}"));
     }

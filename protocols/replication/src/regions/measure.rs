@@ -1,6 +1,6 @@
 //! The lab's measures and time-series plots.
 
-use super::{Fact, Region, ReplicaRole, RowRange};
+use super::{Fact, RangeId, Region, ReplicaRole};
 use crate::chain::lost_writes::LostWriteDetector;
 use sim::figure::PlottedQuantity;
 use sim::kit::ResponseStats;
@@ -11,7 +11,7 @@ sim::measures! {
     |trace, end|
 
     /// The number of acknowledged writes that a later leader did not have.
-    lost = RowRange::ALL.into_iter().map(|rows| count_lost_writes(trace, rows)).sum::<u64>() as f64;
+    lost = RangeId::ALL.into_iter().map(|rows| count_lost_writes(trace, rows)).sum::<u64>() as f64;
     /// The longest period in which no write was acknowledged.
     unanswered in "ms" = trace.longest_outage(end, |operation| operation.function == "write").milliseconds();
     /// The median latency of writes from clients in the east region.
@@ -35,17 +35,17 @@ fn median_write_latency_ms(trace: &Trace, end: Time, region: Region) -> f64 {
         .latency_percentile_ms(50)
 }
 
-fn count_lost_writes(trace: &Trace, range: RowRange) -> u64 {
+fn count_lost_writes(trace: &Trace, range: RangeId) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type().map(|(_, node, fact)| match fact {
         Fact::Stands { rows, post, epoch, last } if *rows == range => {
             detector.record_role_change(node, *post == ReplicaRole::Leader, *epoch, *last)
         }
-        Fact::Takes { id, key, from: None, .. } if RowRange::of_key(key) == range => {
+        Fact::Takes { id, key, from: None, .. } if RangeId::of_key(key) == range => {
             detector.record_ordered_write(node, *id)
         }
-        Fact::Answered { wrote, wrote_bound, .. } => {
-            let id = if range == RowRange::Unrestricted { wrote } else { wrote_bound };
+        Fact::Answered { wrote, eu_only_write, .. } => {
+            let id = if range == RangeId::AnyRegion { wrote } else { eu_only_write };
             u64::from(id.place > 0 && detector.record_ack_and_check_lost(*id))
         }
         _ => 0,

@@ -1,6 +1,6 @@
 //! Messages for client requests and their forwarding, log replication, and leader election.
 
-use super::RowRange;
+use super::RangeId;
 use crate::chain::message::{ClientOperation, summarize_values};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
@@ -34,9 +34,11 @@ pub struct RequestOrigin {
 /// `since`, on that replica's clock. It tells the replica how stale a read from its own data can be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct ClosedTimestamp {
-    /// The log position that covers every write acknowledged before `since`.
+    /// The log position at which the replica may serve reads. The log up to here has every write acknowledged before the closed
+    /// timestamp.
     pub place: u64,
-    /// The time, on the receiving replica's clock, before which every acknowledged write is in the log up to `place`.
+    /// The closed timestamp itself, on the receiving replica's clock. The replica may lack writes acknowledged since this time,
+    /// but none from before it.
     pub since: Time,
 }
 
@@ -47,8 +49,8 @@ pub enum Message {
     #[detail("request {} from {}: {} (key “{}”)", asker.number, asker.client, ask.label(), ask.key())]
     #[asks]
     Request { asker: RequestOrigin, ask: ClientOperation, hops: u8 },
-    #[says("{}", super::names::current_wording(&answer.label()))]
-    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::current_wording(&answer.label()))]
+    #[says("{}", super::names::reword_response_label(&answer.label()))]
+    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::reword_response_label(&answer.label()))]
     Reply { asker: RequestOrigin, answer: ClientResponse, node: ActorId },
 
     /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no
@@ -59,7 +61,7 @@ pub enum Message {
     #[asks]
     #[routine(updates.is_empty())]
     Updates {
-        rows: RowRange,
+        rows: RangeId,
         epoch: u64,
         after: WriteId,
         updates: Arc<[LogEntry]>,
@@ -72,23 +74,27 @@ pub enum Message {
     #[detail("a full copy of the {} rows, up to log position {}", rows.display_name(), history.last_write_id().place)]
     #[asks]
     #[bytes(2_000)]
-    Copy { rows: RowRange, epoch: u64, history: Arc<WriteLog>, committed: u64, sent: Time },
-    /// A follower acknowledges entries, a snapshot or a heartbeat. `last` is its last log entry, and `fits` is true if
-    /// its log matches the leader's up to there. `wants` requests the following entries, `took` says that it received
-    /// new data, and `able` that it can reach a majority. `answers` echoes the leader's send time, and `spoke` is the
-    /// send time on the follower's clock.
+    Copy { rows: RangeId, epoch: u64, history: Arc<WriteLog>, committed: u64, sent: Time },
+    /// A follower acknowledges the leader's log entries, snapshot or heartbeat, and reports where its own log ends.
     #[says("ack {}", last.place)]
     #[detail("the sender's log position for the {} rows is {}{}", rows.display_name(), last.place, if *wants { "; the sender requests the writes after that position" } else { "" })]
     #[routine(!*took)]
     Has {
-        rows: RowRange,
+        rows: RangeId,
         epoch: u64,
+        /// The last entry in the follower's log.
         last: WriteId,
+        /// True if the follower's log is known to match the leader's up to `last`.
         fits: bool,
+        /// True if the follower asks the leader to send the entries after `last`.
         wants: bool,
+        /// True if the acknowledged message brought new entries or a snapshot.
         took: bool,
+        /// True if the follower can reach a majority of the voters, and so could lead.
         able: bool,
+        /// When the leader sent the acknowledged message, on the leader's clock.
         answers: Time,
+        /// When the follower sent this acknowledgement, on the follower's clock.
         spoke: Time,
     },
 
@@ -98,37 +104,37 @@ pub enum Message {
     #[detail("asks whether the receiver would vote for the sender as leader of the {} range", rows.display_name())]
     #[asks]
     #[routine]
-    Poll { rows: RowRange, asked: Time },
+    Poll { rows: RangeId, asked: Time },
     #[says("{}", if *free { "pre-vote: yes" } else { "pre-vote: no" })]
     #[detail("the pre-vote for the {} range is {granted_or_refused}", rows.display_name(), granted_or_refused = if *free { "granted" } else { "refused, because the current leader may still hold its lease" })]
     #[routine]
-    Polled { rows: RowRange, epoch: u64, asked: Time, free: bool },
+    Polled { rows: RangeId, epoch: u64, asked: Time, free: bool },
     /// A request for a vote to lead the range `rows` in `epoch`. `released` is 0, unless a leader is handing over: then
     /// it is that leader's epoch, which tells the voter not to wait for its lease to expire.
     #[says("vote request")]
     #[detail("requests a vote to lead the {} range in epoch {epoch}", rows.display_name())]
     #[asks]
-    Bid { rows: RowRange, epoch: u64, released: u64 },
+    Bid { rows: RangeId, epoch: u64, released: u64 },
     /// A vote for the receiver to lead `epoch`. It carries the voter's log, `history`, and the latest epoch in which
     /// that log matched a leader's, `fits`, so that the winner can adopt the most recent log.
     #[says("vote")]
     #[detail("votes for the receiver to lead the {} range in epoch {epoch}; the voter's log position is {}", rows.display_name(), history.last_write_id().place)]
     #[bytes(2_000)]
-    Promise { rows: RowRange, epoch: u64, fits: u64, history: Arc<WriteLog> },
+    Promise { rows: RangeId, epoch: u64, fits: u64, history: Arc<WriteLog> },
     /// Rejects a message from a leader or candidate whose epoch is out of date. `epoch` is the sender's current epoch
     /// for the range `rows`.
     #[says("stale epoch")]
     #[detail("rejects a message, because the {} rows are already in epoch {epoch}", rows.display_name())]
-    Outdated { rows: RowRange, epoch: u64 },
+    Outdated { rows: RangeId, epoch: u64 },
     /// The leader of `epoch` steps down and asks the receiver to start an election at once. The receiver has every
     /// committed write and is in the region where the leader of the range `rows` should be.
     #[says("take over as leader")]
     #[detail("the leader of the {} range steps down and asks the receiver to take over", rows.display_name())]
     #[asks]
-    TakeOver { rows: RowRange, epoch: u64 },
+    TakeOver { rows: RangeId, epoch: u64 },
 
-    /// Tells a node to add an EU-only key to its copy of the metadata that says where rows are stored. Only the
-    /// `keys_in_global_map` pothole sends this.
+    /// Tells a node to list the key of an EU-only row in its copy of the row directory, the global metadata that lists each row's
+    /// region. Only the injected bug `keys_in_global_map` sends this.
     #[says("{key} is in Europe")]
     #[detail("global metadata update saying that row {key} is stored in Europe")]
     Lists { key: Arc<str> },
@@ -136,7 +142,7 @@ pub enum Message {
 
 impl Message {
     /// Returns the range that a replica-to-replica message concerns, or `None` for other messages.
-    pub fn row_range(&self) -> Option<RowRange> {
+    pub fn range_id(&self) -> Option<RangeId> {
         use Message::*;
         match self {
             Updates { rows, .. } | Copy { rows, .. } | Has { rows, .. } => Some(*rows),

@@ -72,7 +72,7 @@ use fact::ReplicaRole;
 use invariants::Invariant;
 use message::{ClientResponse, Message, RequestOrigin};
 use node::Node;
-use region::{NODE_COUNT, Region, RowRange};
+use region::{NODE_COUNT, RangeId, Region};
 use replica::Replica;
 use settings::Settings;
 use sim::prelude::*;
@@ -117,7 +117,7 @@ impl Protocol for MultiRegionLab {
     type Write = DiskRecord;
 
     fn write_quorums(settings: &Settings) -> Vec<Quorum> {
-        RowRange::ALL.map(|rows| Quorum::majority_of(settings.voter_nodes(rows).iter().copied())).into()
+        RangeId::ALL.map(|rows| Quorum::majority_of(settings.voter_nodes(rows).iter().copied())).into()
     }
 
     fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
@@ -131,7 +131,7 @@ impl Protocol for MultiRegionLab {
     /// Returns the running node that leads, in the highest epoch, the rows that any region may store (keys that do not
     /// begin with `eu/`), or `None` if no node does.
     fn who(_: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        view::newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| id)
+        view::newest_leader(cluster, RangeId::AnyRegion).map(|(id, _)| id)
     }
 
     fn check_verb_under(_: &Settings, verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {

@@ -1,6 +1,6 @@
 //! Checks the invariants during a run, using only reported facts.
 
-use super::{Actor, Fact, Invariant, MultiRegionLab, Region, ReplicaRole, RowRange, Settings};
+use super::{Actor, Fact, Invariant, MultiRegionLab, RangeId, Region, ReplicaRole, Settings};
 use crate::chain::lost_writes::LostWriteDetector;
 use sim::prelude::*;
 use std::sync::Arc;
@@ -8,8 +8,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Monitor {
     /// For each range, the highest epoch in which a write was acknowledged, and that epoch's leader.
-    latest_acking_leader: SortedMap<RowRange, (super::replica::Epoch, ActorId)>,
-    lost_write_detectors: SortedMap<RowRange, Arc<LostWriteDetector>>,
+    latest_acking_leader: SortedMap<RangeId, (super::replica::Epoch, ActorId)>,
+    lost_write_detectors: SortedMap<RangeId, Arc<LostWriteDetector>>,
 }
 
 impl sim::Monitor<MultiRegionLab> for Monitor {
@@ -20,7 +20,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         self.check_lost_writes(id, fact, report);
-        let abroad = |range: RowRange| !range.may_be_stored_on(id);
+        let abroad = |range: RangeId| !range.may_be_stored_on(id);
         let region = Region::of_actor(id).display_name();
         match fact {
             Fact::Confirms { rows, epoch, client } => match self.latest_acking_leader.get(rows) {
@@ -33,7 +33,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                 }
                 _ => _ = self.latest_acking_leader.insert(*rows, (*epoch, id)),
             },
-            Fact::Takes { key, text, .. } if abroad(RowRange::of_key(key)) => {
+            Fact::Takes { key, text, .. } if abroad(RangeId::of_key(key)) => {
                 let sentence = format!("{id}, in {region}, stores the EU-only row {key}={text} on its disk");
                 report.violation(Invariant::DataResidency, sentence);
             }
@@ -42,7 +42,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
                 report.violation_if(*has > 0 && abroad(*rows), Invariant::DataResidency, sentence);
                 report.goal_reached_if(*dropped > 0, Invariant::SometimesDivergentWritesDiscarded);
             }
-            Fact::Lists { key } if abroad(RowRange::of_key(key)) => {
+            Fact::Lists { key } if abroad(RangeId::of_key(key)) => {
                 let sentence = format!(
                     "{id}, in {region}, stores the EU-only key “{key}” in its copy of the global metadata"
                 );
@@ -60,7 +60,7 @@ impl sim::Monitor<MultiRegionLab> for Monitor {
 }
 
 impl Monitor {
-    fn loss_detector(&mut self, range: RowRange) -> &mut LostWriteDetector {
+    fn loss_detector(&mut self, range: RangeId) -> &mut LostWriteDetector {
         Arc::make_mut(self.lost_write_detectors.entry(range).or_default())
     }
 
@@ -75,11 +75,11 @@ impl Monitor {
                 })
             }
             Fact::Takes { id, key, from: None, .. } => {
-                (self.loss_detector(RowRange::of_key(key)).record_ordered_write(actor, *id) > 0)
+                (self.loss_detector(RangeId::of_key(key)).record_ordered_write(actor, *id) > 0)
                     .then(|| format!("{actor} overwrote an acknowledged write at log position {}", id.place))
             }
-            Fact::Answered { text, node, wrote, wrote_bound, .. } => {
-                let (range, id) = super::fact::acked_range_and_write_id(*wrote, *wrote_bound);
+            Fact::Answered { text, node, wrote, eu_only_write, .. } => {
+                let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
                 (id.place > 0 && self.loss_detector(range).record_ack_and_check_lost(id)).then(|| {
                     format!("{node} acknowledged {actor}'s request “{text}”, but a newer leader does not have that write")
                 })
@@ -114,14 +114,14 @@ mod tests {
         let ok = |rows, epoch| Fact::Confirms { rows, epoch, client: ActorId::client(1) };
         assert!(
             violations_after(&[
-                (1, ok(RowRange::Unrestricted, 1)),
-                (5, ok(RowRange::Unrestricted, 3)),
-                (5, ok(RowRange::EuOnly, 1))
+                (1, ok(RangeId::AnyRegion, 1)),
+                (5, ok(RangeId::AnyRegion, 3)),
+                (5, ok(RangeId::EuOnly, 1))
             ])
             .is_empty()
         );
         assert_eq!(
-            violations_after(&[(5, ok(RowRange::Unrestricted, 3)), (1, ok(RowRange::Unrestricted, 1))]),
+            violations_after(&[(5, ok(RangeId::AnyRegion, 3)), (1, ok(RangeId::AnyRegion, 1))]),
             [Invariant::DeposedLeaderNeverAcks.name()]
         );
     }
@@ -130,7 +130,7 @@ mod tests {
     fn an_eu_only_row_or_key_outside_europe_is_a_violation() {
         let key: std::sync::Arc<str> = "eu/anna".into();
         let takes = Fact::Takes { id: WriteId::default(), key: key.clone(), text: "milk".into(), from: None };
-        let copied = Fact::Copied { rows: RowRange::EuOnly, from: ActorId::node(5), has: 1, dropped: 0 };
+        let copied = Fact::Copied { rows: RangeId::EuOnly, from: ActorId::node(5), has: 1, dropped: 0 };
         for fact in [takes, copied, Fact::Lists { key }] {
             assert!(violations_after(&[(6, fact.clone())]).is_empty(), "{fact:?}");
             assert_eq!(violations_after(&[(4, fact)]), [Invariant::DataResidency.name()]);

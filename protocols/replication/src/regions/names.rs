@@ -126,12 +126,13 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::reworded("survives a region", "survives a region failure"),
 ];
 
-/// Returns the display wording of `text`. Strings that contribute to the trace hash cannot change, so `DISPLAY_NAMES` rewords
-/// them for display. A string without a space may be a client's stored value, so it is returned unchanged.
-pub(super) fn current_wording(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') {
-        DisplayNames::new(DISPLAY_NAMES).current_wording(text)
+/// Returns a response's label as users see it: `too old`, which is part of the trace hash and cannot change, becomes `too stale`.
+/// A successful read is labelled with the value that it returned, which must not be reworded. Values are single words, so a label
+/// without a space is returned unchanged.
+pub(super) fn reword_response_label(label: &str) -> Cow<'_, str> {
+    if label.contains(' ') {
+        DisplayNames::new(DISPLAY_NAMES).current_wording(label)
     } else {
-        Cow::Borrowed(text)
+        Cow::Borrowed(label)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::leader::reply_via_gateway;
 use super::message::{ClientResponse, Message, RequestOrigin};
-use super::{Context, DiskRecord, Durable, Event, Fact, Replica, RowRange, Timer};
+use super::{Context, DiskRecord, Durable, Event, Fact, RangeId, Replica, Timer};
 use crate::chain::message::ClientOperation;
 use sim::client::random_among;
 use sim::prelude::*;
@@ -13,16 +13,16 @@ const MAX_FORWARDING_HOPS: u8 = 3;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Node {
-    pub(super) replicas: SortedMap<RowRange, Replica>,
-    /// The EU-only keys in this node's copy of the metadata that says where rows are stored. It is empty unless the
-    /// `keys_in_global_map` pothole is on.
-    pub(super) eu_keys_in_metadata: SortedSet<Arc<str>>,
+    pub(super) replicas: SortedMap<RangeId, Replica>,
+    /// The keys of EU-only rows in this node's copy of the row directory, the global metadata that lists each row's region. Only
+    /// the injected bug `keys_in_global_map` adds any.
+    pub(super) eu_keys_in_row_directory: SortedSet<Arc<str>>,
 }
 
 impl Node {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
-        let mut node = Self { replicas: SortedMap::new(), eu_keys_in_metadata: durable.listed.clone() };
-        for range in RowRange::ALL {
+        let mut node = Self { replicas: SortedMap::new(), eu_keys_in_row_directory: durable.listed.clone() };
+        for range in RangeId::ALL {
             let log = durable.logs.get(&range);
             if log.is_some() || context.settings().voter_nodes(range).contains(&context.me()) {
                 let log = log.cloned().unwrap_or_default();
@@ -52,7 +52,7 @@ impl Node {
             // This node forwarded the request, so it relays the response to the client.
             Reply { asker, .. } => return context.send(asker.client, message),
             Lists { key } => {
-                if self.eu_keys_in_metadata.insert(Arc::clone(&key)) {
+                if self.eu_keys_in_row_directory.insert(Arc::clone(&key)) {
                     context.report_fact(Fact::Lists { key: Arc::clone(&key) });
                     context.write(DiskRecord::Lists(key));
                     context.sync();
@@ -61,7 +61,7 @@ impl Node {
             }
             _ => {}
         }
-        let Some(range) = message.row_range() else { return };
+        let Some(range) = message.range_id() else { return };
         if matches!(message, Updates { .. } | Copy { .. }) && !self.replicas.contains_key(&range) {
             let later = RecoveryInfo { starts: 1, ..RecoveryInfo::default() };
             self.replicas.insert(range, Replica::start(range, &Default::default(), later, context));
@@ -90,7 +90,7 @@ impl Node {
     }
 
     fn on_request(&mut self, from: RequestOrigin, ask: ClientOperation, hops: u8, context: &mut Context<'_>) {
-        let (me, client, range) = (context.me(), from.client, RowRange::of_key(ask.key()));
+        let (me, client, range) = (context.me(), from.client, RangeId::of_key(ask.key()));
         let is_follower_read =
             context.settings().allows_follower_reads() && matches!(ask, ClientOperation::Get { .. });
         let mut leader = None;

@@ -38,7 +38,7 @@ impl Replica {
         }
         let since = self.election_deadline;
         let is_fresh_grant = |it: &PreVoteResponse| it.is_granted && it.requested_at >= since;
-        if !self.is_leader() && self.has_pre_vote_majority(is_fresh_grant, context) {
+        if !self.is_leader() && self.pre_vote_majority_satisfies(is_fresh_grant, context) {
             self.start_election(context);
         }
     }
@@ -46,12 +46,19 @@ impl Replica {
     /// Returns true if a majority of the voters responded to a pre-vote request within the last election timeout.
     pub(super) fn can_reach_majority(&self, context: &Context<'_>) -> bool {
         let (now, election_timeout) = (context.monotonic_time(), context.settings().patience);
-        self.has_pre_vote_majority(|response| now.since(response.requested_at) < election_timeout, context)
+        self.pre_vote_majority_satisfies(
+            |response| now.since(response.requested_at) < election_timeout,
+            context,
+        )
     }
 
-    /// Returns true if this replica, plus the voters whose latest pre-vote response satisfies `test`, form a majority.
-    fn has_pre_vote_majority(&self, test: impl Fn(&PreVoteResponse) -> bool, context: &Context<'_>) -> bool {
-        self.pre_vote_responses.values().filter(|it| test(it)).count() + 1
+    /// Returns true if this replica, plus the voters whose latest pre-vote response satisfies `condition`, form a majority.
+    fn pre_vote_majority_satisfies(
+        &self,
+        condition: impl Fn(&PreVoteResponse) -> bool,
+        context: &Context<'_>,
+    ) -> bool {
+        self.pre_vote_responses.values().filter(|it| condition(it)).count() + 1
             >= context.settings().majority_size(self.range)
     }
 }

@@ -63,49 +63,49 @@ impl Region {
 /// One of the two sets into which rows are split by key: those that must stay in Europe, and all others. Each range is
 /// replicated separately, with its own voters, leader and log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
-pub enum RowRange {
+pub enum RangeId {
     /// The rows that any region may store: those whose keys do not begin with `eu/`.
     #[display("open")]
-    Unrestricted,
+    AnyRegion,
     /// EU-only rows, which must not leave Europe. Their keys begin with `eu/`.
     #[display("bound")]
     EuOnly,
 }
 
-impl RowRange {
-    pub const ALL: [RowRange; 2] = [RowRange::Unrestricted, RowRange::EuOnly];
+impl RangeId {
+    pub const ALL: [RangeId; 2] = [RangeId::AnyRegion, RangeId::EuOnly];
 
     /// Returns the range's name in text for users: “unrestricted” or “EU-only”. `Display` gives its stable ID instead.
     pub(super) fn display_name(self) -> &'static str {
         match self {
-            RowRange::Unrestricted => "unrestricted",
-            RowRange::EuOnly => "EU-only",
+            RangeId::AnyRegion => "unrestricted",
+            RangeId::EuOnly => "EU-only",
         }
     }
 
     pub fn of_key(key: &str) -> Self {
-        if key.starts_with("eu/") { RowRange::EuOnly } else { RowRange::Unrestricted }
+        if key.starts_with("eu/") { RangeId::EuOnly } else { RangeId::AnyRegion }
     }
 
     /// Returns the region where the range's leader normally runs, and to which leadership returns after a failover:
     /// Europe for the EU-only rows, and the east region for the rest.
     pub fn home_region(self) -> Region {
         match self {
-            RowRange::Unrestricted => Region::East,
-            RowRange::EuOnly => Region::Europe,
+            RangeId::AnyRegion => Region::East,
+            RangeId::EuOnly => Region::Europe,
         }
     }
 
     /// Returns true if `node` may store this range: EU-only rows need a node in Europe, and other rows may be anywhere.
     pub fn may_be_stored_on(self, node: ActorId) -> bool {
-        self == RowRange::Unrestricted || Region::of_actor(node) == self.home_region()
+        self == RangeId::AnyRegion || Region::of_actor(node) == self.home_region()
     }
 
     /// Returns the range's voters, which elect the leader and form write quorums. Those in the home region come first, as the
     /// preferred leaders.
     pub fn voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         match (self, placement) {
-            (RowRange::EuOnly, _) => const { &[node_id(5), node_id(6), node_id(7)] },
+            (RangeId::EuOnly, _) => const { &[node_id(5), node_id(6), node_id(7)] },
             (_, AcrossRegions) => const { &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)] },
             (_, AcrossHomeZones) => const { &[node_id(1), node_id(2), node_id(3)] },
             (_, AsyncStandby) => const { &[node_id(1), node_id(4), node_id(5)] },
@@ -116,7 +116,7 @@ impl RowRange {
     /// locally. It is empty for the EU-only rows, and if every region has a voter.
     pub fn non_voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const REMOTE_NON_VOTERS: &[ActorId] = &[node_id(4), node_id(5)];
-        if self == RowRange::Unrestricted && placement == AcrossHomeZones { REMOTE_NON_VOTERS } else { &[] }
+        if self == RangeId::AnyRegion && placement == AcrossHomeZones { REMOTE_NON_VOTERS } else { &[] }
     }
 
     /// Returns the only voter that may lead `epoch`. Epochs are assigned round-robin, so no epoch has two leaders.
@@ -166,14 +166,14 @@ mod tests {
         for copies in
             [VoterPlacement::AcrossRegions, VoterPlacement::AcrossHomeZones, VoterPlacement::AsyncStandby]
         {
-            for rows in RowRange::ALL {
+            for rows in RangeId::ALL {
                 assert_eq!(Region::of_actor(rows.leader_of_epoch(copies, 1)), rows.home_region());
                 assert!(rows.voter_nodes(copies).iter().all(|node| rows.may_be_stored_on(*node)));
                 let round = rows.voter_nodes(copies).len() as u64;
                 assert_eq!(rows.leader_of_epoch(copies, 2), rows.leader_of_epoch(copies, 2 + round));
             }
         }
-        let voters = RowRange::Unrestricted.voter_nodes(VoterPlacement::AcrossRegions);
+        let voters = RangeId::AnyRegion.voter_nodes(VoterPlacement::AcrossRegions);
         let of = |region| voters.iter().filter(|node| Region::of_actor(**node) == region).count();
         assert!(Region::ALL.into_iter().all(|region| of(region) <= 2), "any region may be lost");
     }

@@ -8,10 +8,10 @@
 //! After hearing from its leader, a voter refuses to vote for one election timeout. The leader can safely serve requests for
 //! slightly less than that time, which is its lease.
 
-use super::durable::{RangeDurableState, RangeUpdate};
+use super::durable::{RangeDiskRecord, RangeDurableState};
 use super::leader::LeaderState;
 use super::message::ClosedTimestamp;
-use super::{ClientResponse, Context, DiskRecord, Fact, Message, Region, ReplicaRole, RowRange};
+use super::{ClientResponse, Context, DiskRecord, Fact, Message, RangeId, Region, ReplicaRole};
 use crate::chain::write_log::{LogEntry, WriteId, WriteLog};
 use sim::prelude::*;
 use std::sync::Arc;
@@ -34,12 +34,12 @@ struct ElectionInProgress {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Replica {
-    pub(super) range: RowRange,
+    pub(super) range: RangeId,
     /// True if this replica votes in elections and counts towards write quorums. A non-voter only receives the log.
     is_voter: bool,
     /// The in-memory copy of the log and epochs that this replica persists. It is ahead of the disk until pending
     /// fsyncs finish.
-    pub(super) durable_state_copy: RangeDurableState,
+    pub(super) in_memory_state: RangeDurableState,
     unsynced_writes: UnsyncedWrites,
     /// The fsyncs that have not finished, oldest first, each with the last log position that it will make durable.
     pending_fsyncs: Vec<(SyncId, LogPosition)>,
@@ -64,7 +64,7 @@ pub struct Replica {
 impl Replica {
     /// Recovers a replica from its durable state. On the first start, all voters begin in epoch 1 with empty logs.
     pub fn start(
-        range: RowRange,
+        range: RangeId,
         durable: &RangeDurableState,
         recovery: RecoveryInfo,
         context: &mut Context<'_>,
@@ -73,7 +73,7 @@ impl Replica {
         let mut replica = Self {
             range,
             is_voter: context.settings().voter_nodes(range).contains(&context.me()),
-            durable_state_copy: durable.clone(),
+            in_memory_state: durable.clone(),
             unsynced_writes: UnsyncedWrites::default(),
             pending_fsyncs: Vec::new(),
             durable_log_position: durable.history.last_write_id().place,
@@ -89,30 +89,30 @@ impl Replica {
         };
         replica.reset_election_deadline(context);
         if recovery.starts == 0 {
-            replica.apply_and_persist(RangeUpdate::Promise(1), context);
-            replica.apply_and_persist(RangeUpdate::Fits, context);
+            replica.apply_and_persist(RangeDiskRecord::Promise(1), context);
+            replica.apply_and_persist(RangeDiskRecord::LogMatchesLeader, context);
             if range.leader_of_epoch(context.settings().copies, 1) == context.me() {
                 replica.become_leader(context);
                 return replica;
             }
         }
         if replica.epoch() > 0 {
-            replica.report_role(context);
+            replica.record_role_in_trace(context);
         }
         replica
     }
 
     pub fn log(&self) -> &WriteLog {
-        &self.durable_state_copy.history
+        &self.in_memory_state.history
     }
 
     /// Returns the position of the last entry in the log, durable or not, or 0 if nothing was ever written.
     pub(super) fn log_end(&self) -> u64 {
-        self.durable_state_copy.history.last_write_id().place
+        self.in_memory_state.history.last_write_id().place
     }
 
     pub fn epoch(&self) -> u64 {
-        self.durable_state_copy.promised
+        self.in_memory_state.promised
     }
 
     pub fn commit_position(&self) -> u64 {
@@ -143,8 +143,8 @@ impl Replica {
 
     // --- disk and network ---
 
-    pub(super) fn apply_and_persist(&mut self, change: RangeUpdate, context: &mut Context<'_>) {
-        self.durable_state_copy.apply(&change);
+    pub(super) fn apply_and_persist(&mut self, change: RangeDiskRecord, context: &mut Context<'_>) {
+        self.in_memory_state.apply(&change);
         self.unsynced_writes.write_and_sync(DiskRecord::Log(self.range, change), context);
         self.pending_fsyncs.extend(self.unsynced_writes.pending_sync().map(|sync| (sync, self.log_end())));
     }
@@ -164,7 +164,7 @@ impl Replica {
 
     // --- elections ---
 
-    pub(super) fn report_role(&self, context: &mut Context<'_>) {
+    pub(super) fn record_role_in_trace(&self, context: &mut Context<'_>) {
         let (post, last) = (self.current_role(), self.log().last_write_id());
         context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
     }
@@ -184,7 +184,7 @@ impl Replica {
     pub(super) fn step_down_to_follower(&mut self, context: &mut Context<'_>) {
         if self.leader_state.take().is_some() {
             self.known_leader = None;
-            self.report_role(context);
+            self.record_role_in_trace(context);
         }
         self.reset_election_deadline(context);
     }
@@ -209,10 +209,10 @@ impl Replica {
         context.rule("elect", || format!("requests votes, because it has heard from no leader for {} and a majority granted its pre-vote", silence.rounded()));
     }
 
-    /// Asks the other voters to elect this replica for the next epoch (leadership term) that it may lead, and returns
-    /// that epoch. `released_epoch` is 0, unless a leader is handing over: then it is that leader's epoch, which tells
-    /// voters not to wait for its lease to expire.
-    fn request_votes(&mut self, released_epoch: u64, context: &mut Context<'_>) -> u64 {
+    /// Asks the other voters to elect this replica, and returns the epoch (leadership term) that it runs for. Epochs are assigned
+    /// to the voters in rotation, so it picks the next one that is its own. `outgoing_leader_epoch` is the epoch of a leader that
+    /// is handing over, whose lease the voters need not wait out, or 0 in an ordinary election.
+    fn request_votes(&mut self, outgoing_leader_epoch: Epoch, context: &mut Context<'_>) -> Epoch {
         let (me, rows, settings) = (context.me(), self.range, context.settings());
         let (copies, voters) = (settings.copies, settings.voter_nodes(self.range));
         let mut epoch = self.epoch().max(self.highest_epoch_seen) + 1;
@@ -223,7 +223,11 @@ impl Replica {
         self.own_election = Some(ElectionInProgress { epoch, votes_received: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            self.send_after_sync(*voter, Message::Bid { rows, epoch, released: released_epoch }, context);
+            self.send_after_sync(
+                *voter,
+                Message::Bid { rows, epoch, released: outgoing_leader_epoch },
+                context,
+            );
         }
         epoch
     }
@@ -236,21 +240,34 @@ impl Replica {
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
-    /// Votes for `from` to lead `epoch`, unless that epoch is stale or a leader's lease may still depend on this voter.
-    /// `released` is the epoch whose leader gave up its lease in a leadership transfer, or 0.
-    pub fn on_vote_request(&mut self, from: ActorId, epoch: u64, released: u64, context: &mut Context<'_>) {
+    /// Votes for `candidate` to lead `epoch`, unless that epoch is stale or a leader may still hold a lease.
+    /// `outgoing_leader_epoch` is the epoch of a leader that gave up its lease to hand over to the candidate, or 0 in an ordinary
+    /// election.
+    pub fn on_vote_request(
+        &mut self,
+        candidate: ActorId,
+        epoch: u64,
+        outgoing_leader_epoch: u64,
+        context: &mut Context<'_>,
+    ) {
         let (mine, has_no_leader) = (self.epoch(), self.known_leader.is_none() && !self.is_leader());
-        let again = epoch == mine && has_no_leader && self.durable_state_copy.fits < epoch;
+        let again = epoch == mine && has_no_leader && self.in_memory_state.fits < epoch;
         if epoch <= mine && !again {
             context.rule("vote", || {
-                format!("refuses to vote for {from}, because epoch {epoch} is not newer than its own, {mine}")
+                format!(
+                    "refuses to vote for {candidate}, because epoch {epoch} is not newer than its own, {mine}"
+                )
             });
-            return self.send_after_sync(from, Message::Outdated { rows: self.range, epoch: mine }, context);
+            return self.send_after_sync(
+                candidate,
+                Message::Outdated { rows: self.range, epoch: mine },
+                context,
+            );
         }
-        let is_released = released > 0 && released >= mine;
+        let is_released = outgoing_leader_epoch > 0 && outgoing_leader_epoch >= mine;
         if !again && !is_released && self.may_leader_lease_be_active(context) {
             return context.rule("vote", || {
-                format!("refuses to vote for {from}, because it has heard from the leader recently")
+                format!("refuses to vote for {candidate}, because it has heard from the leader recently")
             });
         }
         if !again {
@@ -259,15 +276,17 @@ impl Replica {
                     true => "the leader is handing over",
                     false => "it has not heard from a leader recently",
                 };
-                format!("votes for {from}, because epoch {epoch} is newer than its own, {mine}, and {reason}")
+                format!(
+                    "votes for {candidate}, because epoch {epoch} is newer than its own, {mine}, and {reason}"
+                )
             });
             self.own_election = None;
             self.step_down_to_follower(context);
             self.known_leader = None;
-            self.apply_and_persist(RangeUpdate::Promise(epoch), context);
+            self.apply_and_persist(RangeDiskRecord::Promise(epoch), context);
         }
-        let (fits, history) = (self.durable_state_copy.fits, Arc::new(self.log().clone()));
-        self.send_after_sync(from, Message::Promise { rows: self.range, epoch, fits, history }, context);
+        let (fits, history) = (self.in_memory_state.fits, Arc::new(self.log().clone()));
+        self.send_after_sync(candidate, Message::Promise { rows: self.range, epoch, fits, history }, context);
     }
 
     /// Counts the vote of `voter` for `epoch`. With a majority, this replica adopts the most recent log and becomes the leader.
@@ -292,13 +311,13 @@ impl Replica {
             format!("wins epoch {epoch}, because it needs {needed} votes and has its own as well as those of {voters}")
         });
         let recency = |(fits, log): &(Epoch, Snapshot)| (*fits, log.last_write_id().place);
-        self.apply_and_persist(RangeUpdate::Promise(epoch), context);
+        self.apply_and_persist(RangeDiskRecord::Promise(epoch), context);
         if let Some((from, vote)) = promises.iter().max_by_key(|(_, vote)| recency(vote))
-            && recency(vote) > (self.durable_state_copy.fits, self.log_end())
+            && recency(vote) > (self.in_memory_state.fits, self.log_end())
         {
             self.install_snapshot(*from, Arc::clone(&vote.1), context);
         }
-        self.apply_and_persist(RangeUpdate::Fits, context);
+        self.apply_and_persist(RangeDiskRecord::LogMatchesLeader, context);
         self.become_leader(context);
     }
 
@@ -330,19 +349,19 @@ impl Replica {
         }
         let is_new = epoch > mine || self.known_leader != Some(from);
         if epoch > mine {
-            self.apply_and_persist(RangeUpdate::Promise(epoch), context);
+            self.apply_and_persist(RangeDiskRecord::Promise(epoch), context);
         }
         (self.leader_state, self.own_election, self.known_leader) = (None, None, Some(from));
         self.leader_last_heard_at = context.monotonic_time();
         self.reset_election_deadline(context);
         if is_new {
-            self.report_role(context);
+            self.record_role_in_trace(context);
         }
         true
     }
 
     fn matches_leader_log(&self) -> bool {
-        self.durable_state_copy.fits == self.epoch()
+        self.in_memory_state.fits == self.epoch()
     }
 
     #[expect(clippy::too_many_arguments, reason = "what the message has")]
@@ -378,10 +397,10 @@ impl Replica {
                 let (range, position) = (self.range.display_name(), last.place);
                 format!("appends the leader's writes to the {range} rows after position {position}{place}")
             });
-            self.apply_and_persist(RangeUpdate::Take(new), context);
+            self.apply_and_persist(RangeDiskRecord::Take(new), context);
         }
         if !self.matches_leader_log() {
-            self.apply_and_persist(RangeUpdate::Fits, context);
+            self.apply_and_persist(RangeDiskRecord::LogMatchesLeader, context);
         }
         self.advance_commit(commit_position, closed_timestamp, context);
         self.send_ack(from, sent_at, false, has_appended, context);
@@ -414,7 +433,7 @@ impl Replica {
         // Pending fsyncs belong to the old history, so they make no position of the new one durable.
         self.pending_fsyncs.clear();
         (self.commit_position, self.durable_log_position) = (self.commit_position.min(has), 0);
-        self.apply_and_persist(RangeUpdate::Copy(snapshot), context);
+        self.apply_and_persist(RangeDiskRecord::Copy(snapshot), context);
     }
 
     fn advance_commit(&mut self, position: u64, closed: Option<ClosedTimestamp>, context: &mut Context<'_>) {
@@ -422,7 +441,7 @@ impl Replica {
         let known = self.closed_timestamp;
         self.closed_timestamp = closed.filter(|new| known.is_none_or(|old| old.since < new.since)).or(known);
         if self.log().is_worth_compacting(self.commit_position) {
-            self.apply_and_persist(RangeUpdate::Fold(self.commit_position), context);
+            self.apply_and_persist(RangeDiskRecord::Fold(self.commit_position), context);
         }
     }
 
@@ -445,9 +464,9 @@ impl Replica {
         self.send_after_sync(leader, has, context);
     }
 
-    /// Reads `key` from this replica's own data, as of the latest time up to which it is known to have every write (its
-    /// closed timestamp). Returns `None` if that time is unknown or exceeds the staleness bound, unless the
-    /// `stale_without_bound` pothole is on.
+    /// Reads `key` from this replica's own data as of its closed timestamp, the latest time up to which it is known to have every
+    /// write. Returns `None` if it has no closed timestamp, or one older than the staleness limit. With the injected bug
+    /// `stale_without_bound`, it skips both checks and returns its latest committed value.
     pub fn try_follower_read(
         &self,
         client: ActorId,
@@ -456,7 +475,7 @@ impl Replica {
     ) -> Option<ClientResponse> {
         let age = self.closed_timestamp.map(|closed| context.monotonic_time().since(closed.since));
         let any = context.settings().potholes.stale_without_bound;
-        let bound = context.settings().local_staleness_bound();
+        let bound = context.settings().drift_adjusted_staleness_limit();
         let is_refused = !any && age.is_none_or(|age| age > bound);
         context.rule("follower-read", || {
             let staleness = age.map_or("unknown".to_owned(), |age| age.rounded().to_string());
@@ -492,7 +511,8 @@ impl Replica {
 pub(super) struct PreVoteResponse {
     /// When the pre-vote request was sent, on the requester's clock.
     pub requested_at: Time,
-    /// True if the pre-vote was granted, which means that no leader's lease depends on this voter.
+    /// True if the voter would vote for this replica. A voter refuses for one election timeout after starting or hearing from a
+    /// leader, and while it holds a valid leader lease itself.
     pub is_granted: bool,
 }
 

@@ -1,7 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the quorums and time bounds derived from them.
 
 use super::Invariant::{AckedWriteSurvives, DataResidency, DeposedLeaderNeverAcks};
-use super::{NODE_COUNT, RowRange};
+use super::{NODE_COUNT, RangeId};
 use crate::chain::settings::drift_safe_lease_duration;
 use sim::{ActorId, Span};
 
@@ -10,7 +10,8 @@ pub use super::region::VoterPlacement;
 /// Which replica serves reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadPolicy {
-    /// The replica that receives the read, if it is fresh enough.
+    /// The replica that receives a read serves it if its data is fresh enough. Otherwise it forwards the read to the leader, or
+    /// rejects it if it knows of no live leader.
     #[named("near")]
     NearestReplica,
     /// The leader serves every read.
@@ -106,28 +107,28 @@ pub struct Potholes {
 }
 
 impl Settings {
-    pub fn voter_nodes(&self, range: RowRange) -> &'static [ActorId] {
+    pub fn voter_nodes(&self, range: RangeId) -> &'static [ActorId] {
         range.voter_nodes(self.copies)
     }
 
-    pub fn majority_size(&self, range: RowRange) -> usize {
+    pub fn majority_size(&self, range: RangeId) -> usize {
         self.voter_nodes(range).len() / 2 + 1
     }
 
     /// Returns every node that the leader replicates `range` to: the voters and the non-voters.
-    pub fn replica_nodes(&self, range: RowRange) -> Vec<ActorId> {
+    pub fn replica_nodes(&self, range: RangeId) -> Vec<ActorId> {
         let mut keepers = self.voter_nodes(range).to_vec();
         keepers.extend(range.non_voter_nodes(self.copies));
-        if range == RowRange::EuOnly && self.potholes.readers_everywhere {
+        if range == RangeId::EuOnly && self.potholes.readers_everywhere {
             keepers.extend([ActorId::node(1), ActorId::node(4)]);
         }
         keepers
     }
 
     /// Returns true if the leader acknowledges writes to `range` without waiting for any other replica.
-    pub fn acks_without_replication(&self, range: RowRange) -> bool {
+    pub fn acks_without_replication(&self, range: RangeId) -> bool {
         self.potholes.promote_unfenced
-            || range == RowRange::Unrestricted && self.copies == VoterPlacement::AsyncStandby
+            || range == RangeId::AnyRegion && self.copies == VoterPlacement::AsyncStandby
     }
 
     pub fn allows_follower_reads(&self) -> bool {
@@ -142,7 +143,7 @@ impl Settings {
 
     /// Returns how old a replica's data may be, on its own clock, for it to serve a read without asking the leader.
     /// This is the `max_age` setting, shortened because that clock may run slow.
-    pub fn local_staleness_bound(&self) -> Span {
+    pub fn drift_adjusted_staleness_limit(&self) -> Span {
         let (whole, slow) = (1_000_000u128, u128::from(self.drift_limit.unsigned_abs()));
         Span(u64::try_from(u128::from(self.max_age.0) * (whole - slow) / whole).unwrap_or_default())
     }
@@ -164,7 +165,7 @@ impl Settings {
 
     /// An upper bound on a client's response time after all faults have healed. It allows for two elections, a leadership
     /// transfer to the home region, and the client's retries.
-    pub fn max_recovery_time(&self) -> Span {
+    pub fn max_latency_after_healing(&self) -> Span {
         let slowest_disk = self.sync_max * 100;
         let client_retries = self.timeout * 4 + self.give_up + self.think * 2;
         self.patience * 10 + self.max_round_trip_time() * 10 + client_retries + slowest_disk

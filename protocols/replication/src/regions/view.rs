@@ -3,19 +3,21 @@
 //! Conditions can refer to these fields: `open`, `epoch`, `has`, `bound`, `bound_has` and `listed` on a node; `asks`, `waits` and
 //! `queue` on a client.
 
-use super::{Actor, Durable, MultiRegionLab, NODE_COUNT, Node, Region, Replica, ReplicaRole, RowRange};
+use super::{Actor, Durable, MultiRegionLab, NODE_COUNT, Node, RangeId, Region, Replica, ReplicaRole};
 use crate::chain::fact::format_write_count;
 use crate::chain::write_log::WriteLog;
 use sim::prelude::*;
 use sim::view::{Emphasis, Gauge, StatePanel, TableEntry, TableRow};
 
 /// The state of all of this lab's nodes and clients at one moment, as the views read it.
-pub(super) type Nodes<'a> = Cluster<'a, MultiRegionLab>;
+pub(super) type ClusterState<'a> = Cluster<'a, MultiRegionLab>;
 
 pub(super) fn all_node_ids() -> impl Iterator<Item = ActorId> {
     (1..=NODE_COUNT).map(ActorId::node)
 }
 
+/// Fills `view` with what the UI shows about a node or client. `state` is `None` if the actor is down, and then only the contents
+/// of its disk are shown.
 pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durable, view: &mut ActorView) {
     match state {
         Some(Actor::Node(node)) => fill_node_view(me, node, view),
@@ -23,8 +25,8 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
         None => {
             for (range, log) in &durable.logs {
                 let (id, name) = match range {
-                    RowRange::Unrestricted => ("has", "unrestricted writes on disk"),
-                    RowRange::EuOnly => ("bound", "EU-only writes on disk"),
+                    RangeId::AnyRegion => ("has", "unrestricted writes on disk"),
+                    RangeId::EuOnly => ("bound", "EU-only writes on disk"),
                 };
                 view.add_field(id, name, log.history.last_write_id().place, "");
             }
@@ -33,14 +35,14 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
 }
 
 /// Returns true if `replica` does not vote and stores no writes. The node's view and the placement table hide it.
-fn is_empty_non_voter(replica: &Replica) -> bool {
+fn is_non_voter_without_writes(replica: &Replica) -> bool {
     replica.current_role() == ReplicaRole::NonVoter && replica.log_end() == 0
 }
 
 fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
     let with_role = |range| node.replicas.get(&range).map(|it| (it, it.current_role()));
-    let [open, bound] = RowRange::ALL.map(with_role);
-    let bound = bound.filter(|(replica, _)| !is_empty_non_voter(replica));
+    let [open, bound] = RangeId::ALL.map(with_role);
+    let bound = bound.filter(|(replica, _)| !is_non_voter_without_writes(replica));
     view.badge = match (open, bound) {
         (Some((_, ReplicaRole::Leader)), _) => "leader",
         (_, Some((_, ReplicaRole::Leader))) => "EU leader",
@@ -69,44 +71,52 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
         view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
         view.add_field("bound_has", "writes to EU-only rows", replica.log_end(), "takes");
     }
-    let keys = (!node.eu_keys_in_metadata.is_empty()).then(|| join_with(&node.eu_keys_in_metadata, " "));
+    let keys =
+        (!node.eu_keys_in_row_directory.is_empty()).then(|| join_with(&node.eu_keys_in_row_directory, " "));
     view.add_field_if_some("listed", "keys in global metadata", keys, "lists");
 }
 
 /// Returns a node's replica of `range`, if the node is up and has one.
-pub(super) fn live_replica<'a>(cluster: &'a Nodes<'_>, id: ActorId, range: RowRange) -> Option<&'a Replica> {
+pub(super) fn live_replica<'a>(
+    cluster: &'a ClusterState<'_>,
+    id: ActorId,
+    range: RangeId,
+) -> Option<&'a Replica> {
     cluster.actor_state(id)?.node()?.replicas.get(&range)
 }
 
 /// Returns the running leader of `range` with the highest epoch, and its replica, or `None` if no running node leads.
-pub(super) fn newest_leader<'a>(cluster: &'a Nodes<'_>, range: RowRange) -> Option<(ActorId, &'a Replica)> {
+pub(super) fn newest_leader<'a>(
+    cluster: &'a ClusterState<'_>,
+    range: RangeId,
+) -> Option<(ActorId, &'a Replica)> {
     let replicas = cluster.running(Actor::node).filter_map(|(id, it)| Some((id, it.replicas.get(&range)?)));
     replicas.filter(|(_, replica)| replica.is_leader()).max_by_key(|(_, replica)| replica.epoch())
 }
 
 /// Returns how stale `replica` can be: the time, on node `id`'s clock, since the moment up to which it is known to have
 /// every write. Returns `None` if the node is down or no such moment is known yet.
-pub(super) fn replica_staleness(cluster: &Nodes<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
+pub(super) fn replica_staleness(cluster: &ClusterState<'_>, id: ActorId, replica: &Replica) -> Option<Span> {
     Some(cluster.monotonic_and_wall_time(id)?.0.since(replica.closed_timestamp()?.since))
 }
 
 // --- state panels ---
 
-pub(super) fn state_panels(cluster: &Nodes<'_>) -> Vec<StatePanel> {
+pub(super) fn state_panels(cluster: &ClusterState<'_>) -> Vec<StatePanel> {
     let legend = "The number and colour show the epoch in which a write was made. Filled writes are known to be committed.";
     let logs = |title, rows| StatePanel::cells(title, legend, log_panel_rows(cluster, rows));
-    let (open, bound) = (logs("Open rows", RowRange::Unrestricted), logs("Bound rows", RowRange::EuOnly));
+    let (open, bound) = (logs("Open rows", RangeId::AnyRegion), logs("Bound rows", RangeId::EuOnly));
     vec![replica_placement_table(cluster), open, bound, data_loss_and_outage_gauges(cluster)]
 }
 
 /// Builds two gauges for the rows that are not restricted to the EU. One shows how many acknowledged writes would be lost
 /// if the leader's region failed now, and is omitted if there is no leader. The other shows the seconds since a leader
 /// last confirmed its leadership.
-fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
-    let open_replica = |id| live_replica(cluster, id, RowRange::Unrestricted);
+fn data_loss_and_outage_gauges(cluster: &ClusterState<'_>) -> StatePanel {
+    let open_replica = |id| live_replica(cluster, id, RangeId::AnyRegion);
     let all = || all_node_ids().filter_map(|id| Some((id, open_replica(id)?)));
     let ago = |id, at| cluster.monotonic_and_wall_time(id).map_or(Span::ZERO, |(now, _)| now.since(at));
-    let leader = newest_leader(cluster, RowRange::Unrestricted);
+    let leader = newest_leader(cluster, RangeId::AnyRegion);
     let mut gauges = Vec::new();
     if let Some((leader, replica)) = leader {
         let region = Region::of_actor(leader);
@@ -133,9 +143,9 @@ fn data_loss_and_outage_gauges(cluster: &Nodes<'_>) -> StatePanel {
 /// Returns node `id`'s log of `range` and the highest position known to be committed, or `None` if it has no replica.
 /// For a node that is down, these are the log on its disk and its last compacted position.
 pub(super) fn log_and_commit_position<'a>(
-    cluster: &'a Nodes<'_>,
+    cluster: &'a ClusterState<'_>,
     id: ActorId,
-    range: RowRange,
+    range: RangeId,
 ) -> Option<(&'a WriteLog, super::replica::LogPosition)> {
     if cluster.actor_state(id).is_some() {
         return live_replica(cluster, id, range).map(|replica| (replica.log(), replica.commit_position()));
@@ -143,7 +153,7 @@ pub(super) fn log_and_commit_position<'a>(
     cluster.disk(id)?.logs.get(&range).map(|log| (&log.history, log.history.last_compacted().place))
 }
 
-fn log_panel_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow> {
+fn log_panel_rows(cluster: &ClusterState<'_>, range: RangeId) -> Vec<sim::view::LogRow> {
     let row = |(id, _, durable): &sim::protocol::ActorSnapshot<'_, MultiRegionLab>| {
         let (history, committed) = log_and_commit_position(cluster, *id, range)?;
         let nothing = WriteLog::default();
@@ -155,9 +165,9 @@ fn log_panel_rows(cluster: &Nodes<'_>, range: RowRange) -> Vec<sim::view::LogRow
 
 /// Returns a table entry with node `id`'s role in `range` and its last two writes. Returns `None` if the node has no
 /// replica of `range`, or is a running non-voter with an empty log.
-fn role_and_writes_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> Option<TableEntry> {
+fn replica_summary_entry(cluster: &ClusterState<'_>, id: ActorId, range: RangeId) -> Option<TableEntry> {
     let replica = live_replica(cluster, id, range);
-    let is_shown = !replica.is_some_and(is_empty_non_voter);
+    let is_shown = !replica.is_some_and(is_non_voter_without_writes);
     let (history, _) = log_and_commit_position(cluster, id, range).filter(|_| is_shown)?;
     let role = replica.map_or("down", |replica| replica.current_role().display_name());
     let tone = match replica {
@@ -176,26 +186,25 @@ fn role_and_writes_entry(cluster: &Nodes<'_>, id: ActorId, range: RowRange) -> O
     Some(TableEntry::new(text).emphasised(tone).with_tooltip(format_write_count(all)))
 }
 
-/// Returns a table entry with the staleness of node `id`'s replica of [`RowRange::Unrestricted`], such as "1.2s ago". Returns
+/// Returns a table entry with the staleness of node `id`'s replica of [`RangeId::AnyRegion`], such as "1.2s ago". Returns
 /// `None` if the node is down, has no such replica or does not know its staleness.
-fn staleness_table_entry(cluster: &Nodes<'_>, id: ActorId) -> Option<TableEntry> {
-    let age = replica_staleness(cluster, id, live_replica(cluster, id, RowRange::Unrestricted)?)?;
+fn staleness_table_entry(cluster: &ClusterState<'_>, id: ActorId) -> Option<TableEntry> {
+    let age = replica_staleness(cluster, id, live_replica(cluster, id, RangeId::AnyRegion)?)?;
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
     let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
     Some(TableEntry::new(text).emphasised(tone))
 }
 
-fn replica_placement_table(cluster: &Nodes<'_>) -> StatePanel {
-    let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.eu_keys_in_metadata.is_empty());
+fn replica_placement_table(cluster: &ClusterState<'_>) -> StatePanel {
+    let any_listed = cluster.running(Actor::node).any(|(_, node)| !node.eu_keys_in_row_directory.is_empty());
     let row = |id: ActorId| {
-        let [open, bound] =
-            RowRange::ALL.map(|it| role_and_writes_entry(cluster, id, it).unwrap_or_default());
+        let [open, bound] = RangeId::ALL.map(|it| replica_summary_entry(cluster, id, it).unwrap_or_default());
         let mut entries = vec![open, staleness_table_entry(cluster, id).unwrap_or_default(), bound];
         if any_listed {
             let node = cluster.actor_state(id).and_then(Actor::node);
-            let keys = node.map(|node| join_with(&node.eu_keys_in_metadata, " ")).unwrap_or_default();
-            let is_abroad = !keys.is_empty() && !RowRange::EuOnly.may_be_stored_on(id);
+            let keys = node.map(|node| join_with(&node.eu_keys_in_row_directory, " ")).unwrap_or_default();
+            let is_abroad = !keys.is_empty() && !RangeId::EuOnly.may_be_stored_on(id);
             let tone = if is_abroad { Emphasis::Divergent } else { Emphasis::Plain };
             entries.push(TableEntry::new(keys).emphasised(tone));
         }

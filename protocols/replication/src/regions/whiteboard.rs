@@ -1,32 +1,38 @@
 //! The lab's whiteboard: the three regions with each replica's data, next to the clients' requests and the leader changes.
 
 use super::view::{
-    Nodes, all_node_ids, live_replica, log_and_commit_position, newest_leader, replica_staleness,
+    ClusterState, all_node_ids, live_replica, log_and_commit_position, newest_leader, replica_staleness,
 };
-use super::{Actor, Fact, Region, Replica, ReplicaRole, RowRange};
+use super::{Actor, Fact, RangeId, Region, Replica, ReplicaRole};
 use crate::whiteboard_helpers::{RequestTimeline, draw_leadership_lane, lookback_period};
 use ItemStyle::{Down, Faint, InTransition, Leader, Pending, Plain, Violation};
 use sim::prelude::drawing::*;
 
-pub(super) fn draw(cluster: &Nodes<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
+/// The replica that the whiteboard highlights, because it lacks an acknowledged write or served a stale read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct ViolatingReplica {
+    node: ActorId,
+    range: RangeId,
+}
+
+pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
     let mut requests = RequestTimeline::new(past, settings.load);
-    // The node that lacks an acknowledged write or served a stale read, and the rows in question.
-    let culprit = past.violation().and_then(|_| {
-        find_and_mark_lost_write(cluster, past, &mut requests).or_else(|| {
+    let violating_replica = past.violation().and_then(|_| {
+        blame_leader_for_lost_write(cluster, past, &mut requests).or_else(|| {
             let max_age = if settings.allows_follower_reads() { settings.max_age } else { Span::ZERO };
             let read = requests.mark_stale_read(max_age)?;
-            Some((read.answered_by?, RowRange::of_key(&read.key)))
+            Some(ViolatingReplica { node: read.answered_by?, range: RangeId::of_key(&read.key) })
         })
     });
     let head = |part: &str, id: ActorId| format!("{part} {id}, {}", short_region_name(Region::of_actor(id)));
     let lane = |id| draw_leadership_lane(past, &head("replica", id), id, requests.shown_period, "epoch");
-    let is_culprit = |id| culprit.is_some_and(|(node, _)| node == id);
-    let lanes =
-        all_node_ids().filter_map(|id| Some(lane(id)).filter(|it| !it.bars.is_empty() || is_culprit(id)));
+    let caused_violation = |id| violating_replica.is_some_and(|replica| replica.node == id);
+    let lanes = all_node_ids()
+        .filter_map(|id| Some(lane(id)).filter(|it| !it.bars.is_empty() || caused_violation(id)));
     let client_head = |id| head("client", id);
     let mut requests = requests.draw_panel(past, "Requests and failovers", lanes.collect(), &client_head);
-    let mut regions = draw_regions_panel(cluster, culprit);
+    let mut regions = draw_regions_panel(cluster, violating_replica);
     // The regions may fill the whole width, so the note about a violation goes with them.
     regions.notes.append(&mut requests.notes);
     Whiteboard { panels: vec![regions, requests] }
@@ -36,36 +42,37 @@ fn short_region_name(region: Region) -> &'static str {
     if region == Region::Europe { "Europe" } else { region.short_id() }
 }
 
-/// Finds a recently acknowledged write that its range's current leader lacks, and marks and captions it in `requests`.
-/// Returns that leader and the range, or `None` if there is no such write.
-fn find_and_mark_lost_write(
-    cluster: &Nodes<'_>,
+/// Finds a recently acknowledged write that its range's current leader lacks, and marks and captions it on the timeline of
+/// requests. Returns that leader's replica, or `None` if there is no such write.
+fn blame_leader_for_lost_write(
+    cluster: &ClusterState<'_>,
     past: &TraceSoFar<'_>,
-    requests: &mut RequestTimeline,
-) -> Option<(ActorId, RowRange)> {
-    let leaders = RowRange::ALL.map(|range| newest_leader(cluster, range));
+    timeline_to_mark: &mut RequestTimeline,
+) -> Option<ViolatingReplica> {
+    let leaders = RangeId::ALL.map(|range| newest_leader(cluster, range));
     past.facts::<Fact>(lookback_period(past)).find_map(|(at, client, fact)| {
-        let Fact::Answered { text, node, wrote, wrote_bound, .. } = fact else { return None };
-        let (range, id) = super::fact::acked_range_and_write_id(*wrote, *wrote_bound);
+        let Fact::Answered { text, node, wrote, eu_only_write, .. } = fact else { return None };
+        let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
         let (leader, current) = leaders[range as usize]?;
         if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(id) {
             return None;
         }
-        requests.anomaly_caption = Some(format!(
+        timeline_to_mark.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but the current leader, {leader} in {}, does not \
              have it.",
             Region::of_actor(leader).display_name()
         ));
-        requests.mark_lost_write(client, at);
-        Some((leader, range))
+        timeline_to_mark.mark_lost_write(client, at);
+        Some(ViolatingReplica { node: leader, range })
     })
 }
 
-/// Draws one card per region, listing its replicas. The middle card is the region of the leader for keys outside `eu/`,
-/// with arrows to the others. `culprit` names a replica, by node and range, to highlight as the cause of a violation.
-fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>) -> Panel {
+/// Draws one card per region, listing its replicas and highlighting `violating_replica`. The region that leads the rows without a
+/// residency rule goes in the middle. Arrows from it show replication to the other two regions, labelled with the one-way
+/// latency.
+fn draw_regions_panel(cluster: &ClusterState<'_>, violating_replica: Option<ViolatingReplica>) -> Panel {
     let settings = cluster.settings;
-    let order = match newest_leader(cluster, RowRange::Unrestricted).map(|(id, _)| Region::of_actor(id)) {
+    let order = match newest_leader(cluster, RangeId::AnyRegion).map(|(id, _)| Region::of_actor(id)) {
         Some(Region::West) => [Region::East, Region::West, Region::Europe],
         Some(Region::Europe) => [Region::West, Region::Europe, Region::East],
         _ => [Region::West, Region::East, Region::Europe],
@@ -74,9 +81,10 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
     for (column, region) in (0..).zip(order) {
         let title = if region == Region::Europe { "Europe" } else { &format!("US {}", region.short_id()) };
         let mut card = GraphCard::new(DiagramItem::new(title, Plain)).placed_at(column, 0);
-        for range in RowRange::ALL {
+        for range in RangeId::ALL {
             for id in all_node_ids().filter(|id| Region::of_actor(*id) == region) {
-                add_replica_to_region_card(&mut card, cluster, id, range, culprit == Some((id, range)));
+                let caused_violation = violating_replica == Some(ViolatingReplica { node: id, range });
+                add_replica_to_region_card(&mut card, cluster, id, range, caused_violation);
             }
         }
         graph.cards.push(card);
@@ -87,7 +95,7 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
             Region::West => settings.east_europe,
             Region::East => settings.west_europe,
         };
-        let style = if settings.acks_without_replication(RowRange::Unrestricted) { Pending } else { Plain };
+        let style = if settings.acks_without_replication(RangeId::AnyRegion) { Pending } else { Plain };
         let label = DiagramItem::new(&latency.to_string(), style);
         graph.add_edge(1, side, label.tooltip("The one-way latency of replication."));
     }
@@ -95,18 +103,18 @@ fn draw_regions_panel(cluster: &Nodes<'_>, culprit: Option<(ActorId, RowRange)>)
     Panel::new("Replicas in each region", Diagram::Graph(graph)).with_note(note, Faint)
 }
 
-/// Adds lines to `card` for node `id`'s replica of `range`, if any: its role, its latest write and, if it serves its
-/// region's follower reads, its staleness. Also flags an EU-only key in the metadata of a node outside Europe.
-/// `is_culprit` highlights the replica as the cause of a violation.
+/// Adds a line to a region's `card` with the role and latest write of node `id`'s replica of `range`, highlighted if
+/// `caused_violation`. A follower that the region's clients read from first also gets a line with its staleness. A node outside
+/// Europe gets a warning line if it stores the key of an EU-only row.
 fn add_replica_to_region_card(
     card: &mut GraphCard,
-    cluster: &Nodes<'_>,
+    cluster: &ClusterState<'_>,
     id: ActorId,
-    range: RowRange,
-    is_culprit: bool,
+    range: RangeId,
+    caused_violation: bool,
 ) {
     if let Some(Actor::Node(node)) = cluster.actor_state(id)
-        && let Some(key) = node.eu_keys_in_metadata.iter().next().filter(|_| !range.may_be_stored_on(id))
+        && let Some(key) = node.eu_keys_in_row_directory.iter().next().filter(|_| !range.may_be_stored_on(id))
     {
         card.lines.push(DiagramItem::new(&format!("{id} metadata: {key}"), Violation).selecting(id));
     }
@@ -122,14 +130,14 @@ fn add_replica_to_region_card(
         Some(ReplicaRole::Leader) => (" leader", Leader),
         Some(_) => ("", Plain),
     };
-    let empty = if range == RowRange::Unrestricted { "no data" } else { "no EU-only rows" };
+    let empty = if range == RangeId::AnyRegion { "no data" } else { "no EU-only rows" };
     let data = latest.map_or(empty.to_owned(), |update| format!("{}={}", update.key, update.value));
-    let style = if is_culprit || !range.may_be_stored_on(id) { Violation } else { style };
+    let style = if caused_violation || !range.may_be_stored_on(id) { Violation } else { style };
     let detail = format!("A replica of the {} rows.", range.display_name());
     card.lines.push(DiagramItem::new(&format!("{id}{role}: {data}"), style).tooltip(&detail).selecting(id));
 
     let is_nearest = Region::of_actor(id).gateway_preference_order()[0] == id;
-    let serves_reads = range == RowRange::Unrestricted && cluster.settings.allows_follower_reads();
+    let serves_reads = range == RangeId::AnyRegion && cluster.settings.allows_follower_reads();
     let follower = replica.filter(|it| is_nearest && serves_reads && !it.is_leader());
     if let Some(age) = follower.and_then(|it| replica_staleness(cluster, id, it)) {
         let style = if age > cluster.settings.max_age { InTransition } else { Faint };
