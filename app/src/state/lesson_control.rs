@@ -15,12 +15,12 @@ impl State {
         self.lesson.as_ref().is_some_and(ActiveLesson::is_prediction_pending)
     }
 
-    /// Whether the UI element named `part`, such as `verdict`, may be shown. A lesson hides an element until one of its steps
-    /// introduces it.
-    pub fn is_ui_element_revealed(&self, part: &str) -> bool {
+    /// Whether the UI element named `element_name`, such as `verdict`, may be shown. A lesson hides an element until one of its
+    /// steps introduces it.
+    pub fn is_ui_element_revealed(&self, element_name: &str) -> bool {
         match &self.lesson {
-            Some(active_lesson) => active_lesson.session().is_element_visible(part),
-            None => !matches!(part, "plain" | "lists"),
+            Some(active_lesson) => active_lesson.session().is_element_visible(element_name),
+            None => !matches!(element_name, "plain" | "lists"),
         }
     }
 
@@ -145,15 +145,15 @@ impl State {
         }
     }
 
-    /// If the lesson's step has changed phase (`signal` is `Some`), pauses playback and shows the panels that the step needs. The
-    /// welcome screen keeps playing.
-    pub(super) fn handle_lesson_phase_change(&mut self, signal: Option<StepPhaseChange>) {
-        if signal.is_none() || self.is_welcome_screen() {
+    /// If the lesson's step has changed phase (`phase_change` is `Some`), pauses playback and shows the panels that the step
+    /// needs. The welcome screen keeps playing.
+    pub(super) fn handle_lesson_phase_change(&mut self, phase_change: Option<StepPhaseChange>) {
+        if phase_change.is_none() || self.is_welcome_screen() {
             return;
         }
         self.pause_playback();
         // The step is complete, so any search that it needed can stop.
-        if signal == Some(StepPhaseChange::StepDone) {
+        if phase_change == Some(StepPhaseChange::StepDone) {
             self.apply_search_action(crate::action::ViolationSearchAction::StopSearch);
         }
         self.reveal_panels_for_lesson_step();

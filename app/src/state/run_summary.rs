@@ -60,12 +60,12 @@ impl RunSummary {
             .map(|(_, command)| command.as_str())
     }
 
-    /// Rewrites the summary's text so that actor IDs are introduced by their role in `cast`: `n5` becomes `consumer n5`, for
+    /// Rewrites the summary's text so that actor IDs are introduced by their role in `roster`: `n5` becomes `consumer n5`, for
     /// example.
-    fn with_actor_role_prefixes(mut self, cast: &Roster) -> Self {
+    fn with_actor_role_prefixes(mut self, roster: &Roster) -> Self {
         let steps = self.chapters.iter_mut().map(|step| &mut step.told);
         for text in steps.chain(&mut self.because).chain([&mut self.sentence]) {
-            *text = capitalized(&cast.prefix_ids_with_kinds(text));
+            *text = capitalized(&roster.prefix_ids_with_kinds(text));
         }
         self
     }
@@ -558,13 +558,13 @@ fn manual_fault_commands(playback: &Playback) -> impl Iterator<Item = &ExecutedC
 }
 
 /// Describes a command that has run, as a sentence: `crash n2` becomes `n2 crashes`.
-pub(super) fn describe_executed_command(lab: &dyn Lab, mark: &ExecutedCommand) -> String {
-    command::parse_command(&mark.text)
-        .map_or_else(|_| mark.text.to_string(), |command| lab.names().describe_command(&command))
+pub(super) fn describe_executed_command(lab: &dyn Lab, executed: &ExecutedCommand) -> String {
+    command::parse_command(&executed.text)
+        .map_or_else(|_| executed.text.to_string(), |command| lab.names().describe_command(&command))
 }
 
-fn summary_step_for_command(playback: &Playback, mark: &ExecutedCommand) -> Option<SummaryStep> {
-    summary_step_at_event(playback, mark.event, &describe_executed_command(playback.lab(), mark), true)
+fn summary_step_for_command(playback: &Playback, executed: &ExecutedCommand) -> Option<SummaryStep> {
+    summary_step_at_event(playback, executed.event, &describe_executed_command(playback.lab(), executed), true)
 }
 
 fn summary_step_at_event(

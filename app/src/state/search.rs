@@ -38,7 +38,7 @@ pub struct ViolationSearch {
 }
 
 impl ViolationSearch {
-    fn begin(base_run: Run, goal: SearchGoal, failure_replays: RegressionReplays) -> Self {
+    fn start_in_background(base_run: Run, goal: SearchGoal, regression_replays: RegressionReplays) -> Self {
         let mut background_task = background::BackgroundFailureSearch::start(&base_run, goal, None);
         let status = background_task.poll_status();
         let background_task = Some(background_task);
@@ -48,7 +48,7 @@ impl ViolationSearch {
             background_task,
             status,
             was_stopped: false,
-            regression_replays: failure_replays,
+            regression_replays,
             coverage: background::SearchCoverage::default(),
             is_failure_announced: false,
             previewed_failing_run: None,
@@ -247,9 +247,9 @@ impl State {
     }
 
     fn start_violation_search(&mut self) {
-        let failure_replays = self.regression_replays(&self.search.exercise_failing_runs);
+        let regression_replays = self.regression_replays(&self.search.exercise_failing_runs);
         self.search.latest_search =
-            Some(ViolationSearch::begin(self.base_run_for_search(), self.search_goal(), failure_replays));
+            Some(ViolationSearch::start_in_background(self.base_run_for_search(), self.search_goal(), regression_replays));
     }
 
     /// The guarantee that a search tries to violate. In a challenge that is any guarantee, whatever the learner has selected.

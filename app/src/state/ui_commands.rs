@@ -67,15 +67,15 @@ impl State {
         }
     }
 
-    pub(super) fn start_playing(&mut self, motion: PlaybackDirection) {
+    pub(super) fn start_playing(&mut self, direction: PlaybackDirection) {
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
-        if motion == PlaybackDirection::Forwards && self.is_playback_at_end() {
+        if direction == PlaybackDirection::Forwards && self.is_playback_at_end() {
             return self.toasts.show_message("The run has ended. You can make it longer in the settings");
         }
         self.pace.reset_rate_smoothing();
-        self.pace.motion = motion;
+        self.pace.motion = direction;
     }
 
     fn step_playback_speed(&mut self, faster: bool) {
