@@ -197,9 +197,9 @@ impl Assignment {
         &mut self,
         key: &str,
         value: &str,
-        given: &mut AssignmentStartingRun,
+        starting_run: &mut AssignmentStartingRun,
     ) -> Result<(), String> {
-        let run = &given.run;
+        let run = &starting_run.run;
         let lab_names = run.lab().names();
         let listed = || value.split(',').map(str::trim).filter(|name| !name.is_empty());
         match key {
@@ -217,7 +217,7 @@ impl Assignment {
                             lab_names.alias_or_id(NameKind::Setting, id)
                         }
                     };
-                    given
+                    starting_run
                         .change
                         .push(resolve_id_or_alias("setting or planted bug", word, &known, shown)?.to_owned());
                 }
@@ -302,10 +302,10 @@ fn is_list_separator(c: char) -> bool {
 /// Builds the teacher's solution from the header's `solution:` lines and the solution program, which comes with its line number.
 fn parse_solution(
     header: &[(usize, String, &str)],
-    given: &AssignmentStartingRun,
+    starting_run: &AssignmentStartingRun,
     program: Option<(usize, ProgramSource)>,
 ) -> Result<ReferenceSolution, (usize, String)> {
-    let mut solution = ReferenceSolution { run: given.run.clone(), shown: None, line: 0 };
+    let mut solution = ReferenceSolution { run: starting_run.run.clone(), shown: None, line: 0 };
     for (line, _, value) in header.iter().filter(|(_, key, _)| key == "solution") {
         solution.line = if solution.line == 0 { *line } else { solution.line };
         let ReferenceSolution { run, shown, .. } = &mut solution;
@@ -345,13 +345,13 @@ fn parse_solution(
     Ok(solution)
 }
 
-/// Returns the assignment text without the teacher's solution: the `solution:` lines in `header` and all lines in `block`, the
+/// Returns the assignment text without the teacher's solution: the `solution:` lines in `header_lines` and all lines in `solution_lines`, the
 /// solution program. Both are ranges of line indexes.
-fn without_solution(text: &str, header: Range<usize>, block: Range<usize>) -> String {
+fn without_solution(text: &str, header_lines: Range<usize>, solution_lines: Range<usize>) -> String {
     let solves =
         |line: &str| line.split_once(':').is_some_and(|(key, _)| key.trim().to_lowercase() == "solution");
     let kept = (0..).zip(text.lines()).filter(|(at, line)| {
-        let is_solution = block.contains(at) || header.contains(at) && solves(line);
+        let is_solution = solution_lines.contains(at) || header_lines.contains(at) && solves(line);
         !is_solution
     });
     kept.flat_map(|(_, line)| [line, "\n"]).collect()

@@ -125,7 +125,7 @@ impl Grader {
     pub fn advance(&mut self, event_budget: u64) -> bool {
         match self.running_check.take() {
             Some(RunningGradingCheck::CheckingGoalRequirements(mut played)) => {
-                match played.advance(&self.assignment, self.submitted_at, event_budget) {
+                match played.advance_toward_outcome(&self.assignment, self.submitted_at, event_budget) {
                     Some(outcome) => self.record_outcome(played.grading_check, outcome),
                     None => self.running_check = Some(RunningGradingCheck::CheckingGoalRequirements(played)),
                 }
@@ -256,7 +256,7 @@ const UNDECIDED_REASON_PREFIX: &str = "not decided: ";
 impl RequirementsReplay {
     /// Simulates about `event_budget` more events, first up to `submitted_at` and then, if necessary, to the end of the run.
     /// Returns the unmet and undecided requirements once it has finished, and `None` until then.
-    fn advance(
+    fn advance_toward_outcome(
         &mut self,
         assignment: &Assignment,
         submitted_at: RunPosition,

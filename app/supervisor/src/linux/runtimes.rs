@@ -24,11 +24,11 @@ const LOGIN_SESSION_ENV_PREFIXES: &[&str] =
 
 /// The program's environment: any inherited variables, then the supervisor's defaults, then `extra`.
 pub(super) fn build_environment(
-    inherits: bool,
+    inherit_parent_env: bool,
     extra: &[(OsString, OsString)],
 ) -> BTreeMap<OsString, OsString> {
     let inherited =
-        std::env::vars_os().filter(|(name, _)| inherits && !name.to_str().is_some_and(is_session_variable));
+        std::env::vars_os().filter(|(name, _)| inherit_parent_env && !name.to_str().is_some_and(is_session_variable));
     let defaults = DEFAULT_ENV_VARS.iter().map(|&(name, value)| (name.into(), value.into()));
     inherited.chain(defaults).chain(extra.iter().cloned()).collect()
 }

@@ -35,11 +35,11 @@ fn mask_of_harmless_signals(ignored: u64, caught: u64) -> u64 {
 }
 
 impl Tracer {
-    /// Handles `kill`, `tkill` and `tgkill`, whose first `id_count` arguments are process or thread IDs. Only the supervised
+    /// Handles `kill`, `tkill` and `tgkill`, whose first `pid_arg_count` arguments are process or thread IDs. Only the supervised
     /// program's own processes and threads can be signalled.
-    pub fn handle_kill_syscall(&mut self, call: &Syscall, id_count: usize) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_pids(call, id_count)?;
-        let target = args[id_count - 1] as i32;
+    pub fn handle_kill_syscall(&mut self, call: &Syscall, pid_arg_count: usize) -> Result<SyscallOutcome> {
+        let args = self.args_with_real_pids(call, pid_arg_count)?;
+        let target = args[pid_arg_count - 1] as i32;
         let group = if target == 0 { getpgid(Some(call.process))? } else { Pid::from_raw(-target) };
         let receivers = self.threads.iter().filter(|thread| match target {
             1.. => thread.tracee.0.as_raw() == target,
@@ -50,7 +50,7 @@ impl Tracer {
         if receivers.is_empty() {
             return Err(Errno::ESRCH.into());
         }
-        let is_fatal = args[id_count] as i32 == libc::SIGKILL;
+        let is_fatal = args[pid_arg_count] as i32 == libc::SIGKILL;
         if is_fatal {
             self.dying_processes.extend(&receivers);
         }
@@ -111,10 +111,10 @@ impl Tracer {
     }
 
     /// Notifies the program of every timer that has expired.
-    pub fn fire_timers(&mut self, now: u64) -> Result<()> {
+    pub fn fire_timers(&mut self, now_ns: u64) -> Result<()> {
         let mut has_fired = false;
         for timer in &mut self.timers {
-            if timer.fire_if_due(now) {
+            if timer.fire_if_due(now_ns) {
                 has_fired = true;
                 self.signals_may_be_pending |= matches!(timer.on_expiry, ExpiryAction::SendSigalrm);
             }

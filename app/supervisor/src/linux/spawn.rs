@@ -32,7 +32,7 @@ struct ChildSetup<'a> {
     env: Vec<*const c_char>,
     seccomp_filter: libc::sock_fprog,
     stdio: [RawFd; 3],
-    supervisor: Pid,
+    supervisor_pid: Pid,
     /// The stage at which the child failed to start the program, and the error. The parent reads it only after the child has
     /// ended.
     failure: OnceLock<(SpawnStage, Errno)>,
@@ -70,7 +70,7 @@ pub(super) fn spawn(launch: &LaunchConfig, streams: &mut StdioStreams) -> Result
         env: null_terminated(&env),
         seccomp_filter: libc::sock_fprog { len: filter.len() as u16, filter: filter.as_mut_ptr() },
         stdio: streams.child_descriptors(),
-        supervisor: getpid(),
+        supervisor_pid: getpid(),
         failure: OnceLock::new(),
     };
 
@@ -178,7 +178,7 @@ fn prepare_and_exec(plan: &ChildSetup) -> Result<(), (SpawnStage, Errno)> {
 
     // Until the tracer has attached, this is what kills the child if the supervisor dies.
     prctl(SpawnStage::Setup, libc::PR_SET_PDEATHSIG, libc::SIGKILL as usize, 0)?;
-    if call(SpawnStage::Setup, libc::SYS_getppid, [0; 4])? != c_long::from(plan.supervisor.as_raw()) {
+    if call(SpawnStage::Setup, libc::SYS_getppid, [0; 4])? != c_long::from(plan.supervisor_pid.as_raw()) {
         return Err((SpawnStage::Setup, Errno::ESRCH));
     }
     // In a session of its own, the program neither gets the terminal's signals nor sends its own to the supervisor's group.

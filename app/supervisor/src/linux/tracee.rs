@@ -207,30 +207,30 @@ impl Tracee {
         Ok(text)
     }
 
-    /// Reads a `timespec` (if `unit` is 1) or a `timeval` (if it is 1,000) as nanoseconds, saturating at `u64::MAX`.
-    pub fn read_timespec_or_timeval_ns(self, address: u64, unit: u64) -> Result<u64> {
+    /// Reads a `timespec` (if `subsecond_unit_ns` is 1) or a `timeval` (if it is 1,000) as nanoseconds, saturating at `u64::MAX`.
+    pub fn read_timespec_or_timeval_ns(self, address: u64, subsecond_unit_ns: u64) -> Result<u64> {
         let (seconds, fraction) = self.read_word_pair(address)?;
         if (seconds as i64) < 0 || (fraction as i64) < 0 {
             return Err(Errno::EINVAL.into());
         }
-        Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(unit)))
+        Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(subsecond_unit_ns)))
     }
 
-    /// Writes `nanoseconds` to `address` as a `timespec` (if `unit` is 1) or a `timeval` (if it is 1,000). Does nothing if the
+    /// Writes `nanoseconds` to `address` as a `timespec` (if `subsecond_unit_ns` is 1) or a `timeval` (if it is 1,000). Does nothing if the
     /// address is null.
-    pub fn write_timespec_or_timeval(self, address: u64, unit: u64, nanoseconds: u64) -> Result<()> {
+    pub fn write_timespec_or_timeval(self, address: u64, subsecond_unit_ns: u64, nanoseconds: u64) -> Result<()> {
         if address == 0 {
             return Ok(());
         }
-        let both = u128::from(nanoseconds / SECOND) | u128::from(nanoseconds % SECOND / unit) << 64;
+        let both = u128::from(nanoseconds / SECOND) | u128::from(nanoseconds % SECOND / subsecond_unit_ns) << 64;
         self.write(address, &both.to_le_bytes())
     }
 
     /// Reads signal bit sets, such as `SigBlk:`, from the thread's status in `/proc`.
-    pub fn read_signal_masks_from_proc<const N: usize>(self, names: [&str; N]) -> [u64; N] {
+    pub fn read_signal_masks_from_proc<const N: usize>(self, status_fields: [&str; N]) -> [u64; N] {
         let status = std::fs::read(format!("/proc/{}/status", self.0)).unwrap_or_default();
         let status = String::from_utf8_lossy(&status);
-        names.map(|name| {
+        status_fields.map(|name| {
             let value = status.lines().find_map(|line| line.strip_prefix(name));
             value.and_then(|value| u64::from_str_radix(value.trim(), 16).ok()).unwrap_or(0)
         })

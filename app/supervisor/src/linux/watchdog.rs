@@ -64,7 +64,7 @@ impl<'a> Watchdog<'a> {
     pub fn kill_process_if_runaway(&mut self) {
         let wait = self.shared_state.thread_wait_count.load(Ordering::SeqCst);
         let tid = self.shared_state.awaited_tid.load(Ordering::SeqCst);
-        let Some(usage) = ThreadUsage::read(tid) else { return };
+        let Some(usage) = ThreadUsage::read_from_proc(tid) else { return };
         if wait == self.shared_state.thread_wait_count.load(Ordering::SeqCst)
             && let Some(error) = self.check_limits(wait, usage)
         {
@@ -73,12 +73,12 @@ impl<'a> Watchdog<'a> {
         }
     }
 
-    fn check_limits(&mut self, wait: u64, usage: ThreadUsage) -> Option<Error> {
+    fn check_limits(&mut self, wait_number: u64, usage: ThreadUsage) -> Option<Error> {
         if usage.memory_bytes > self.limits.max_memory_bytes {
             return Some(Error::TooMuchMemory { limit: self.limits.max_memory_bytes });
         }
-        let Some((_, start)) = self.watched_wait.filter(|&(observed, _)| observed == wait) else {
-            self.watched_wait = Some((wait, usage.cpu_time));
+        let Some((_, start)) = self.watched_wait.filter(|&(observed, _)| observed == wait_number) else {
+            self.watched_wait = Some((wait_number, usage.cpu_time));
             self.consecutive_asleep_checks = 0;
             return None;
         };
@@ -101,7 +101,7 @@ struct ThreadUsage {
 }
 
 impl ThreadUsage {
-    fn read(tid: i32) -> Option<Self> {
+    fn read_from_proc(tid: i32) -> Option<Self> {
         let stat = std::fs::read(format!("/proc/{tid}/task/{tid}/stat")).ok()?;
         let stat = String::from_utf8_lossy(&stat);
         // The thread's name is in parentheses and may contain anything.

@@ -26,8 +26,8 @@ const EINTR_RESULT: i64 = error_result(Errno::EINTR);
 #[derive(Clone, Copy)]
 pub(super) enum TimeoutArgument {
     MillisecondsAtArgIndex(usize),
-    Timespec(usize),
-    Timeval(usize),
+    TimespecAtArgIndex(usize),
+    TimevalAtArgIndex(usize),
 }
 
 pub(super) enum NonblockingSyscallResult {
@@ -101,8 +101,8 @@ impl Tracer {
             address => call.tracee.read_timespec_or_timeval_ns(address, unit).map(Some),
         };
         let duration = match timeout {
-            TimeoutArgument::Timespec(index) => take_time(index, 1)?,
-            TimeoutArgument::Timeval(index) => take_time(index, MICROSECOND)?,
+            TimeoutArgument::TimespecAtArgIndex(index) => take_time(index, 1)?,
+            TimeoutArgument::TimevalAtArgIndex(index) => take_time(index, MICROSECOND)?,
             TimeoutArgument::MillisecondsAtArgIndex(index) => {
                 let milliseconds = std::mem::replace(&mut args[index], u64::MAX) as i32;
                 u64::try_from(milliseconds).ok().map(|milliseconds| milliseconds * MILLISECOND)
@@ -136,10 +136,10 @@ impl Tracer {
             }
         };
         match (timeout, time_left) {
-            (TimeoutArgument::Timeval(index), Some(left)) => {
+            (TimeoutArgument::TimevalAtArgIndex(index), Some(left)) => {
                 call.tracee.write_timespec_or_timeval(call.args[index], MICROSECOND, left)?
             }
-            (TimeoutArgument::Timespec(index), Some(left)) if is_select => {
+            (TimeoutArgument::TimespecAtArgIndex(index), Some(left)) if is_select => {
                 call.tracee.write_timespec_or_timeval(call.args[index], 1, left)?
             }
             _ => {}

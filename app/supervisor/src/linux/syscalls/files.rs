@@ -24,7 +24,7 @@ impl Tracer {
         self.descriptors.classify(call.process, call.tracee, call.args[0] as i32, &self.streams)
     }
 
-    pub(super) fn open(&mut self, call: &Syscall, path_address: u64) -> Result<SyscallOutcome> {
+    pub(super) fn handle_open(&mut self, call: &Syscall, path_address: u64) -> Result<SyscallOutcome> {
         if host::is_hidden_path(&call.tracee.read_string(path_address, HIDDEN_PATH_PREFIX_BYTES)?) {
             return Err(Errno::ENOENT.into());
         }
@@ -33,7 +33,7 @@ impl Tracer {
     }
 
     /// Handles `close`, `dup2` and `dup3`, which close `fd` or make it refer to another file.
-    pub(super) fn close(&mut self, call: &Syscall, fd: i32) -> Result<SyscallOutcome> {
+    pub(super) fn handle_close(&mut self, call: &Syscall, fd: i32) -> Result<SyscallOutcome> {
         match self.descriptors.forget(call.process, fd) {
             Some(DescriptorKind::File) => return Ok(SyscallOutcome::PassToKernel),
             Some(DescriptorKind::Pipe { inode }) => self.timers.retain(|timer| {
@@ -46,7 +46,7 @@ impl Tracer {
         self.pass_through_and_unblock_io()
     }
 
-    pub(super) fn read(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_read(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         match self.descriptor_kind_of_first_arg(call) {
             DescriptorKind::File => {
                 self.thread_mut(call.tracee)?.polls_since_wait_or_io = 0;
@@ -66,7 +66,7 @@ impl Tracer {
         }
     }
 
-    pub(super) fn write(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_write(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         match self.descriptor_kind_of_first_arg(call) {
             DescriptorKind::File => Ok(SyscallOutcome::PassToKernel),
             DescriptorKind::Output(output) => self.capture_output(call, output),

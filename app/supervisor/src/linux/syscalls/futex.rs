@@ -22,7 +22,7 @@ struct Futex {
 }
 
 impl Tracer {
-    pub(super) fn futex(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_futex(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let [address, operation, value, timeout, second_address, last] = call.args;
         let (operation, value, last) = (operation as i32, value as u32, last as u32);
         let futex =
@@ -104,9 +104,9 @@ impl Tracer {
         waiters.len()
     }
 
-    /// Returns up to `max` threads that are waiting on `futex` and match `bitset`, longest-waiting first. Each is a pair of its
+    /// Returns up to `max_waiters` threads that are waiting on `futex` and match `bitset`, longest-waiting first. Each is a pair of its
     /// `arrival_order` and its index in `threads`.
-    fn oldest_futex_waiters(&self, futex: Futex, bitset: u32, max: u32) -> Vec<(u64, usize)> {
+    fn oldest_futex_waiters(&self, futex: Futex, bitset: u32, max_waiters: u32) -> Vec<(u64, usize)> {
         let mut waiters = Vec::new();
         for (index, thread) in self.threads.iter().enumerate() {
             if let ThreadState::WaitingOnFutex(wait) = &thread.state
@@ -118,7 +118,7 @@ impl Tracer {
             }
         }
         waiters.sort_unstable();
-        waiters.truncate(max as usize);
+        waiters.truncate(max_waiters as usize);
         waiters
     }
 }

@@ -76,7 +76,7 @@ pub(super) fn connect(call: &Syscall) -> Result<SyscallOutcome> {
 }
 
 impl Tracer {
-    pub(super) fn sysinfo(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_sysinfo(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let mut info = [0; SYSINFO_BYTES];
         for (offset, value) in [
             (offset_of!(libc::sysinfo, uptime), self.clock.read(ClockKind::Monotonic) / SECOND),
@@ -90,12 +90,12 @@ impl Tracer {
         Ok(SyscallOutcome::Return(0))
     }
 
-    pub(super) fn getrusage(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_getrusage(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         write_zeroed_rusage(call, call.args[1])?;
         self.handle_clock_read(call, ClockKind::CpuTime, call.args[1], MICROSECOND)
     }
 
-    pub(super) fn times(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_times_syscall(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         if call.args[0] != 0 {
             let user_ticks = self.clock.read(ClockKind::CpuTime) / TIMES_SYSCALL_TICK_NS;
             call.tracee.write(call.args[0], [user_ticks, 0, 0, 0].map(u64::to_le_bytes).as_flattened())?;

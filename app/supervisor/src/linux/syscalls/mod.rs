@@ -157,18 +157,18 @@ impl Tracer {
             libc::SYS_timerfd_create => self.timerfd_create(call),
             libc::SYS_timerfd_settime => self.timerfd_settime(call),
             libc::SYS_timerfd_gettime => self.timerfd_gettime(call),
-            libc::SYS_alarm => self.alarm(call),
+            libc::SYS_alarm => self.handle_alarm(call),
             libc::SYS_setitimer => self.get_or_set_itimer(call, args[1], args[2]),
             libc::SYS_getitimer => self.get_or_set_itimer(call, 0, args[1]),
-            libc::SYS_futex => self.futex(call),
+            libc::SYS_futex => self.handle_futex(call),
             libc::SYS_sched_yield => Ok(SyscallOutcome::Yield),
 
-            libc::SYS_read | libc::SYS_readv => self.read(call),
-            libc::SYS_write | libc::SYS_writev => self.write(call),
-            libc::SYS_open => self.open(call, args[0]),
-            libc::SYS_openat => self.open(call, args[1]),
-            libc::SYS_close => self.close(call, args[0] as i32),
-            libc::SYS_dup2 | libc::SYS_dup3 => self.close(call, args[1] as i32),
+            libc::SYS_read | libc::SYS_readv => self.handle_read(call),
+            libc::SYS_write | libc::SYS_writev => self.handle_write(call),
+            libc::SYS_open => self.handle_open(call, args[0]),
+            libc::SYS_openat => self.handle_open(call, args[1]),
+            libc::SYS_close => self.handle_close(call, args[0] as i32),
+            libc::SYS_dup2 | libc::SYS_dup3 => self.handle_close(call, args[1] as i32),
             libc::SYS_close_range => {
                 self.descriptors.forget_process(call.process);
                 self.pass_through_and_unblock_io()
@@ -184,7 +184,7 @@ impl Tracer {
                 WakeCondition::ReadableOrWritable,
             ),
             libc::SYS_epoll_pwait2 => {
-                self.handle_timed_wait(call, TimeoutArgument::Timespec(3), WakeCondition::ReadableOrWritable)
+                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(3), WakeCondition::ReadableOrWritable)
             }
             libc::SYS_poll => self.handle_timed_wait(
                 call,
@@ -192,16 +192,16 @@ impl Tracer {
                 WakeCondition::ReadableOrWritable,
             ),
             libc::SYS_ppoll => {
-                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::ReadableOrWritable)
+                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(2), WakeCondition::ReadableOrWritable)
             }
             libc::SYS_select => {
-                self.handle_timed_wait(call, TimeoutArgument::Timeval(4), WakeCondition::ReadableOrWritable)
+                self.handle_timed_wait(call, TimeoutArgument::TimevalAtArgIndex(4), WakeCondition::ReadableOrWritable)
             }
             libc::SYS_pselect6 => {
-                self.handle_timed_wait(call, TimeoutArgument::Timespec(4), WakeCondition::ReadableOrWritable)
+                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(4), WakeCondition::ReadableOrWritable)
             }
             libc::SYS_rt_sigtimedwait => {
-                self.handle_timed_wait(call, TimeoutArgument::Timespec(2), WakeCondition::Readable)
+                self.handle_timed_wait(call, TimeoutArgument::TimespecAtArgIndex(2), WakeCondition::Readable)
             }
 
             libc::SYS_clone | libc::SYS_fork | libc::SYS_vfork => self.handle_clone(call),
@@ -221,17 +221,17 @@ impl Tracer {
             | libc::SYS_sched_setscheduler => self.execute_translating_virtual_pids(call, 1),
             libc::SYS_kill | libc::SYS_tkill => self.handle_kill_syscall(call, 1),
             libc::SYS_tgkill => self.handle_kill_syscall(call, 2),
-            libc::SYS_wait4 => self.wait4(call),
-            libc::SYS_waitid => self.waitid(call),
+            libc::SYS_wait4 => self.handle_wait4(call),
+            libc::SYS_waitid => self.handle_waitid(call),
 
             libc::SYS_getrandom => self.fill_with_entropy(call, &[(args[0], args[1])]),
             libc::SYS_sched_getaffinity => host::sched_getaffinity(call),
             libc::SYS_sched_setaffinity | libc::SYS_setpriority => Ok(SyscallOutcome::Return(0)),
             libc::SYS_getpriority => Ok(SyscallOutcome::Return(host::GETPRIORITY_RESULT_FOR_NICE_ZERO)),
             libc::SYS_getcpu => host::getcpu(call),
-            libc::SYS_sysinfo => self.sysinfo(call),
-            libc::SYS_getrusage => self.getrusage(call),
-            libc::SYS_times => self.times(call),
+            libc::SYS_sysinfo => self.handle_sysinfo(call),
+            libc::SYS_getrusage => self.handle_getrusage(call),
+            libc::SYS_times => self.handle_times_syscall(call),
 
             libc::SYS_socket => host::socket(call),
             libc::SYS_connect => host::connect(call),

@@ -11,14 +11,14 @@ use crate::linux::tracee::Result;
 use crate::linux::tracer::Tracer;
 
 impl Tracer {
-    /// The call's arguments, with the first `id_count` translated from virtual to real IDs.
+    /// The call's arguments, with the first `pid_arg_count` translated from virtual to real IDs.
     pub(in crate::linux) fn args_with_real_pids(
         &self,
         call: &Syscall,
-        id_count: usize,
+        pid_arg_count: usize,
     ) -> Result<SyscallArgs> {
         let mut args = call.args;
-        for id in &mut args[..id_count] {
+        for id in &mut args[..pid_arg_count] {
             *id = self.pid_map.to_real(*id as i32).ok_or(Errno::ESRCH)? as u64;
         }
         Ok(args)
@@ -27,9 +27,9 @@ impl Tracer {
     pub(super) fn execute_translating_virtual_pids(
         &mut self,
         call: &Syscall,
-        id_count: usize,
+        pid_arg_count: usize,
     ) -> Result<SyscallOutcome> {
-        let args = self.args_with_real_pids(call, id_count)?;
+        let args = self.args_with_real_pids(call, pid_arg_count)?;
         if args == call.args {
             Ok(SyscallOutcome::PassToKernel)
         } else {
@@ -37,15 +37,15 @@ impl Tracer {
         }
     }
 
-    /// Handles a call that returns a process or thread ID, such as `getpgid`. Translates its first `id_count` arguments from
+    /// Handles a call that returns a process or thread ID, such as `getpgid`. Translates its first `pid_arg_count` arguments from
     /// virtual to real IDs, and its result from real to virtual.
     pub(super) fn handle_pid_returning_syscall(
         &mut self,
         call: &Syscall,
-        id_count: usize,
+        pid_arg_count: usize,
     ) -> Result<SyscallOutcome> {
         let result =
-            self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, id_count)?)?;
+            self.execute_syscall_with_replaced_args(call, self.args_with_real_pids(call, pid_arg_count)?)?;
         Ok(SyscallOutcome::Return(self.virtualize_pid_result(result)))
     }
 
@@ -58,7 +58,7 @@ impl Tracer {
         self.handle_pid_returning_syscall(call, 0)
     }
 
-    pub(super) fn wait4(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_wait4(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let args = self.args_with_real_pids(call, 1).map_err(|_| Errno::ECHILD)?;
         match self.try_without_blocking(call, args)? {
             NonblockingSyscallResult::Finished(0) => Ok(SyscallOutcome::ReturnAndCountAsPolling(0)),
@@ -70,7 +70,7 @@ impl Tracer {
         }
     }
 
-    pub(super) fn waitid(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_waitid(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let mut args = call.args;
         if matches!(args[0] as u32, libc::P_PID | libc::P_PGID) {
             args[1] = self.pid_map.to_real(args[1] as i32).ok_or(Errno::ECHILD)? as u64;

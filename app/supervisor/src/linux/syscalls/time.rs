@@ -27,9 +27,9 @@ impl Tracer {
         call: &Syscall,
         kind: ClockKind,
         address: u64,
-        unit: u64,
+        subsecond_unit_ns: u64,
     ) -> Result<SyscallOutcome> {
-        call.tracee.write_timespec_or_timeval(address, unit, self.clock.read(kind))?;
+        call.tracee.write_timespec_or_timeval(address, subsecond_unit_ns, self.clock.read(kind))?;
         Ok(SyscallOutcome::ReturnAndCountAsPolling(0))
     }
 
@@ -54,9 +54,9 @@ impl Tracer {
             .max(self.clock.deadline_after(MIN_WAIT_NS)))
     }
 
-    fn deadline_from_timeout(&self, clock: Option<ClockKind>, time: u64) -> u64 {
-        clock.map_or(self.clock.deadline_after(time), |clock| {
-            self.clock.deadline_for_clock_reading(clock, time)
+    fn deadline_from_timeout(&self, absolute_clock: Option<ClockKind>, timeout_ns: u64) -> u64 {
+        absolute_clock.map_or(self.clock.deadline_after(timeout_ns), |clock| {
+            self.clock.deadline_for_clock_reading(clock, timeout_ns)
         })
     }
 
@@ -123,18 +123,18 @@ impl Tracer {
     }
 
     /// Handles `setitimer` and `getitimer`. Timers that count CPU time, which only profilers use, never fire.
-    pub(super) fn get_or_set_itimer(&mut self, call: &Syscall, new: u64, old: u64) -> Result<SyscallOutcome> {
+    pub(super) fn get_or_set_itimer(&mut self, call: &Syscall, new_address: u64, old_address: u64) -> Result<SyscallOutcome> {
         if call.args[0] as i32 != libc::ITIMER_REAL {
-            if old != 0 {
-                call.tracee.write(old, &[0; size_of::<libc::itimerval>()])?;
+            if old_address != 0 {
+                call.tracee.write(old_address, &[0; size_of::<libc::itimerval>()])?;
             }
             return Ok(SyscallOutcome::Return(0));
         }
         let index = self.find_or_add_sigalrm_timer(call);
-        self.get_and_set_timer(call, index, None, [new, old], MICROSECOND)
+        self.get_and_set_timer(call, index, None, [new_address, old_address], MICROSECOND)
     }
 
-    pub(super) fn alarm(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
+    pub(super) fn handle_alarm(&mut self, call: &Syscall) -> Result<SyscallOutcome> {
         let seconds = u64::from(call.args[0] as u32);
         let index = self.find_or_add_sigalrm_timer(call);
         let remaining = self.timers[index].remaining(self.clock.now());
@@ -142,32 +142,32 @@ impl Tracer {
         Ok(SyscallOutcome::Return(remaining.div_ceil(SECOND) as i64))
     }
 
-    /// Sets the timer at `index` from the structure at address `new`, and writes its previous setting to address `old`. Either
-    /// address may be null. `unit` is 1 for an `itimerspec` and 1,000 for an `itimerval`. The new expiration is an absolute time
-    /// on `clock` if one is given, and a duration otherwise.
+    /// Sets the timer at `index` from the structure at `new_address`, and writes its previous setting to `old_address`. Either
+    /// address may be null. `subsecond_unit_ns` is 1 for an `itimerspec` and 1,000 for an `itimerval`. The new expiration is an absolute time
+    /// on `absolute_clock` if one is given, and a duration otherwise.
     fn get_and_set_timer(
         &mut self,
         call: &Syscall,
         index: usize,
-        clock: Option<ClockKind>,
-        [new, old]: [u64; 2],
-        unit: u64,
+        absolute_clock: Option<ClockKind>,
+        [new_address, old_address]: [u64; 2],
+        subsecond_unit_ns: u64,
     ) -> Result<SyscallOutcome> {
         let timer = &self.timers[index];
         let (old_interval, old_value) = (timer.interval, timer.remaining(self.clock.now()));
-        if new != 0 {
-            let interval = call.tracee.read_timespec_or_timeval_ns(new, unit)?;
+        if new_address != 0 {
+            let interval = call.tracee.read_timespec_or_timeval_ns(new_address, subsecond_unit_ns)?;
             let value = call
                 .tracee
-                .read_timespec_or_timeval_ns(new.wrapping_add(ITIMER_REMAINING_TIME_OFFSET), unit)?;
-            let deadline = (value > 0).then(|| self.deadline_from_timeout(clock, value));
+                .read_timespec_or_timeval_ns(new_address.wrapping_add(ITIMER_REMAINING_TIME_OFFSET), subsecond_unit_ns)?;
+            let deadline = (value > 0).then(|| self.deadline_from_timeout(absolute_clock, value));
             self.timers[index].set(deadline, interval);
         }
-        if old != 0 {
-            call.tracee.write_timespec_or_timeval(old, unit, old_interval)?;
+        if old_address != 0 {
+            call.tracee.write_timespec_or_timeval(old_address, subsecond_unit_ns, old_interval)?;
             call.tracee.write_timespec_or_timeval(
-                old.wrapping_add(ITIMER_REMAINING_TIME_OFFSET),
-                unit,
+                old_address.wrapping_add(ITIMER_REMAINING_TIME_OFFSET),
+                subsecond_unit_ns,
                 old_value,
             )?;
         }
