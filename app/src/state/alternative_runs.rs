@@ -92,15 +92,15 @@ impl State {
         }
     }
 
-    fn open_forecast_replay_as_branch(&mut self, step_index: usize, should_violate: bool) {
+    fn open_forecast_replay_as_branch(&mut self, fork_point_index: usize, should_violate: bool) {
         let Some(futures) = &self.alternative_runs.failure_forecast else { return };
         let (plan, points) = (futures.estimator().plan(), futures.estimator().estimates());
         let found = points
-            .get(step_index)
+            .get(fork_point_index)
             .and_then(|point| if should_violate { point.breaks } else { point.escapes });
-        let future = found.and_then(|which| plan.run_for_forked_future(step_index, which));
+        let future = found.and_then(|which| plan.run_for_forked_future(fork_point_index, which));
         let (Some(mut run), Some(at)) =
-            (future, plan.fork_points().get(step_index).map(|step_index| step_index.at))
+            (future, plan.fork_points().get(fork_point_index).map(|fork_point| fork_point.at))
         else {
             let message = if should_violate {
                 "None of the replays from this point violates the guarantee"

@@ -127,17 +127,17 @@ impl State {
     }
 }
 
-fn guarantee_json(lab: &dyn Lab, promise: &GuaranteeStatus) -> Value {
+fn guarantee_json(lab: &dyn Lab, status: &GuaranteeStatus) -> Value {
     let mut document = json!({
-        "guarantee": promise.guarantee, "holds": promise.holds, "promised": promise.is_offered(),
-        "title": guarantees::describe_guarantee(lab, promise.guarantee).title,
+        "guarantee": status.guarantee, "holds": status.holds, "promised": status.is_offered(),
+        "title": guarantees::describe_guarantee(lab, status.guarantee).title,
     });
-    if let Some(breach) = &promise.broken {
+    if let Some(breach) = &status.broken {
         document["at"] = breach.at.to_string().into();
         document["event"] = breach.event.0.into();
         document["sentence"] = breach.sentence.as_str().into();
     }
-    if let Some(why_not) = promise.promised.not_offered_reason() {
+    if let Some(why_not) = status.promised.not_offered_reason() {
         document["why_not"] = why_not.into();
     }
     document

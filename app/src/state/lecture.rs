@@ -42,9 +42,9 @@ impl LectureLinkParams {
         self.views_shown_below_canvas.is_some() || !self.stops.is_empty()
     }
 
-    /// Sets which views appear below the canvas. `parts` is the value of a link's `show=` parameter, such as `logs,time`.
-    pub fn set_view_names(&mut self, parts: &str) {
-        self.views_shown_below_canvas = Some(clean_caption(parts));
+    /// Sets which views appear below the canvas. `view_names` is the value of a link's `show=` parameter, such as `logs,time`.
+    pub fn set_view_names(&mut self, view_names: &str) {
+        self.views_shown_below_canvas = Some(clean_caption(view_names));
     }
 
     /// Adds a stop from the value of a parameter such as `stop=1.2s The leader is cut off`.
@@ -86,7 +86,7 @@ fn clean_caption(text: &str) -> String {
 }
 
 /// A link that presents a lesson's run with a stop at each step, without the leading `#`.
-pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String {
+pub fn lecture_link(lecture: &LessonLecture, layout_mode: WindowLayoutMode) -> String {
     let shown = ["logs", "strip", "figures", "time", "timeline"];
     let show: Vec<&str> =
         shown.into_iter().filter(|part| lecture.shows.iter().any(|shown| shown == part)).collect();
@@ -99,8 +99,8 @@ pub fn lecture_link(lecture: &LessonLecture, stage: WindowLayoutMode) -> String 
         views_shown_below_canvas: (!show.is_empty()).then(|| show.join(",")),
         stops: stops.collect(),
     };
-    let stage = if stage == WindowLayoutMode::Embedded { "embed" } else { "present" };
-    format!("{}&{stage}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
+    let layout_param = if layout_mode == WindowLayoutMode::Embedded { "embed" } else { "present" };
+    format!("{}&{layout_param}{}", lecture.run.to_link(RunPosition::START, None), params.to_link_params())
 }
 
 /// A run that is being presented or embedded, with the views to show and the times at which it pauses for a caption.

@@ -126,19 +126,19 @@ impl ActiveLesson {
     }
 
     /// Resumes a lesson from a link or from saved state, and returns it with its run. `reference` is the lesson's name,
-    /// optionally followed by `~` and a step ID. `position` is the zero-based step number to use without an ID; see
+    /// optionally followed by `~` and a step ID. `fallback_step_index` is the zero-based step number to use without an ID; see
     /// [`lessons::step_references`].
     ///
     /// # Errors
     /// A message for the user, if there is no such lesson or the step cannot be reached.
     pub fn resume_at_step_reference(
         reference: &str,
-        position: usize,
+        fallback_step_index: usize,
         user_folder: Option<&LessonFolder>,
     ) -> Result<(ActiveLesson, Playback), String> {
         let (name, step) = step_references::split_lesson_and_step(reference);
         let lesson = find_lesson(name, user_folder)?;
-        let index = step_references::resolve_step_index(&lesson, step, position);
+        let index = step_references::resolve_step_index(&lesson, step, fallback_step_index);
         ActiveLesson::resume(lesson, index)
     }
 

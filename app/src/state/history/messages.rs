@@ -12,15 +12,15 @@ use sim::{ActorId, EventId, Time, TimelineData};
 /// The limit on distinct message kinds. Any further kinds are all named "message".
 const MAX_MESSAGE_KINDS: usize = 1_000;
 
-/// Adds an arrow for each of the imported history's messages, and a lane for each server, to the timeline `story`, which so far
-/// has only client lanes. `to_story_time` converts a timestamp in the file to timeline time.
+/// Adds an arrow for each of the imported history's messages, and a lane for each server, to `timeline`, which so far
+/// has only client lanes. `to_timeline_time` converts a timestamp in the file to timeline time.
 pub(super) fn add_message_arrows(
-    story: &mut TimelineData,
+    timeline: &mut TimelineData,
     imported: &ImportedHistory,
-    to_story_time: &dyn Fn(i64) -> Time,
+    to_timeline_time: &dyn Fn(i64) -> Time,
 ) {
     let mut actors: BTreeMap<Arc<str>, ActorId> =
-        story.lanes.iter().map(|lane| (Arc::clone(&lane.name), lane.actor)).collect();
+        timeline.lanes.iter().map(|lane| (Arc::clone(&lane.name), lane.actor)).collect();
     let ends = imported.messages.iter().flat_map(|message| [&message.from, &message.to]);
     // The endpoints that are not clients are nodes and the services that they call. Nodes are sorted by number.
     let others: BTreeSet<(Option<u16>, &Arc<str>)> = ends
@@ -40,8 +40,8 @@ pub(super) fn add_message_arrows(
         let bands = vec![ActorStatePeriod { from: Time::ZERO, event: EventId(0), state: TimelineState::Up }];
         lanes.push(TimelineLane { actor, name: Arc::clone(name), bands });
     }
-    lanes.append(&mut story.lanes);
-    story.lanes = lanes;
+    lanes.append(&mut timeline.lanes);
+    timeline.lanes = lanes;
 
     let between = |message: &NetworkMessage| Some((*actors.get(&message.from)?, *actors.get(&message.to)?));
     let mut sent: Vec<(&NetworkMessage, ActorId, ActorId)> = imported
@@ -54,8 +54,8 @@ pub(super) fn add_message_arrows(
     let mut kinds: BTreeMap<&str, u16> = BTreeMap::new();
     for (index, ((message, from, to), sent_by)) in (1..).zip(sent.iter().zip(causes)) {
         let kind = *kinds.entry(&message.name).or_insert_with(|| {
-            story.kinds.push(intern_message_kind(&message.name));
-            story.kinds.len() as u16 - 1
+            timeline.kinds.push(intern_message_kind(&message.name));
+            timeline.kinds.len() as u16 - 1
         });
         let end = match (message.lost.as_deref(), message.ended) {
             (Some("cut"), _) => MessageOutcome::LostToPartition,
@@ -64,12 +64,12 @@ pub(super) fn add_message_arrows(
             (None, Some(_)) => MessageOutcome::Delivered,
             (None, None) => MessageOutcome::InFlight,
         };
-        let (left, ended) = (to_story_time(message.sent), message.ended.map_or(Time::MAX, to_story_time));
+        let (left, ended) = (to_timeline_time(message.sent), message.ended.map_or(Time::MAX, to_timeline_time));
         if ended != Time::MAX {
-            story.longest_flight = story.longest_flight.max(ended.0.saturating_sub(left.0));
-            story.end = story.end.max(ended);
+            timeline.longest_flight = timeline.longest_flight.max(ended.0.saturating_sub(left.0));
+            timeline.end = timeline.end.max(ended);
         }
-        story.arrows.push(MessageArrow {
+        timeline.arrows.push(MessageArrow {
             sent: left,
             ended,
             sent_by,
