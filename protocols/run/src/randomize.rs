@@ -42,10 +42,10 @@ const LATEST_FAULT_START_PERCENT: u64 = 70;
 /// from their defaults are kept.
 pub fn randomized_run(run: &Run, seed: u64) -> Run {
     let mut run = run.with_seed(seed);
-    let mut draw = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, SETTINGS_RANDOM_STREAM_ID, 0, 0);
+    let mut rng = KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, SETTINGS_RANDOM_STREAM_ID, 0, 0);
     let original = run.parameters.clone();
-    randomize_settings(&mut run, &mut draw);
-    let long = draw.random_below(100) < LONG_RUN_PERCENT;
+    randomize_settings(&mut run, &mut rng);
+    let long = rng.random_below(100) < LONG_RUN_PERCENT;
     if long {
         run.end = run.end.max(LONG_RUN_LENGTH).min(MAX_RUN_LENGTH);
     }
@@ -55,7 +55,7 @@ pub fn randomized_run(run: &Run, seed: u64) -> Run {
         shorten_to_event_limit(&mut run, TRIAL_DURATION_FOR_EVENT_ESTIMATE, max_events);
     }
     if run.chaos != ChaosLevel::None {
-        add_random_faults(&mut run, &mut draw);
+        add_random_faults(&mut run, &mut rng);
         run.sort_commands();
     }
     if long {
@@ -70,11 +70,11 @@ pub fn randomized_run(run: &Run, seed: u64) -> Run {
 // --- settings ---
 
 /// Randomises a subset of the parameters. The size of the subset also varies with the seed.
-fn randomize_settings(run: &mut Run, draw: &mut KeyedRng) {
+fn randomize_settings(run: &mut Run, rng: &mut KeyedRng) {
     let lab = run.lab();
     // Skip the settings that only make runs faster and those that leave nothing to check.
     let named = |sets: &[&str], id: &str| sets.iter().any(|set| set.split('=').next() == Some(id));
-    let share = [500, 1_500, 3_000, 6_000][draw.random_below(4) as usize];
+    let share = [500, 1_500, 3_000, 6_000][rng.random_below(4) as usize];
     for (at, parameter) in lab.parameters().iter().enumerate() {
         // Each parameter has its own random stream, so pinning one does not change the others.
         let mut own = KeyedRng::new(
@@ -96,12 +96,12 @@ fn randomize_settings(run: &mut Run, draw: &mut KeyedRng) {
 
 /// Picks a value in the parameter's range: usually within a factor of four of the default, sometimes anywhere or at a
 /// limit.
-fn random_value(parameter: &Parameter, draw: &mut KeyedRng) -> ParameterValue {
-    let mut number = |default: u64, min: u64, max: u64| match draw.random_below(20) {
+fn random_value(parameter: &Parameter, rng: &mut KeyedRng) -> ParameterValue {
+    let mut number = |default: u64, min: u64, max: u64| match rng.random_below(20) {
         0 => min,
         1 => max,
-        2 | 3 => log_uniform(draw, min, max),
-        _ => log_uniform(draw, (default / 4).max(min), default.saturating_mul(4).clamp(min, max)),
+        2 | 3 => log_uniform(rng, min, max),
+        _ => log_uniform(rng, (default / 4).max(min), default.saturating_mul(4).clamp(min, max)),
     };
     match (parameter.kind, parameter.default) {
         (ParameterKind::Count { min, max }, ParameterValue::Count(default)) if min >= 0 => {
@@ -114,7 +114,7 @@ fn random_value(parameter: &Parameter, draw: &mut KeyedRng) -> ParameterValue {
             ParameterValue::Span(Span(number(micros(default), micros(min), micros(max)) * 1_000).max(min))
         }
         (ParameterKind::Choice(words), _) => {
-            ParameterValue::Choice(draw.random_below(words.len() as u64) as u8)
+            ParameterValue::Choice(rng.random_below(words.len() as u64) as u8)
         }
         (ParameterKind::Switch, ParameterValue::Switch(on)) => ParameterValue::Switch(!on),
         (_, default) => default,
@@ -122,9 +122,9 @@ fn random_value(parameter: &Parameter, draw: &mut KeyedRng) -> ParameterValue {
 }
 
 /// Picks a number in `low..=high` from a log-uniform distribution.
-fn log_uniform(draw: &mut KeyedRng, low: u64, high: u64) -> u64 {
+fn log_uniform(rng: &mut KeyedRng, low: u64, high: u64) -> u64 {
     let (first, last) = ((low + 1) as f64, (high + 1) as f64);
-    let drawn = libm::exp(libm::log(first) + (libm::log(last) - libm::log(first)) * draw.random_fraction());
+    let drawn = libm::exp(libm::log(first) + (libm::log(last) - libm::log(first)) * rng.random_fraction());
     // Round to two significant digits for readability.
     let drawn = (drawn as u64).saturating_sub(1);
     let unit = 10u64.pow(drawn.checked_ilog10().unwrap_or(0).saturating_sub(1));
@@ -150,22 +150,22 @@ fn shorten_to_event_limit(run: &mut Run, trial_end: Time, max_events: u64) -> bo
 
 /// Adds faults from the lab's fault model in forms that chaos does not generate: on two nodes at once, on a single
 /// client, or in one direction for a long time.
-fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
+fn add_random_faults(run: &mut Run, rng: &mut KeyedRng) {
     let lab = run.lab();
     let population = lab.population(&run.parameters);
     let classes = lab.faults(&run.parameters);
-    let of = |count: u16, draw: &mut KeyedRng| 1 + draw.random_below(u64::from(count.max(1))) as u16;
+    let of = |count: u16, rng: &mut KeyedRng| 1 + rng.random_below(u64::from(count.max(1))) as u16;
     for class in &classes {
-        if !draw.random_bool_basis_points(1_500) {
+        if !rng.random_bool_basis_points(1_500) {
             continue;
         }
         let at = Time::millis(
-            draw.random_below((run.end.0 / 1_000_000 * LATEST_FAULT_START_PERCENT / 100).max(1)),
+            rng.random_below((run.end.0 / 1_000_000 * LATEST_FAULT_START_PERCENT / 100).max(1)),
         );
-        let span = Some(Span::millis(1 + draw.random_below((run.end.0 - at.0) / 1_000_000)));
-        let first = of(population.nodes, draw);
-        let second = (first + of(population.nodes.max(2) - 1, draw) - 1) % population.nodes.max(1) + 1;
-        let client = ActorId::client(of(population.clients, draw));
+        let span = Some(Span::millis(1 + rng.random_below((run.end.0 - at.0) / 1_000_000)));
+        let first = of(population.nodes, rng);
+        let second = (first + of(population.nodes.max(2) - 1, rng) - 1) % population.nodes.max(1) + 1;
+        let client = ActorId::client(of(population.clients, rng));
         let (first, second) =
             (ActorSelector::Actor(ActorId::node(first)), ActorSelector::Actor(ActorId::node(second)));
         let others = || {
@@ -183,7 +183,7 @@ fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
                 }
             }
             FaultClass::ClockStep => {
-                let far = [10i64, 300, 10_000][draw.random_below(3) as usize] * 1_000_000;
+                let far = [10i64, 300, 10_000][rng.random_below(3) as usize] * 1_000_000;
                 for (who, step) in [(first, far), (second, -far)] {
                     schedule(at, Command::Clock { who, change: ClockChange::Step(step), span: None });
                 }
@@ -192,11 +192,11 @@ fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
             FaultClass::Crash => {
                 for who in [first, second] {
                     schedule(at, Command::Crash { who: who.clone(), keep: None, torn: false });
-                    schedule(at + Span::millis(1 + draw.random_below(1_500)), Command::Restart(who));
+                    schedule(at + Span::millis(1 + rng.random_below(1_500)), Command::Restart(who));
                 }
             }
             FaultClass::Pause => {
-                let span = Some(Span::millis(100 + draw.random_below(5_000)));
+                let span = Some(Span::millis(100 + rng.random_below(5_000)));
                 for who in [first, second] {
                     schedule(at, Command::Pause { who, span });
                 }
@@ -209,7 +209,7 @@ fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
             // A node that can only send or only receive, or a one-way partition between a client and a node.
             FaultClass::OneWayPartition => {
                 let others = others();
-                let (from, to) = match draw.random_below(4) {
+                let (from, to) = match rng.random_below(4) {
                     0 if !others.is_empty() => (others, vec![first]),
                     1 if !others.is_empty() => (vec![first], others),
                     2 if population.clients > 0 => (vec![ActorSelector::Actor(client)], vec![first]),
@@ -220,7 +220,7 @@ fn add_random_faults(run: &mut Run, draw: &mut KeyedRng) {
             }
             // Only one client's requests are lost.
             FaultClass::Loss if population.clients > 0 => {
-                let count = [3, 30, 300][draw.random_below(3) as usize];
+                let count = [3, 30, 300][rng.random_below(3) as usize];
                 let which = MessageSelector {
                     from: Some(ActorSelector::Actor(client)),
                     to: None,
@@ -283,16 +283,16 @@ mod tests {
     #[test]
     fn values_fill_the_range() {
         const COUNT: Parameter = Parameter::integer("c", 5, 1, 9, "", "");
-        let mut draw = KeyedRng::new(1, RandomPurpose::RandomFaultInjection, 0, 0, 0);
+        let mut rng = KeyedRng::new(1, RandomPurpose::RandomFaultInjection, 0, 0, 0);
         let mut seen = [false; 10];
         for _ in 0..500 {
-            let ParameterValue::Count(n) = random_value(&COUNT, &mut draw) else { panic!("no count") };
+            let ParameterValue::Count(n) = random_value(&COUNT, &mut rng) else { panic!("no count") };
             seen[n as usize] = true;
         }
         assert_eq!(seen, [false, true, true, true, true, true, true, true, true, true]);
         const SPAN: Parameter = Parameter::span("s", Span::millis(30), Span::ZERO, Span::secs(10), "");
         for _ in 0..500 {
-            let drawn = random_value(&SPAN, &mut draw);
+            let drawn = random_value(&SPAN, &mut rng);
             assert_eq!(SPAN.parse_value(&SPAN.format_value(drawn)), Ok(drawn));
         }
     }

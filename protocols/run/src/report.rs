@@ -29,7 +29,7 @@ const EVENTS_BETWEEN_CHECKER_UPDATES: u64 = 50_000;
 /// A run that is being executed to its end, with a full trace and incremental checking.
 pub struct RunExecution {
     run: Run,
-    world: Box<dyn Running>,
+    simulation: Box<dyn Running>,
     trace: Trace,
     checker: LiveChecker,
     stop_reason: Option<String>,
@@ -42,13 +42,13 @@ pub struct RunExecution {
 /// A saved state of a [`RunExecution`]. It can be resumed any number of times, each time as an independent execution.
 pub(crate) struct ExecutionSnapshot {
     run: Run,
-    world: Box<dyn Running>,
+    simulation: Box<dyn Running>,
     trace: Trace,
 }
 
 impl ExecutionSnapshot {
     pub fn resume(&self) -> RunExecution {
-        RunExecution::from_parts(&self.run, self.world.fork(), self.trace.clone())
+        RunExecution::from_parts(&self.run, self.simulation.fork(), self.trace.clone())
     }
 }
 
@@ -58,11 +58,11 @@ impl RunExecution {
         Self::from_parts(run, run.lab().start(run.kernel_setup()), Trace::default())
     }
 
-    fn from_parts(run: &Run, world: Box<dyn Running>, trace: Trace) -> Self {
+    fn from_parts(run: &Run, simulation: Box<dyn Running>, trace: Trace) -> Self {
         Self {
             run: run.clone(),
             effective_end_time: run.end,
-            world,
+            simulation,
             trace,
             checker: LiveChecker::new(run.lab(), &run.parameters),
             stop_reason: None,
@@ -80,7 +80,7 @@ impl RunExecution {
     pub fn advance_and_check_ended(&mut self, max_events: u64) -> bool {
         let mut left = max_events;
         while left > 0 && !self.is_done {
-            let so_far = self.world.events().0;
+            let so_far = self.simulation.events().0;
             let room = self.max_events.saturating_sub(so_far);
             if room == 0 {
                 self.stop_reason = Some(format!("stopped early, after {so_far} events"));
@@ -90,7 +90,7 @@ impl RunExecution {
             let slice = left.min(room).min(EVENTS_BETWEEN_CHECKER_UPDATES);
             let end = RunPosition::end_of(self.effective_end_time);
             let mut used = 0;
-            match self.world.advance(end, slice, &mut TraceRecorder::for_trace(&mut self.trace)) {
+            match self.simulation.advance(end, slice, &mut TraceRecorder::for_trace(&mut self.trace)) {
                 StopReason::EventLimit => used = slice,
                 StopReason::ReachedTargetTime | StopReason::NoMoreEvents => self.is_done = true,
                 StopReason::Stuck(reason) => {
@@ -99,7 +99,7 @@ impl RunExecution {
                 }
             }
             self.checker.feed_new_history_steps(&self.trace);
-            left = left.saturating_sub(used.max(self.world.events().0 - so_far).max(1));
+            left = left.saturating_sub(used.max(self.simulation.events().0 - so_far).max(1));
         }
         self.is_done
     }
@@ -107,7 +107,7 @@ impl RunExecution {
     /// Simulates at most `max_events` events up to a moment, without checking the history yet. Returns whether it got there or
     /// cannot go further.
     pub(crate) fn advance_to(&mut self, until: RunPosition, max_events: u64) -> bool {
-        self.world.advance(until, max_events, &mut TraceRecorder::for_trace(&mut self.trace))
+        self.simulation.advance(until, max_events, &mut TraceRecorder::for_trace(&mut self.trace))
             != StopReason::EventLimit
     }
 
@@ -117,13 +117,13 @@ impl RunExecution {
     }
 
     pub(crate) fn snapshot(&self) -> ExecutionSnapshot {
-        ExecutionSnapshot { run: self.run.clone(), world: self.world.fork(), trace: self.trace.clone() }
+        ExecutionSnapshot { run: self.run.clone(), simulation: self.simulation.fork(), trace: self.trace.clone() }
     }
 
     /// Replaces the run's commands. Those that have already run must stay the same.
     pub(crate) fn set_commands(&mut self, commands: Vec<TimedCommand>) {
         self.run.commands = commands;
-        self.world.set_commands(crate::run::enabled_commands(&self.run.commands).into());
+        self.simulation.set_commands(crate::run::enabled_commands(&self.run.commands).into());
     }
 
     /// Adds commands at or after the current moment.
@@ -137,7 +137,7 @@ impl RunExecution {
     /// Returns the position at which to schedule a new command so that it runs before the next event. Its time is as round a
     /// number as possible.
     pub(crate) fn position_for_new_command(&mut self) -> RunPosition {
-        self.world.hand_moment()
+        self.simulation.hand_moment()
     }
 
     pub(crate) fn run(&self) -> &Run {
@@ -145,16 +145,16 @@ impl RunExecution {
     }
 
     pub(crate) fn world(&self) -> &dyn Running {
-        self.world.as_ref()
+        self.simulation.as_ref()
     }
 
     pub(crate) fn now(&self) -> Time {
-        self.world.moment().at
+        self.simulation.moment().at
     }
 
     /// The fraction of the run's virtual time that has elapsed, from 0 to 1.
     pub fn fraction_of_virtual_time_elapsed(&self) -> f32 {
-        (self.world.moment().at.0 as f64 / self.run.end.0.max(1) as f64).min(1.0) as f32
+        (self.simulation.moment().at.0 as f64 / self.run.end.0.max(1) as f64).min(1.0) as f32
     }
 
     /// Why the history cannot be checked, if it cannot.
@@ -187,12 +187,12 @@ impl RunExecution {
 
     /// The number of events so far.
     pub fn event_count(&self) -> EventId {
-        self.world.events()
+        self.simulation.events()
     }
 
     /// The trace hash so far.
     pub fn trace_digest(&self) -> u64 {
-        self.world.digest()
+        self.simulation.digest()
     }
 
     /// Why the run was stopped early, if it was.
@@ -202,18 +202,18 @@ impl RunExecution {
 
     /// The status of each invariant.
     pub fn invariant_statuses(&self) -> &[InvariantStatus] {
-        self.world.standings()
+        self.simulation.standings()
     }
 
     /// The verdict on the lab's main guarantee for the history so far.
     pub fn main_guarantee_verdict(&self) -> LiveVerdict {
-        self.checker.main_guarantee_verdict(&self.trace, self.world.events())
+        self.checker.main_guarantee_verdict(&self.trace, self.simulation.events())
     }
 
     /// The status of each of the lab's guarantees.
     pub fn guarantee_statuses(&self) -> Vec<GuaranteeStatus> {
-        let now = RunPosition::end_of(self.world.moment().at);
-        guarantee_status::guarantee_statuses(&self.run, &self.trace, &self.checker, self.world.events(), now)
+        let now = RunPosition::end_of(self.simulation.moment().at);
+        guarantee_status::guarantee_statuses(&self.run, &self.trace, &self.checker, self.simulation.events(), now)
     }
 
     /// The evidence of a violation in the history, if the checkers have found any.
@@ -223,7 +223,7 @@ impl RunExecution {
 
     /// The values of the lab's measures, in the order they are declared.
     pub fn measure_values(&self) -> Vec<f64> {
-        measures::compute_measures(self.run.lab(), &self.trace, self.world.moment().at)
+        measures::compute_measures(self.run.lab(), &self.trace, self.simulation.moment().at)
     }
 
     /// Determines what caused a guarantee or an invariant to be violated at `event`.
@@ -245,9 +245,9 @@ impl RunExecution {
             schema: JSON_SCHEMA_VERSION,
             lab: lab.about().id,
             seed: self.run.seed,
-            events: self.world.events().0,
-            virtual_ns: self.world.moment().at.0,
-            trace_hash: format!("{:016x}", self.world.digest()),
+            events: self.simulation.events().0,
+            virtual_ns: self.simulation.moment().at.0,
+            trace_hash: format!("{:016x}", self.simulation.digest()),
             operations: OperationCounts::from_trace(&self.trace),
             at_end: self.final_state(),
             measures: MeasureValues(names.zip(self.measure_values()).collect()),
@@ -263,7 +263,7 @@ impl RunExecution {
                 self.final_moment(),
                 true,
             ),
-            link: self.run.to_link(RunPosition::end_of(self.run.end), Some(self.world.digest())),
+            link: self.run.to_link(RunPosition::end_of(self.run.end), Some(self.simulation.digest())),
             stopped: self.stop_reason.clone(),
         }
     }
@@ -281,7 +281,7 @@ impl RunExecution {
     }
 
     fn final_state(&self) -> FinalClusterState {
-        let view = self.world.view();
+        let view = self.simulation.view();
         let leads = |actor: &ActorView| {
             let role = actor.role.filter(|role| role.rank == RoleCategory::Leader)?;
             Some(SelfDeclaredLeader { node: actor.id.to_string(), role: role.label, replaced: actor.stale })
@@ -304,7 +304,7 @@ impl RunExecution {
 
     /// The moment at which the run finished: its scheduled end or, if it was stopped early, the time at which it stopped.
     fn final_moment(&self) -> RunPosition {
-        let end = if self.stop_reason.is_some() { self.world.moment().at } else { self.run.end };
+        let end = if self.stop_reason.is_some() { self.simulation.moment().at } else { self.run.end };
         RunPosition::end_of(end)
     }
 

@@ -206,7 +206,7 @@ const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends wi
 /// Parser state: the statements read so far.
 struct RunTextParser {
     run: Option<Run>,
-    warning: Option<String>,
+    lab_revision_warning: Option<String>,
     has_seed_line: bool,
     has_chaos_line: bool,
     has_run_length_line: bool,
@@ -243,7 +243,7 @@ impl RunTextParser {
                 let then = u32::try_from(revision).unwrap_or(u32::MAX);
                 run.parameters =
                     Parameters::defaults_at_revision(lab.parameters(), then).with_names(lab.names());
-                self.warning = Some(format!(
+                self.lab_revision_warning = Some(format!(
                     "this run was saved with another version of the lab ({id} revision {revision}, now {here}), \
                      so it may replay differently"
                 ));
@@ -366,12 +366,12 @@ impl RunTextParser {
         if !run.fits_size_limit(0) {
             return Err(at_end(ParseRunErrorKind::TextTooLong));
         }
-        Ok(ParsedRun { run, shown, digest: self.expected_digest, warning: self.warning })
+        Ok(ParsedRun { run, shown, digest: self.expected_digest, warning: self.lab_revision_warning })
     }
 }
 
-fn reject_duplicate_statement(is_first: bool, keyword: &'static str) -> Result<(), ParseRunErrorKind> {
-    if is_first { Ok(()) } else { Err(ParseRunErrorKind::Twice(keyword)) }
+fn reject_duplicate_statement(is_first_occurrence: bool, keyword: &'static str) -> Result<(), ParseRunErrorKind> {
+    if is_first_occurrence { Ok(()) } else { Err(ParseRunErrorKind::Twice(keyword)) }
 }
 
 /// Parses a moment followed by a command, such as `1.5s cut n1 | n2`.
@@ -431,9 +431,9 @@ impl Run {
         self.to_text(None, None).len() + extra_bytes + BYTES_RESERVED_FOR_FINAL_LINES <= MAX_TEXT_BYTES
     }
 
-    /// Serialises the run in the text format, optionally with the moment on screen (`shown`) and the trace hash at that moment
-    /// (`digest`). The same inputs always produce the same text.
-    pub fn to_text(&self, shown: Option<RunPosition>, digest: Option<u64>) -> String {
+    /// Serialises the run in the text format, optionally with the moment on screen (`shown_moment`) and the trace hash at that
+    /// moment (`trace_digest`). The same inputs always produce the same text.
+    pub fn to_text(&self, shown_moment: Option<RunPosition>, trace_digest: Option<u64>) -> String {
         let about = self.lab().about();
         let mut text = format!("potholes {FORMAT_VERSION}\nlab {} {}\n", about.id, about.revision);
         let mut line = |words: String| {
@@ -457,10 +457,10 @@ impl Run {
         for part in recording.as_bytes().chunks(RECORDING_LINE_WRAP_BYTES) {
             line(format!("recording {}", String::from_utf8_lossy(part)));
         }
-        if let Some(digest) = digest {
+        if let Some(digest) = trace_digest {
             line(format!("digest {:08x}", short_digest(digest)));
         }
-        if let Some(shown) = shown {
+        if let Some(shown) = shown_moment {
             line(format!("shown {shown}"));
         }
         text
@@ -474,7 +474,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut parser = RunTextParser {
         run: None,
-        warning: None,
+        lab_revision_warning: None,
         has_seed_line: false,
         has_chaos_line: false,
         has_run_length_line: false,

@@ -17,7 +17,7 @@ const SAMPLES_PER_RUN: u64 = 150;
 const EVENT_COST_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
-    world: Box<dyn Running>,
+    simulation: Box<dyn Running>,
     trace: Trace,
     commands: Vec<TimedCommand>,
     series: Vec<TimeSeries>,
@@ -30,7 +30,7 @@ pub(super) struct MeasureSampler {
 impl MeasureSampler {
     pub fn new(run: &Run) -> Self {
         Self {
-            world: run.lab().start(run.kernel_setup()),
+            simulation: run.lab().start(run.kernel_setup()),
             trace: Trace::default(),
             commands: enabled_commands(&run.commands),
             series: run.lab().measures().iter().map(|_| TimeSeries::new_linearly_interpolated()).collect(),
@@ -39,13 +39,13 @@ impl MeasureSampler {
         }
     }
 
-    /// Simulates about `max_events` more events of `run`, no further than the position `frontier`, and takes the samples that
-    /// fall due. Returns true if work remains. `run` must be unchanged up to the moment that the sampler has reached, but later
-    /// commands may differ.
-    pub fn advance_sampling(&mut self, run: &Run, frontier: RunPosition, max_events: u64) -> bool {
+    /// Simulates about `max_events` more events of `run`, no further than the position `simulated_until`, and takes the samples
+    /// that fall due. Returns true if work remains. `run` must be unchanged up to the moment that the sampler has reached, but
+    /// later commands may differ.
+    pub fn advance_sampling(&mut self, run: &Run, simulated_until: RunPosition, max_events: u64) -> bool {
         let commands = enabled_commands(&run.commands);
         if commands != self.commands {
-            self.world.set_commands(commands.clone().into());
+            self.simulation.set_commands(commands.clone().into());
             self.commands = commands;
         }
         let mut left = max_events;
@@ -56,21 +56,21 @@ impl MeasureSampler {
             );
             if self.is_simulation_stuck
                 || self.next_sample_number > SAMPLES_PER_RUN
-                || RunPosition::end_of(at) > frontier.max(RunPosition::end_of(frontier.at))
+                || RunPosition::end_of(at) > simulated_until.max(RunPosition::end_of(simulated_until.at))
             {
                 return false;
             }
             if left == 0 {
                 return true;
             }
-            let before = self.world.events().0;
+            let before = self.simulation.events().0;
             let events_left = DEFAULT_MAX_EVENTS.saturating_sub(before);
-            let stop = self.world.advance(
+            let stop = self.simulation.advance(
                 RunPosition::end_of(at),
                 left.min(events_left),
                 &mut TraceRecorder::for_trace(&mut self.trace),
             );
-            left = left.saturating_sub((self.world.events().0 - before).max(1));
+            left = left.saturating_sub((self.simulation.events().0 - before).max(1));
             match stop {
                 StopReason::EventLimit if events_left > 0 => continue,
                 StopReason::EventLimit | StopReason::Stuck(_) => self.is_simulation_stuck = true,

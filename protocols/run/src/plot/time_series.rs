@@ -44,13 +44,13 @@ impl TimeSeries {
         &self.points
     }
 
-    /// Returns the held or interpolated value at time `at`. Returns `None` before the first point and in a gap.
-    pub fn value_at(&self, at: f64) -> Option<f64> {
-        let next = self.points.partition_point(|point| point.0 <= at);
+    /// Returns the held or interpolated value at time `at_seconds`. Returns `None` before the first point and in a gap.
+    pub fn value_at(&self, at_seconds: f64) -> Option<f64> {
+        let next = self.points.partition_point(|point| point.0 <= at_seconds);
         let (before, value) = *self.points.get(next.checked_sub(1)?)?;
         let sloping = self.points.get(next).filter(|_| !self.is_step_function);
         let value = match sloping {
-            Some((after, to)) if *after > before => value + (to - value) * (at - before) / (after - before),
+            Some((after, to)) if *after > before => value + (to - value) * (at_seconds - before) / (after - before),
             _ => value,
         };
         value.is_finite().then_some(value)
@@ -73,21 +73,21 @@ impl TimeSeries {
         (low, high)
     }
 
-    /// The minimum and maximum value between two times, including the last point before `from`. `None` if there are no
+    /// The minimum and maximum value between two times, including the last point before `from_seconds`. `None` if there are no
     /// values.
-    pub fn value_range(&self, from: f64, to: f64) -> Option<(f64, f64)> {
-        let start = self.points.partition_point(|point| point.0 < from).saturating_sub(1);
-        let end = self.points.partition_point(|point| point.0 <= to);
+    pub fn value_range(&self, from_seconds: f64, to_seconds: f64) -> Option<(f64, f64)> {
+        let start = self.points.partition_point(|point| point.0 < from_seconds).saturating_sub(1);
+        let end = self.points.partition_point(|point| point.0 <= to_seconds);
         let (low, high) = self.min_max_between(start, end.max(start));
         (low <= high).then_some((low, high))
     }
 
-    /// Returns the `(time, value)` points to draw between the times `from` and `to`, plus the nearest point outside each end. The
-    /// range is divided into `columns` equal columns. If there are more than four points per column overall, each column keeps
-    /// only its first, lowest, highest and last value.
-    pub fn downsampled(&self, from: f64, to: f64, columns: usize) -> Vec<(f64, f64)> {
-        let start = self.points.partition_point(|point| point.0 < from).saturating_sub(1);
-        let end = (self.points.partition_point(|point| point.0 <= to) + 1).min(self.points.len());
+    /// Returns the `(time, value)` points to draw between the times `from_seconds` and `to_seconds`, plus the nearest point
+    /// outside each end. The range is divided into `columns` equal columns. If there are more than four points per column
+    /// overall, each column keeps only its first, lowest, highest and last value.
+    pub fn downsampled(&self, from_seconds: f64, to_seconds: f64, columns: usize) -> Vec<(f64, f64)> {
+        let start = self.points.partition_point(|point| point.0 < from_seconds).saturating_sub(1);
+        let end = (self.points.partition_point(|point| point.0 <= to_seconds) + 1).min(self.points.len());
         let columns = columns.max(1);
         if end.saturating_sub(start) <= 4 * columns {
             return self.points.get(start..end).unwrap_or_default().to_vec();
@@ -95,7 +95,7 @@ impl TimeSeries {
         let mut thin = Vec::with_capacity(4 * columns + 2);
         let mut at = start;
         for column in 1..=columns {
-            let until = from + (to - from) * column as f64 / columns as f64;
+            let until = from_seconds + (to_seconds - from_seconds) * column as f64 / columns as f64;
             let next = at + self.points[at..end].partition_point(|point| point.0 < until);
             if next == at {
                 continue;

@@ -84,12 +84,12 @@ impl OperatorConsole {
         }
     }
 
-    /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe. `order`
-    /// is the sequence number of the last restart command that the server executed.
-    fn on_status_report(&mut self, from: ActorId, serving: bool, order: u64, context: &mut Context<'_>) {
+    /// Records index server `from`'s report of whether it is `serving`, and starts the next restart if that is now safe.
+    /// `last_executed_number` is the sequence number of the last restart command that the server executed.
+    fn on_status_report(&mut self, from: ActorId, serving: bool, last_executed_number: u64, context: &mut Context<'_>) {
         if let Some(command) = self.last_command.filter(|command| command.target_server == from) {
             // The report predates the restart command.
-            if order < command.command_number {
+            if last_executed_number < command.command_number {
                 return;
             }
             self.is_last_restart_done |= serving;
