@@ -118,14 +118,14 @@ pub struct Network {
 
 impl Network {
     /// Creates a lossless network in which every link's latency is drawn uniformly from the range `(min, max)`.
-    pub fn with_uniform_latency(latency: (Span, Span)) -> Self {
-        let profile = LinkProfile::lossless(LatencyModel::Uniform(latency.0, latency.1));
+    pub fn with_uniform_latency(latency_range: (Span, Span)) -> Self {
+        let profile = LinkProfile::lossless(LatencyModel::Uniform(latency_range.0, latency_range.1));
         Self::full_mesh(profile.clone(), profile)
     }
 
     /// A full mesh with these profiles for node links and client links.
-    pub fn full_mesh(nodes: LinkProfile, clients: LinkProfile) -> Self {
-        Self { nodes, clients, mesh: true }
+    pub fn full_mesh(node_links: LinkProfile, client_links: LinkProfile) -> Self {
+        Self { nodes: node_links, clients: client_links, mesh: true }
     }
 
     /// Returns a link's profile, before any faults.

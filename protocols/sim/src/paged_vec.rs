@@ -172,12 +172,12 @@ impl<L: List> DoubleEndedIterator for Iter<'_, L> {
 impl<L: List> ExactSizeIterator for Iter<'_, L> {}
 impl<L: List> FusedIterator for Iter<'_, L> {}
 
-/// Returns the index of the first item that does not satisfy `fits`, like [`slice::partition_point`].
-pub(crate) fn partition_point<'a, L: List>(list: &'a L, mut fits: impl FnMut(L::Item<'a>) -> bool) -> usize {
+/// Returns the index of the first item that does not satisfy `predicate`, like [`slice::partition_point`].
+pub(crate) fn partition_point<'a, L: List>(list: &'a L, mut predicate: impl FnMut(L::Item<'a>) -> bool) -> usize {
     let (mut low, mut high) = (0, list.count());
     while low < high {
         let middle = low + (high - low) / 2;
-        if fits(list.at(middle)) {
+        if predicate(list.at(middle)) {
             low = middle + 1;
         } else {
             high = middle;

@@ -160,8 +160,8 @@ impl Parameter {
 
     /// Records the defaults that the parameter had in earlier revisions of the lab, so that saved runs keep their meaning. Each
     /// pair is `(revision, old_default)`: `(2, off)` means that the default was off before revision 2.
-    pub const fn with_earlier_defaults(mut self, earlier: &'static [(u32, ParameterValue)]) -> Self {
-        self.earlier = earlier;
+    pub const fn with_earlier_defaults(mut self, defaults_by_revision: &'static [(u32, ParameterValue)]) -> Self {
+        self.earlier = defaults_by_revision;
         self
     }
 

@@ -101,13 +101,13 @@ pub struct Cluster<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// Iterates over the actors that are up and for which `kind` returns a state, as `(ID, state)`. For example,
+    /// Iterates over the actors that are up and for which `select_state` returns a state, as `(ID, state)`. For example,
     /// `cluster.running(Actor::server)` yields the running servers.
     pub fn running<T: 'a>(
         &self,
-        kind: fn(&P::Actor) -> Option<&T>,
+        select_state: fn(&P::Actor) -> Option<&T>,
     ) -> impl DoubleEndedIterator<Item = (ActorId, &'a T)> + Clone {
-        self.actors.iter().filter_map(move |(id, state, _)| Some((*id, kind((*state)?)?)))
+        self.actors.iter().filter_map(move |(id, state, _)| Some((*id, select_state((*state)?)?)))
     }
 
     /// Returns an actor's volatile state, or `None` if the actor is down or does not exist.
@@ -365,12 +365,12 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::check_verb(verb, words)
     }
 
-    /// Returns the reason why the request `verb` with the arguments `words` is unsupported with these settings, even though it
+    /// Returns the reason why the request `verb` with the arguments `args` is unsupported with these settings, even though it
     /// passes validation. Returns `None` if it is supported.
     fn unsupported_request(
         _settings: &Self::Settings,
         _verb: &str,
-        _words: &[std::sync::Arc<str>],
+        _args: &[std::sync::Arc<str>],
     ) -> Option<String> {
         None
     }

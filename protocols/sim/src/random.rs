@@ -79,11 +79,11 @@ impl RngKeyPrefixes {
         Self(keys)
     }
 
-    /// Returns these key prefixes with `number` mixed in, which changes all later random numbers of the run. The `redraw` command
+    /// Returns these key prefixes with `extra_seed` mixed in, which changes all later random numbers of the run. The `redraw` command
     /// uses this to try an alternative future.
-    pub fn reseeded_with(mut self, number: u32) -> Self {
+    pub fn reseeded_with(mut self, extra_seed: u32) -> Self {
         for key in &mut self.0 {
-            *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), number.into());
+            *key = mix_word(mix_word(*key, RESEED_DOMAIN_SEPARATOR), extra_seed.into());
         }
         self
     }

@@ -79,7 +79,7 @@ pub struct ActorGroup {
 pub struct Roster {
     actor_kinds: Vec<(ActorId, ActorKind)>,
     groups: Vec<ActorGroup>,
-    connections: Vec<[Vec<ActorId>; 2]>,
+    connected_group_pairs: Vec<[Vec<ActorId>; 2]>,
 }
 
 impl Roster {
@@ -98,11 +98,11 @@ impl Roster {
         self
     }
 
-    /// Declares that each actor in `these` exchanges messages with each actor in `those`. Once a lab declares any connection, the
+    /// Declares that each actor in `actors` exchanges messages with each actor in `peers`. Once a lab declares any connection, the
     /// cluster diagram hides the undeclared links, unless they carry a message, have a fault or are selected.
     #[must_use]
-    pub fn with_connections(mut self, these: &[ActorId], those: &[ActorId]) -> Self {
-        self.connections.push([these.to_vec(), those.to_vec()]);
+    pub fn with_connections(mut self, actors: &[ActorId], peers: &[ActorId]) -> Self {
+        self.connected_group_pairs.push([actors.to_vec(), peers.to_vec()]);
         self
     }
 
@@ -124,7 +124,7 @@ impl Roster {
 
     /// Whether the lab declares which actors are connected.
     pub fn has_declared_connections(&self) -> bool {
-        !self.connections.is_empty()
+        !self.connected_group_pairs.is_empty()
     }
 
     /// Whether the lab declares a connection between these two actors. Always true if it declares no connections at all.
@@ -132,7 +132,7 @@ impl Roster {
         let joins = |[these, those]: &[Vec<ActorId>; 2]| {
             these.contains(&one) && those.contains(&other) || these.contains(&other) && those.contains(&one)
         };
-        self.connections.is_empty() || self.connections.iter().any(joins)
+        self.connected_group_pairs.is_empty() || self.connected_group_pairs.iter().any(joins)
     }
 }
 

@@ -104,21 +104,21 @@ impl Sites {
     }
 }
 
-/// Parses the recorded commands in `marks` and replaces each site name with the site's members at that point, starting from
+/// Parses the recorded commands in `records` and replaces each site name with the site's members at that point, starting from
 /// `initial_sites`. Returns each resulting command with the record that it came from. Roles such as `@leader` are left
 /// unresolved, and a partition that names a single site does not list its other side.
 pub fn expand_sites_in_recorded_commands<'a>(
     initial_sites: &Sites,
-    marks: impl IntoIterator<Item = &'a ExecutedCommand>,
+    records: impl IntoIterator<Item = &'a ExecutedCommand>,
 ) -> Vec<(Command, &'a ExecutedCommand)> {
     let mut sites = initial_sites.clone();
     let mut given = Vec::new();
-    for mark in marks {
-        let Ok(command) = parse_command(&mark.text) else { continue };
+    for record in records {
+        let Ok(command) = parse_command(&record.text) else { continue };
         if let Command::Site { name, who } = &command {
             sites.set_members(name, who);
         }
-        given.extend(sites.expand_command(&command, &[], &|_| None).into_iter().map(|one| (one, mark)));
+        given.extend(sites.expand_command(&command, &[], &|_| None).into_iter().map(|one| (one, record)));
     }
     given
 }

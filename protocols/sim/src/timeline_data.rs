@@ -377,13 +377,13 @@ impl MessageArrows {
     pub(crate) fn record_outcome(
         &mut self,
         id: MessageId,
-        end: MessageOutcome,
+        outcome: MessageOutcome,
         at: Time,
         event: EventId,
     ) -> Option<Time> {
         let arrow = self.packed_arrows.get_mut(usize::try_from(id.0).ok()?)?;
         (arrow.ended_at, arrow.end_event) = (at, narrow_id_to_u32(event.0));
-        arrow.outcome_role_and_flags = arrow.outcome_role_and_flags & !7 | end as u8;
+        arrow.outcome_role_and_flags = arrow.outcome_role_and_flags & !7 | outcome as u8;
         Some(arrow.sent_at)
     }
 
@@ -562,15 +562,15 @@ impl TimelineData {
         low..high.max(low)
     }
 
-    /// Restores the message arrows to their state just before `event`, at time `end`. Only the first `arrow_count` arrows and
-    /// their message kinds are kept. Messages that were delivered or lost at or after `event` are in flight again.
-    pub(crate) fn rewind_arrows(&mut self, arrow_count: usize, event: EventId, end: Time) {
+    /// Restores the message arrows to their state just before `first_undone_event`, at time `rewind_time`. Only the first `arrow_count` arrows and
+    /// their message kinds are kept. Messages that were delivered or lost at or after `first_undone_event` are in flight again.
+    pub(crate) fn rewind_arrows(&mut self, arrow_count: usize, first_undone_event: EventId, rewind_time: Time) {
         self.arrows.truncate(arrow_count);
         self.kinds.truncate(self.arrows.first_arrow_index_by_kind.len());
-        let event = narrow_id_to_u32(event.0);
-        for index in self.arrow_indices_between(end, Time::MAX) {
+        let first_undone_event = narrow_id_to_u32(first_undone_event.0);
+        for index in self.arrow_indices_between(rewind_time, Time::MAX) {
             let Some(arrow) = self.arrows.packed_arrows.get_mut(index) else { break };
-            if arrow.outcome_role_and_flags & 7 != MessageOutcome::InFlight as u8 && arrow.end_event >= event
+            if arrow.outcome_role_and_flags & 7 != MessageOutcome::InFlight as u8 && arrow.end_event >= first_undone_event
             {
                 (arrow.ended_at, arrow.end_event) = (Time::MAX, u32::MAX);
                 arrow.outcome_role_and_flags &= !7;

@@ -203,7 +203,7 @@ const WIDE_TIMER_MARKER: u32 = u32::MAX;
 /// A run's events, indexed by [`EventId`]. They are stored packed and returned by value.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EventLog {
-    packed: PagedVec<PackedEvent>,
+    packed_events: PagedVec<PackedEvent>,
     /// The packed timers that need more than 32 bits, sorted by event index.
     wide_timer_ids_by_event: Vec<(u32, u64)>,
 }
@@ -214,14 +214,14 @@ impl List for EventLog {
     type Item<'a> = EventRecord;
 
     fn count(&self) -> usize {
-        self.packed.len()
+        self.packed_events.len()
     }
 
     #[inline]
     fn at(&self, index: usize) -> EventRecord {
         let PackedEvent {
             at, trigger_event, previous_event, event_kind_payload, raw_actor_id, kind_tag, ..
-        } = self.packed.at(index);
+        } = self.packed_events.at(index);
         let kind = match kind_tag {
             1 => EventKind::ActorStarted,
             2 => EventKind::Deliver(MessageId(widen_id_to_u64(event_kind_payload))),
@@ -247,13 +247,13 @@ impl EventLog {
     /// Returns the causal predecessors of the event at an index.
     #[inline]
     pub fn causal_links(&self, index: usize) -> Option<CausalLinks> {
-        self.packed.get(index).map(PackedEvent::causal_links)
+        self.packed_events.get(index).map(PackedEvent::causal_links)
     }
 
     /// Returns the [`CausalLinks`] of a block of up to 64 events, starting at event `64 * block_index`, for bulk scans.
     #[inline]
     pub fn causal_links_block(&self, block_index: usize) -> CausalLinksBlock<'_> {
-        CausalLinksBlock { packed_events: self.packed.slice_within_page(block_index * 64, 64) }
+        CausalLinksBlock { packed_events: self.packed_events.slice_within_page(block_index * 64, 64) }
     }
 
     /// Appends an event.
@@ -265,7 +265,7 @@ impl EventLog {
             EventKind::Command(mark) => mark,
             _ => 0,
         };
-        self.packed.push(PackedEvent {
+        self.packed_events.push(PackedEvent {
             at: record.at,
             trigger_event: narrow_id_to_u32(record.trigger.0),
             previous_event: narrow_id_to_u32(record.previous.0),
@@ -284,12 +284,12 @@ impl EventLog {
         let plain = match record.kind {
             EventKind::Deliver(_) | EventKind::DiskSynced => true,
             EventKind::Timer(_) => {
-                let before = self.packed.len().checked_sub(1).and_then(|last| self.packed.get(last));
+                let before = self.packed_events.len().checked_sub(1).and_then(|last| self.packed_events.get(last));
                 before.is_none_or(|before| before.at != record.at)
             }
             _ => false,
         };
-        let trigger = usize::try_from(record.trigger.0).ok().and_then(|at| self.packed.get(at));
+        let trigger = usize::try_from(record.trigger.0).ok().and_then(|at| self.packed_events.get(at));
         // An event without a trigger depends only on its own actor.
         let actor = trigger.map_or(record.actor, |trigger| {
             (trigger.raw_actor_id != 0).then(|| ActorId::from_raw(trigger.raw_actor_id))
@@ -298,17 +298,17 @@ impl EventLog {
     }
 
     #[inline]
-    fn pack_timer_id(&mut self, packed: u64) -> u32 {
-        let narrow = narrow_id_to_u32(packed);
+    fn pack_timer_id(&mut self, timer_id: u64) -> u32 {
+        let narrow = narrow_id_to_u32(timer_id);
         if narrow == WIDE_TIMER_MARKER {
-            self.store_wide_timer_id(packed);
+            self.store_wide_timer_id(timer_id);
         }
         narrow
     }
 
     #[cold]
-    fn store_wide_timer_id(&mut self, packed: u64) {
-        self.wide_timer_ids_by_event.push((self.packed.len() as u32, packed));
+    fn store_wide_timer_id(&mut self, timer_id: u64) {
+        self.wide_timer_ids_by_event.push((self.packed_events.len() as u32, timer_id));
     }
 
     fn unpack_timer_id(&self, index: usize, payload: u32) -> u64 {
@@ -321,13 +321,13 @@ impl EventLog {
 
     /// Keeps the first `len` events and discards the rest.
     pub fn truncate(&mut self, len: usize) {
-        self.packed.truncate(len);
+        self.packed_events.truncate(len);
         self.wide_timer_ids_by_event
             .truncate(self.wide_timer_ids_by_event.partition_point(|(event, _)| (*event as usize) < len));
     }
 
     fn size_bytes(&self) -> u64 {
-        self.packed.size_bytes() + (self.wide_timer_ids_by_event.capacity() * size_of::<(u32, u64)>()) as u64
+        self.packed_events.size_bytes() + (self.wide_timer_ids_by_event.capacity() * size_of::<(u32, u64)>()) as u64
     }
 }
 

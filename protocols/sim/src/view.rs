@@ -356,8 +356,8 @@ impl TableEntry {
 
     /// Sets the emphasis.
     #[must_use]
-    pub fn emphasised(mut self, tone: Emphasis) -> Self {
-        self.tone = tone;
+    pub fn emphasised(mut self, emphasis: Emphasis) -> Self {
+        self.tone = emphasis;
         self
     }
 
@@ -370,8 +370,8 @@ impl TableEntry {
 
     /// Sets the tooltip.
     #[must_use]
-    pub fn with_tooltip(mut self, detail: impl Into<Arc<str>>) -> Self {
-        self.detail = detail.into();
+    pub fn with_tooltip(mut self, tooltip: impl Into<Arc<str>>) -> Self {
+        self.detail = tooltip.into();
         self
     }
 }

@@ -168,8 +168,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     /// Returns the key's entry for in-place manipulation.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         match self.pairs.find_index(&key) {
-            Ok(index) => Entry::Occupied(OccupiedEntry { map: self, index, key, get_mut: Self::get_mut }),
-            Err(_) => Entry::Vacant(VacantEntry { map: self, key, insert: Self::insert_and_borrow }),
+            Ok(index) => Entry::Occupied(OccupiedEntry { map: self, index, key, get_mut_fn: Self::get_mut }),
+            Err(_) => Entry::Vacant(VacantEntry { map: self, key, insert_fn: Self::insert_and_borrow }),
         }
     }
 
@@ -242,7 +242,7 @@ pub struct OccupiedEntry<'a, K, V> {
     key: K,
     /// A pointer to [`SortedMap::get_mut`]. `LiteMap` gives mutable access to a value only by key, which requires `K: Ord`.
     /// Storing the function spares this type's methods that bound.
-    get_mut: for<'m> fn(&'m mut SortedMap<K, V>, &K) -> Option<&'m mut V>,
+    get_mut_fn: for<'m> fn(&'m mut SortedMap<K, V>, &K) -> Option<&'m mut V>,
 }
 
 /// A view of a key that is not in the map.
@@ -251,7 +251,7 @@ pub struct VacantEntry<'a, K, V> {
     key: K,
     /// A pointer to the function that inserts into the map. Inserting requires `K: Ord`, and storing the function spares this
     /// type's methods that bound.
-    insert: fn(&mut SortedMap<K, V>, K, V) -> &mut V,
+    insert_fn: fn(&mut SortedMap<K, V>, K, V) -> &mut V,
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
@@ -306,12 +306,12 @@ impl<'a, K, V> OccupiedEntry<'a, K, V> {
 
     /// Returns a mutable reference to the value.
     pub fn get_mut(&mut self) -> &mut V {
-        (self.get_mut)(self.map, &self.key).expect("an occupied entry's key is in the map")
+        (self.get_mut_fn)(self.map, &self.key).expect("an occupied entry's key is in the map")
     }
 
     /// Converts the entry into a mutable reference that lives as long as the borrow of the map.
     pub fn into_mut(self) -> &'a mut V {
-        (self.get_mut)(self.map, &self.key).expect("an occupied entry's key is in the map")
+        (self.get_mut_fn)(self.map, &self.key).expect("an occupied entry's key is in the map")
     }
 
     /// Replaces the value and returns the old one.
@@ -338,7 +338,7 @@ impl<'a, K, V> VacantEntry<'a, K, V> {
 
     /// Inserts the value and returns a mutable reference to it.
     pub fn insert(self, value: V) -> &'a mut V {
-        (self.insert)(self.map, self.key, value)
+        (self.insert_fn)(self.map, self.key, value)
     }
 }
 

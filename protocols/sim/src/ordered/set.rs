@@ -70,7 +70,7 @@ impl<T> SortedSet<T> {
 }
 
 impl<T: Ord> SortedSet<T> {
-    fn search<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
+    fn binary_search<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,
     {
@@ -82,7 +82,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.search(item).is_ok()
+        self.binary_search(item).is_ok()
     }
 
     /// Returns the stored item that equals `item`.
@@ -90,12 +90,12 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.search(item).ok().map(|at| &self.items[at])
+        self.binary_search(item).ok().map(|at| &self.items[at])
     }
 
     /// Adds an item. Returns true if it was not already present.
     pub fn insert(&mut self, item: T) -> bool {
-        let place = self.search(&item);
+        let place = self.binary_search(&item);
         if let Err(at) = place {
             self.items.insert(at, item);
         }
@@ -104,7 +104,7 @@ impl<T: Ord> SortedSet<T> {
 
     /// Adds an item, and returns the equal item that it replaced, if any.
     pub fn replace(&mut self, item: T) -> Option<T> {
-        match self.search(&item) {
+        match self.binary_search(&item) {
             Ok(at) => Some(std::mem::replace(&mut self.items[at], item)),
             Err(at) => {
                 self.items.insert(at, item);
@@ -126,7 +126,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        self.search(item).ok().map(|at| self.items.remove(at))
+        self.binary_search(item).ok().map(|at| self.items.remove(at))
     }
 
     /// Iterates over the items within `bounds`.
@@ -142,7 +142,7 @@ impl<T: Ord> SortedSet<T> {
     where
         T: Borrow<Q>,
     {
-        let (Ok(at) | Err(at)) = self.search(item);
+        let (Ok(at) | Err(at)) = self.binary_search(item);
         Self { items: self.items.split_off(at) }
     }
 

@@ -161,8 +161,8 @@ impl MonitorReport {
     }
 
     /// Reports a violation of a guarantee, with a sentence that describes it.
-    pub fn violation(&mut self, invariant: impl Place, sentence: String) {
-        self.violations.push((invariant.place() as u16, sentence));
+    pub fn violation(&mut self, invariant: impl Place, description: String) {
+        self.violations.push((invariant.place() as u16, description));
     }
 
     /// The reported violations, each as the invariant's index and a description.
@@ -176,15 +176,15 @@ impl MonitorReport {
         self.reached_goals.push(invariant.place() as u16);
     }
 
-    /// Reports a violation of the guarantee if `is_violated` is true. `sentence` runs only in that case.
+    /// Reports a violation of the guarantee if `is_violated` is true. `description` runs only in that case.
     pub fn violation_if(
         &mut self,
         is_violated: bool,
         invariant: impl Place,
-        sentence: impl FnOnce() -> String,
+        description: impl FnOnce() -> String,
     ) {
         if is_violated {
-            self.violation(invariant, sentence());
+            self.violation(invariant, description());
         }
     }
 

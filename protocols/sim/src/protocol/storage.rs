@@ -111,8 +111,8 @@ impl<P: Protocol> PayloadAndDiskStore<P> {
         self.messages.get(handle as usize).and_then(Option::as_ref)
     }
 
-    pub(crate) fn disk_mut(&mut self, slot: ActorIndex) -> &mut Disk<P> {
-        &mut self.disks[usize::from(slot)]
+    pub(crate) fn disk_mut(&mut self, actor_index: ActorIndex) -> &mut Disk<P> {
+        &mut self.disks[usize::from(actor_index)]
     }
 }
 

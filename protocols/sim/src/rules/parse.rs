@@ -62,11 +62,11 @@ impl RuleCard {
         self.rules.last_mut().ok_or("a rule's heading, “### ID: title”")
     }
 
-    fn parse_line(&mut self, heading: &str, line: &str) -> LineParseResult {
-        if heading == "Rules" {
+    fn parse_line(&mut self, section_heading: &str, line: &str) -> LineParseResult {
+        if section_heading == "Rules" {
             return self.parse_rule_line(line);
         }
-        if heading.is_empty() {
+        if section_heading.is_empty() {
             match (line.strip_prefix("# "), line.strip_prefix("Source: ")) {
                 (Some(lab), _) => self.lab_id = lab.to_owned(),
                 (_, Some(source)) => self.source_document = source.to_owned(),
@@ -75,12 +75,12 @@ impl RuleCard {
             return Ok(());
         }
         let item = line.strip_prefix("- ").ok_or("a list item on a single line")?;
-        if heading == "Differences" {
+        if section_heading == "Differences" {
             self.differences_from_real_system.push(item.to_owned());
             return Ok(());
         }
         let (role, text) = item.split_once(": ").ok_or("“- Role: description”")?;
-        if heading == "Roles" {
+        if section_heading == "Roles" {
             self.roles.push((role.to_owned(), text.to_owned()));
         } else {
             let durable = role.strip_suffix(", durable");
