@@ -326,10 +326,10 @@ fn paint_cell(paint: &mut ChartPainter<'_>, rect: Rect, cell: &LogCell) {
 }
 
 /// The tooltip for a column of a row, if there is an entry or a snapshot there.
-fn cell_tooltip(row: &LogRow, column: u64, version_word: &str) -> Option<String> {
+fn cell_tooltip(row: &LogRow, column: u64, version_label: &str) -> Option<String> {
     let cell = row.cells.binary_search_by_key(&column, |cell| cell.column).ok();
     match cell.and_then(|at| row.cells.get(at)) {
-        Some(cell) => Some(describe_log_cell(row.actor, cell, version_word)),
+        Some(cell) => Some(describe_log_cell(row.actor, cell, version_label)),
         None if column < row.first => {
             Some(format!("Entry {column} has been compacted into {}'s snapshot", row.actor))
         }
@@ -350,11 +350,11 @@ fn describe_cell_state(state: LogCellState) -> &'static str {
 }
 
 /// Describes a cell in a sentence: `Entry 4 on n2 (term 2, milk) is known to be committed`.
-fn describe_log_cell(actor: ActorId, cell: &LogCell, version_word: &str) -> String {
+fn describe_log_cell(actor: ActorId, cell: &LogCell, version_label: &str) -> String {
     let LogCell { column, version, text, state } = cell;
     let text = if text.is_empty() { String::new() } else { format!(", {text}") };
-    let version_word = if version_word.is_empty() { "version" } else { version_word };
-    format!("Entry {column} on {actor} ({version_word} {version}{text}) is {}", describe_cell_state(*state))
+    let version_label = if version_label.is_empty() { "version" } else { version_label };
+    format!("Entry {column} on {actor} ({version_label} {version}{text}) is {}", describe_cell_state(*state))
 }
 
 /// Makes a row's name a button that selects its node and describes the visible cells to screen readers.

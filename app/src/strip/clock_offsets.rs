@@ -24,8 +24,8 @@ const AXIS_HEIGHT: f32 = 24.0;
 const MAX_ROWS_WITHOUT_SCROLLING: usize = 8;
 
 /// The clock offset chart's preferred height in points, not counting the panel's header.
-pub fn preferred_height(scale: &ClockOffsetChart) -> f32 {
-    AXIS_HEIGHT + 22.0 * scale.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32 + 8.0
+pub fn preferred_height(chart: &ClockOffsetChart) -> f32 {
+    AXIS_HEIGHT + 22.0 * chart.rows.len().within(1, MAX_ROWS_WITHOUT_SCROLLING) as f32 + 8.0
 }
 
 /// The computed positions of the axis and rows in a chart that shows how far each node's clock is from true time.
@@ -123,9 +123,9 @@ impl<'a> ClockOffsetChartLayout<'a> {
 }
 
 /// The axis range in nanoseconds. It covers all readings, uncertainty intervals and true time, with a margin.
-fn compute_offset_range(scale: &ClockOffsetChart) -> (f64, f64) {
-    let marks = scale.rows.iter().flat_map(|row| row.marks.iter().map(|mark| mark.at));
-    let interval_ends = scale.rows.iter().filter_map(|row| row.doubt).flat_map(|(from, to)| [from, to]);
+fn compute_offset_range(chart: &ClockOffsetChart) -> (f64, f64) {
+    let marks = chart.rows.iter().flat_map(|row| row.marks.iter().map(|mark| mark.at));
+    let interval_ends = chart.rows.iter().filter_map(|row| row.doubt).flat_map(|(from, to)| [from, to]);
     let (low, high) = marks
         .chain(interval_ends)
         .fold((0.0f64, 0.0f64), |(low, high), at| (low.min(at as f64), high.max(at as f64)));

@@ -56,11 +56,11 @@ impl LabViewElement<'_> {
         !matches!(self, LabViewElement::TableEntry(..) | LabViewElement::RingToken(..))
     }
 
-    /// The name that screen readers announce for the element, such as `Keys, row n1` or `Key milk`. `strip_title` is the title of
+    /// The name that screen readers announce for the element, such as `Keys, row n1` or `Key milk`. `view_title` is the title of
     /// the view that contains it.
-    pub fn accessible_name(&self, strip_title: &str) -> String {
+    pub fn accessible_name(&self, view_title: &str) -> String {
         match self {
-            LabViewElement::TableRow(row, _) => format!("{strip_title}, row {}", row.name),
+            LabViewElement::TableRow(row, _) => format!("{view_title}, row {}", row.name),
             LabViewElement::TableEntry(row, column, entry) => {
                 format!("{}, {column}: {}", row.name, describe_table_entry(entry))
             }
@@ -73,7 +73,7 @@ impl LabViewElement<'_> {
             LabViewElement::Gauge(gauge) => {
                 format!("{}: {}", gauge.name, format_with_unit(gauge.value, gauge.unit))
             }
-            LabViewElement::ClockRow(row) => format!("{strip_title}, row {}", row.actor),
+            LabViewElement::ClockRow(row) => format!("{view_title}, row {}", row.actor),
         }
     }
 

@@ -86,10 +86,10 @@ pub const HEADER_HEIGHT: f32 = 30.0;
 /// How far one arrow key press scrolls, in points.
 const ARROW_KEY_SCROLL_POINTS: f32 = 48.0;
 
-/// The preferred height of the panel when it shows the view `strip`, in points, including the header.
-pub fn preferred_height(strip: &StatePanel) -> f32 {
+/// The preferred height of the panel when it shows the view `view`, in points, including the header.
+pub fn preferred_height(view: &StatePanel) -> f32 {
     HEADER_HEIGHT
-        + match &strip.body {
+        + match &view.body {
             StatePanelBody::Cells(rows) => cells::preferred_height(rows),
             StatePanelBody::Table(table) => table::preferred_height(table),
             StatePanelBody::Ring(ring) => ring::preferred_height(ring),

@@ -221,13 +221,13 @@ impl Palette {
     }
 
     /// The fill for a term or version number. Text on it uses [`Palette::term_ink`].
-    pub const fn term_fill_colour(&self, number: u64) -> Color32 {
-        self.terms[(number % self.terms.len() as u64) as usize]
+    pub const fn term_fill_colour(&self, term: u64) -> Color32 {
+        self.terms[(term % self.terms.len() as u64) as usize]
     }
 
     /// The outline for a term or version number: its fill, darkened if needed to be visible as a line.
-    pub const fn term_outline_colour(&self, number: u64) -> Color32 {
-        let tint = self.term_fill_colour(number);
+    pub const fn term_outline_colour(&self, term: u64) -> Color32 {
+        let tint = self.term_fill_colour(term);
         if self.dark { tint } else { blend_colours(tint, self.term_ink, 82) }
     }
 

@@ -68,13 +68,13 @@ impl ArrowFilter {
     /// Chooses the level of detail for the visible messages. `previous_level` is the previous frame's level.
     pub fn new(
         viewport: &TimelineViewport<'_>,
-        story: &TimelineData,
+        timeline: &TimelineData,
         area: Rect,
         selected_actors: &[ActorId],
         previous_level: ArrowDetailLevel,
     ) -> Self {
         let (first, last) = viewport.axis.visible_time_range();
-        let among = story.arrow_indices_between(first, last);
+        let among = timeline.arrow_indices_between(first, last);
         let max_arrows = |detail: ArrowDetailLevel| {
             let hysteresis = if previous_level <= detail { DETAIL_LEVEL_HYSTERESIS_FACTOR } else { 1.0 };
             (area.width()
@@ -89,7 +89,7 @@ impl ArrowFilter {
         if among.len() <= max_arrows(ArrowDetailLevel::AllMessages) {
             return Self { detail: ArrowDetailLevel::AllMessages, ..some };
         }
-        let all = || among.clone().zip(story.arrows.range(among.clone()));
+        let all = || among.clone().zip(timeline.arrows.range(among.clone()));
         let fits = |filter: &Self, max_arrows: usize| {
             among.len() <= MAX_SCANNED_MESSAGES
                 && all().filter(|(_, arrow)| filter.includes(viewport, arrow)).nth(max_arrows).is_none()
@@ -127,9 +127,9 @@ impl ArrowFilter {
     fn included_arrows<'s>(
         &'s self,
         viewport: &'s TimelineViewport<'_>,
-        story: &'s TimelineData,
+        timeline: &'s TimelineData,
     ) -> impl Iterator<Item = (usize, MessageArrow)> {
-        let all = self.among.clone().zip(story.arrows.range(self.among.clone()));
+        let all = self.among.clone().zip(timeline.arrows.range(self.among.clone()));
         all.filter(|(_, arrow)| self.includes(viewport, arrow))
     }
 }
@@ -154,9 +154,9 @@ impl TimelineViewport<'_> {
     }
 
     /// Returns the arrows of all drawn messages as a single mesh.
-    pub fn arrows_mesh(&self, story: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape {
+    pub fn arrows_mesh(&self, timeline: &TimelineData, filter: &ArrowFilter, area: Rect) -> Shape {
         let mut lines = LineBatch::with_capacity(filter.among.len().min(2_000) * 2);
-        let arrows: Vec<(usize, MessageArrow)> = filter.included_arrows(self, story).collect();
+        let arrows: Vec<(usize, MessageArrow)> = filter.included_arrows(self, timeline).collect();
         let frequent = message_kinds_to_dim(&arrows, area.width());
         // Among dense arrows, a frequent kind counts as routine too, unless the message is lost or highlighted.
         let is_routine = |arrow: &MessageArrow| {
@@ -229,12 +229,12 @@ impl TimelineViewport<'_> {
     /// Returns the drawn message nearest to `pointer`, if it is within `max_distance` points.
     pub fn nearest_message(
         &self,
-        story: &TimelineData,
+        timeline: &TimelineData,
         filter: &ArrowFilter,
         pointer: Pos2,
         max_distance: f32,
     ) -> Option<MessageId> {
-        let far = filter.included_arrows(self, story).filter_map(|(index, arrow)| {
+        let far = filter.included_arrows(self, timeline).filter_map(|(index, arrow)| {
             let ends = self.arrow_endpoints(index, &arrow)?;
             let far = crate::canvas::partition::distance_to_segment(pointer, ends);
             // Prefer non-routine messages when distances are similar.
@@ -244,11 +244,11 @@ impl TimelineViewport<'_> {
     }
 
     /// Returns the highlighted arrows of a message and its causal chain, to be drawn on top.
-    pub fn causal_chain_mesh(&self, story: &TimelineData, chain: &[MessageId]) -> Shape {
+    pub fn causal_chain_mesh(&self, timeline: &TimelineData, chain: &[MessageId]) -> Shape {
         let mut lines = LineBatch::default();
         for (id, width) in chain.iter().zip([2.6].into_iter().chain(std::iter::repeat(1.8))) {
             let index = id.0 as usize;
-            let Some(ends) = story.arrow(*id).and_then(|arrow| self.arrow_endpoints(index, &arrow)) else {
+            let Some(ends) = timeline.arrow(*id).and_then(|arrow| self.arrow_endpoints(index, &arrow)) else {
                 continue;
             };
             lines.add_segment(ends, width, self.palette.act);
@@ -282,17 +282,17 @@ fn is_background_traffic(arrow: &MessageArrow) -> bool {
 
 /// Returns `message` followed by the messages that caused it, newest first and at most `max_length` in all. The delivery of each
 /// message in the list triggered the sending of the one listed before it.
-pub fn causal_chain(story: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> {
+pub fn causal_chain(timeline: &TimelineData, message: MessageId, max_length: usize) -> Vec<MessageId> {
     let mut chain = vec![message];
-    let mut wanted = story.arrow(message).map(|arrow| arrow.sent_by);
-    let mut index = usize::try_from(message.0).unwrap_or(usize::MAX).min(story.arrows.len());
+    let mut wanted = timeline.arrow(message).map(|arrow| arrow.sent_by);
+    let mut index = usize::try_from(message.0).unwrap_or(usize::MAX).min(timeline.arrows.len());
     while let Some(event) = wanted.take().filter(|_| chain.len() < max_length) {
-        let mut before = story.arrows.range(..index);
+        let mut before = timeline.arrows.range(..index);
         let found =
             before.rposition(|arrow| arrow.end == MessageOutcome::Delivered && arrow.end_event == event);
         if let Some(at) = found {
             chain.push(MessageId(at as u64));
-            wanted = story.arrows.get(at).map(|arrow| arrow.sent_by);
+            wanted = timeline.arrows.get(at).map(|arrow| arrow.sent_by);
             index = at;
         }
     }

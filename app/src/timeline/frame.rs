@@ -104,24 +104,24 @@ pub(super) fn paint_timeline(
     TimelineHitAreas { arrow_filter: drawn, operation_rects, command_flag_rects, milestone_rects: diamonds }
 }
 
-/// Paints the headings to the left of the lanes, and an arrow above or below them if there are more lanes to scroll to. `parts`
+/// Paints the headings to the left of the lanes, and an arrow above or below them if there are more lanes to scroll to. `actor_kinds`
 /// holds the kind of each lane's actor, or is empty to show only their names.
 fn paint_headings(
     painter: &mut TimelinePainter<'_>,
     inputs: &TimelineInputs<'_>,
     (rect, areas): (Rect, TimelineAreas),
-    parts: &[ActorKind],
+    actor_kinds: &[ActorKind],
 ) {
     let lanes = areas.lanes_area;
     painter.with_clip(Rect::from_x_y_ranges(rect.x_range(), lanes.y_range()), |painter| {
-        if parts.is_empty() {
+        if actor_kinds.is_empty() {
             painter.paint_lane_names(inputs.story, areas.lane_names_right_x, inputs.plain, |actor| {
                 inputs.selection.contains_actor(actor)
             });
         } else {
             painter.paint_lane_headings(
                 inputs.story,
-                parts,
+                actor_kinds,
                 areas.lane_names_right_x,
                 inputs.selection.actors(),
             );

@@ -58,7 +58,7 @@ impl TimelineHitAreas {
 /// Returns the state band (a period that a node spent in one role or state) or the state change under `pointer`, if any.
 pub(super) fn state_band_at(
     painter: &TimelinePainter<'_>,
-    story: &TimelineData,
+    timeline: &TimelineData,
     pointer: Pos2,
 ) -> Option<HoverTarget> {
     let (actor, _) = painter
@@ -75,7 +75,7 @@ pub(super) fn state_band_at(
     let near = |band: &sim::timeline_data::ActorStatePeriod| {
         (painter.sight.axis.time_to_x(band.from) - pointer.x).abs()
     };
-    let bands = story.lane(*actor).map_or(&[][..], |lane| &lane.bands[..]);
+    let bands = timeline.lane(*actor).map_or(&[][..], |lane| &lane.bands[..]);
     let next = bands.partition_point(|band| band.from <= time);
     let beside = bands[next.saturating_sub(1)..(next + 1).min(bands.len())].iter();
     let beside = beside.filter(|band| {
@@ -85,7 +85,7 @@ pub(super) fn state_band_at(
     let turn = beside
         .min_by(|a, b| near(a).total_cmp(&near(b)))
         .map(|band| HoverTarget::StateTransition(band.event));
-    turn.or((time <= story.end).then_some(HoverTarget::StateBand(*actor, time)))
+    turn.or((time <= timeline.end).then_some(HoverTarget::StateBand(*actor, time)))
 }
 
 /// Registers client operations and command flags as named widgets, so that screen readers can reach them and they can be looked
@@ -130,28 +130,28 @@ pub(super) fn add_accessible_names(
     }
 }
 
-fn find_operation(story: &TimelineData, id: OperationId) -> Option<&OperationRecord> {
-    story.operations.get(usize::try_from(id.0).ok()?).filter(|operation| operation.id == id)
+fn find_operation(timeline: &TimelineData, id: OperationId) -> Option<&OperationRecord> {
+    timeline.operations.get(usize::try_from(id.0).ok()?).filter(|operation| operation.id == id)
 }
 
-fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, mark: &ExecutedCommand) {
-    ui.label(theme::heading_text(describe_executed_command(names, mark)));
-    ui.label(theme::secondary_text(ui, command_tooltip_details(names, mark)));
+fn show_command_tooltip(ui: &mut Ui, names: DisplayNames, executed: &ExecutedCommand) {
+    ui.label(theme::heading_text(describe_executed_command(names, executed)));
+    ui.label(theme::secondary_text(ui, command_tooltip_details(names, executed)));
 }
 
 /// Describes an executed command in plain English, for its tooltip's heading. Falls back to the command's text if it cannot be
 /// parsed.
-fn describe_executed_command(names: DisplayNames, mark: &ExecutedCommand) -> String {
-    sim::command::parse_command(&mark.text)
-        .map_or_else(|_| mark.text.to_string(), |command| capitalized(&names.describe_command(&command)))
+fn describe_executed_command(names: DisplayNames, executed: &ExecutedCommand) -> String {
+    sim::command::parse_command(&executed.text)
+        .map_or_else(|_| executed.text.to_string(), |command| capitalized(&names.describe_command(&command)))
 }
 
 /// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued
 /// it.
-fn command_tooltip_details(names: DisplayNames, mark: &ExecutedCommand) -> String {
-    let by = if mark.by_chaos { "Injected by chaos mode" } else { "Issued manually" };
-    let nothing = if mark.nothing_to_do { ", but had no effect" } else { "" };
-    format!("{}\n{by} at {}{nothing}", names.reformat_with_aliases(&mark.text), mark.at)
+fn command_tooltip_details(names: DisplayNames, executed: &ExecutedCommand) -> String {
+    let by = if executed.by_chaos { "Injected by chaos mode" } else { "Issued manually" };
+    let nothing = if executed.nothing_to_do { ", but had no effect" } else { "" };
+    format!("{}\n{by} at {}{nothing}", names.reformat_with_aliases(&executed.text), executed.at)
 }
 
 /// Describes an actor's state with a phrase that can follow "n1 is" in a tooltip, such as "down" or "paused".

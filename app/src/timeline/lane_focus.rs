@@ -28,18 +28,18 @@ const MIN_NODES_TO_FOLD: usize = 6;
 
 impl Timeline {
     /// Prepares the timeline to draw `playback`'s run by loading its display names, actor kinds and milestones. `focus` is the
-    /// time range and the actors to keep in view. With `is_simplified` set, as in a lesson for newcomers, actor kinds are not
+    /// time range and the actors to keep in view. With `is_beginner_view` set, as in a lesson for newcomers, actor kinds are not
     /// shown and milestones are not updated.
     pub(crate) fn set_displayed_run(
         &mut self,
         playback: &Playback,
         focus: TimelineAutoFitTarget,
-        is_simplified: bool,
+        is_beginner_view: bool,
     ) {
         self.set_lab_names(playback.lab().names());
         self.auto_fit_target = focus;
         self.actor_kind_per_lane.clear();
-        if !is_simplified {
+        if !is_beginner_view {
             self.actor_kind_per_lane.extend(
                 playback.timeline().lanes.iter().map(|lane| playback.actor_roles().kind_of(lane.actor)),
             );
@@ -58,12 +58,12 @@ impl Timeline {
         self.requested_range = Some(range);
     }
 
-    /// The width of the column of lane headings in a timeline that is `width` points wide. Returns `None` if the headings show
+    /// The width of the column of lane headings in a timeline that is `timeline_width` points wide. Returns `None` if the headings show
     /// only the actors' names, in which case the default width applies.
-    pub(super) fn lane_heading_width(&self, width: f32) -> Option<f32> {
+    pub(super) fn lane_heading_width(&self, timeline_width: f32) -> Option<f32> {
         let longest = self.actor_kind_per_lane.iter().map(|part| part.name.len()).max()?;
         let named = LANE_HEADING_BASE_WIDTH + CHAR_WIDTH * longest as f32;
-        Some(if named <= width * MAX_HEADING_WIDTH_FRACTION { named } else { LANE_HEADING_BASE_WIDTH - 8.0 })
+        Some(if named <= timeline_width * MAX_HEADING_WIDTH_FRACTION { named } else { LANE_HEADING_BASE_WIDTH - 8.0 })
     }
 
     /// Returns the nodes whose lanes may be folded into thin lines under a shared heading. They are the nodes of the first kind
@@ -99,12 +99,12 @@ impl Timeline {
 }
 
 impl TimelinePainter<'_> {
-    /// Paints each lane's heading, ending at `right_x`: the actor's icon, its kind (from `parts`, in lane order) and its ID.
+    /// Paints each lane's heading, ending at `right_x`: the actor's icon, its kind (from `actor_kinds`, in lane order) and its ID.
     /// Adjacent folded lanes share one heading, which shows their count.
     pub(super) fn paint_lane_headings(
         &mut self,
-        story: &TimelineData,
-        parts: &[ActorKind],
+        timeline: &TimelineData,
+        actor_kinds: &[ActorKind],
         right_x: f32,
         selected: &[ActorId],
     ) {
@@ -113,7 +113,7 @@ impl TimelinePainter<'_> {
         let has_names = right_x - left > LANE_HEADING_BASE_WIDTH;
         let (rows, mut next) = (self.sight.rows, 0);
         while let (Some(lane), Some(part), Some((_, first))) =
-            (story.lanes.get(next), parts.get(next), rows.lanes.get(next))
+            (timeline.lanes.get(next), actor_kinds.get(next), rows.lanes.get(next))
         {
             let folded =
                 rows.lanes[next..].iter().take_while(|(actor, _)| rows.folded_nodes.contains(actor)).count();

@@ -39,8 +39,8 @@ const COMPACT_LANE_HEIGHTS: [f32; 2] = [14.0, 17.0];
 const MIN_FOLDED_LANE_HEIGHT: f32 = 2.5;
 
 /// The preferred total height of the lanes, in points.
-pub fn preferred_height_of_lanes(story: &TimelineData) -> f32 {
-    story
+pub fn preferred_height_of_lanes(timeline: &TimelineData) -> f32 {
+    timeline
         .lanes
         .iter()
         .map(|lane| {
@@ -54,8 +54,8 @@ pub fn preferred_height_of_lanes(story: &TimelineData) -> f32 {
 }
 
 /// The minimum total height of the lanes, in points. With less space they scroll.
-pub fn min_height_of_lanes(story: &TimelineData) -> f32 {
-    story
+pub fn min_height_of_lanes(timeline: &TimelineData) -> f32 {
+    timeline
         .lanes
         .iter()
         .map(|lane| if lane.actor.is_client() { MIN_CLIENT_LANE_HEIGHT } else { NODE_LANE_HEIGHT_RANGE[0] })
@@ -64,9 +64,9 @@ pub fn min_height_of_lanes(story: &TimelineData) -> f32 {
 
 impl LaneLayout {
     /// Lays out the lanes to fill the height `available_height`. If they do not fit, they get their minimum height and scroll.
-    pub fn new(story: &TimelineData, available_height: f32) -> Self {
-        let clients = story.lanes.iter().filter(|lane| lane.actor.is_client()).count() as f32;
-        let nodes = story.lanes.len() as f32 - clients;
+    pub fn new(timeline: &TimelineData, available_height: f32) -> Self {
+        let clients = timeline.lanes.iter().filter(|lane| lane.actor.is_client()).count() as f32;
+        let nodes = timeline.lanes.len() as f32 - clients;
         let parts = nodes + clients * CLIENT_LANE_HEIGHT_RATIO;
         let step = if parts > 0.0 { available_height / parts } else { NODE_LANE_HEIGHT_RANGE[1] };
         // If clients are at their minimum height, nodes share the remaining space.
@@ -74,7 +74,7 @@ impl LaneLayout {
         let step = if step * CLIENT_LANE_HEIGHT_RATIO < MIN_CLIENT_LANE_HEIGHT { rest } else { step }
             .within(NODE_LANE_HEIGHT_RANGE[0], NODE_LANE_HEIGHT_RANGE[1]);
         Self::with_lane_heights(
-            story,
+            timeline,
             [step, (step * CLIENT_LANE_HEIGHT_RATIO).max(MIN_CLIENT_LANE_HEIGHT), step],
             &[],
         )
@@ -83,16 +83,16 @@ impl LaneLayout {
     /// Like [`LaneLayout::new`], but avoids scrolling where it can: first by making all lanes thinner, and then by folding the lanes
     /// of the `foldable` nodes into thin lines.
     pub(super) fn with_lanes_squeezed_to_fit(
-        story: &TimelineData,
+        timeline: &TimelineData,
         available_height: f32,
         foldable: &[ActorId],
     ) -> Self {
         let tight: f32 =
-            story.lanes.iter().map(|lane| COMPACT_LANE_HEIGHTS[usize::from(lane.actor.is_client())]).sum();
-        if available_height >= min_height_of_lanes(story) {
-            return Self::new(story, available_height);
+            timeline.lanes.iter().map(|lane| COMPACT_LANE_HEIGHTS[usize::from(lane.actor.is_client())]).sum();
+        if available_height >= min_height_of_lanes(timeline) {
+            return Self::new(timeline, available_height);
         }
-        let share = ((available_height - tight) / (min_height_of_lanes(story) - tight).max(1.0)).max(0.0);
+        let share = ((available_height - tight) / (min_height_of_lanes(timeline) - tight).max(1.0)).max(0.0);
         let [node, client] = COMPACT_LANE_HEIGHTS;
         let thin = node - (tight - available_height) / foldable.len().max(1) as f32;
         let folded = if (MIN_FOLDED_LANE_HEIGHT..node).contains(&thin) { foldable } else { &[] };
@@ -101,11 +101,11 @@ impl LaneLayout {
             client + (MIN_CLIENT_LANE_HEIGHT - client) * share,
             thin,
         ];
-        Self::with_lane_heights(story, heights, folded)
+        Self::with_lane_heights(timeline, heights, folded)
     }
 
     fn with_lane_heights(
-        story: &TimelineData,
+        timeline: &TimelineData,
         [node_height, client_height, folded_height]: [f32; 3],
         folded: &[ActorId],
     ) -> Self {
@@ -117,7 +117,7 @@ impl LaneLayout {
             ..Self::default()
         };
         let mut y = 0.0;
-        for lane in &story.lanes {
+        for lane in &timeline.lanes {
             let height = if lane.actor.is_client() {
                 client_height
             } else if folded.contains(&lane.actor) {

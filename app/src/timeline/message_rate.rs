@@ -26,11 +26,11 @@ impl MessageRateChart {
     /// simulated history, or at the current moment if future events are hidden.
     pub fn from_timeline_data(
         viewport: &TimelineViewport<'_>,
-        story: &TimelineData,
+        timeline: &TimelineData,
         x_range: Rangef,
     ) -> Self {
-        let last = if viewport.future { story.end } else { story.end.min(viewport.shown) };
-        let sent_until = |at: Time| story.arrows.partition_point(|arrow| arrow.sent < at);
+        let last = if viewport.future { timeline.end } else { timeline.end.min(viewport.shown) };
+        let sent_until = |at: Time| timeline.arrows.partition_point(|arrow| arrow.sent < at);
         let steps = (x_range.span() / RATE_BUCKET_WIDTH).within(1.0, 4_000.0) as usize;
         let mut points = Vec::with_capacity(steps + 1);
         let mut from = viewport.axis.x_to_time(x_range.min);
