@@ -67,7 +67,7 @@ enum RedundantActionCheck {
     Disabled,
 }
 
-fn check_steps(lesson: LessonHandle, leave_one_out: RedundantActionCheck) -> LessonCheckReport {
+fn check_steps(lesson: LessonHandle, redundancy: RedundantActionCheck) -> LessonCheckReport {
     let mut checked = LessonCheckReport {
         lesson: lesson.id.clone(),
         wrong: check_referenced_names(&lesson),
@@ -90,7 +90,7 @@ fn check_steps(lesson: LessonHandle, leave_one_out: RedundantActionCheck) -> Les
             line: failed_instruction_line(&lesson, &error),
             reason: error.to_string(),
         };
-        if let Err(wrong) = check_step(&mut session, &mut playback, step, leave_one_out, &mut checked.wrong) {
+        if let Err(wrong) = check_step(&mut session, &mut playback, step, redundancy, &mut checked.wrong) {
             checked.wrong.push(error(wrong));
             break;
         }
@@ -253,7 +253,7 @@ fn check_step(
     session: &mut LessonSession,
     playback: &mut Playback,
     step: &LessonStep,
-    leave_one_out: RedundantActionCheck,
+    redundancy: RedundantActionCheck,
     problems: &mut Vec<LessonProblem>,
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem {
@@ -271,7 +271,7 @@ fn check_step(
                 "the step's “until:” condition already holds before the learner does anything",
             ));
         }
-        if leave_one_out == RedundantActionCheck::Enabled {
+        if redundancy == RedundantActionCheck::Enabled {
             check_no_redundant_solution_action(session, playback, step, problems);
         }
     } else if !step.solution.is_empty() {

@@ -174,7 +174,7 @@ impl Assignment {
 
 impl SubmissionRuleReport {
     /// Compares the run with the starting run, records forbidden changes and identifies the student's own commands.
-    fn check_against_starting_run(&mut self, given: &AssignmentStartingRun) {
+    fn check_against_starting_run(&mut self, starting: &AssignmentStartingRun) {
         let SubmissionRuleReport {
             normalized_run,
             student_command_indices,
@@ -182,36 +182,36 @@ impl SubmissionRuleReport {
             ignored_input_notes,
             ..
         } = self;
-        if normalized_run.lab_id() != given.run.lab_id() {
+        if normalized_run.lab_id() != starting.run.lab_id() {
             broken_rules.push(format!(
                 "the run uses the lab “{}” instead of “{}”",
                 normalized_run.lab_id(),
-                given.run.lab_id()
+                starting.run.lab_id()
             ));
             return;
         }
         let names = normalized_run.lab().names();
-        normalized_run.end = given.run.end;
+        normalized_run.end = starting.run.end;
         let before = normalized_run.commands.len();
-        normalized_run.commands.retain(|timed| timed.at.at <= given.run.end);
+        normalized_run.commands.retain(|timed| timed.at.at <= starting.run.end);
         let late = before - normalized_run.commands.len();
         if late > 0 {
-            let (late_commands, end) = (pluralize(late as u64, "command"), Span(given.run.end.0));
+            let (late_commands, end) = (pluralize(late as u64, "command"), Span(starting.run.end.0));
             ignored_input_notes.push(format!("ignored {late_commands} issued after the time limit of {end}"));
         }
-        let may = |word: &str| given.change.iter().any(|allowed| allowed == word);
-        if normalized_run.seed != given.run.seed && !may("seed") {
-            broken_rules.push(format!("the seed is {} instead of {}", normalized_run.seed, given.run.seed));
+        let may = |word: &str| starting.change.iter().any(|allowed| allowed == word);
+        if normalized_run.seed != starting.run.seed && !may("seed") {
+            broken_rules.push(format!("the seed is {} instead of {}", normalized_run.seed, starting.run.seed));
         }
-        if normalized_run.chaos != given.run.chaos {
+        if normalized_run.chaos != starting.run.chaos {
             broken_rules
-                .push(format!("the chaos level is {} instead of {}", normalized_run.chaos, given.run.chaos));
+                .push(format!("the chaos level is {} instead of {}", normalized_run.chaos, starting.run.chaos));
         }
-        if normalized_run.parameters.code() != given.run.parameters.code() && !may("program") {
+        if normalized_run.parameters.code() != starting.run.parameters.code() && !may("program") {
             broken_rules.push("the program was changed".to_owned());
         }
-        for (id, is, was) in differing_settings(&normalized_run.parameters, &given.run.parameters) {
-            if !may_student_change_setting(normalized_run, id, &given.change) {
+        for (id, is, was) in differing_settings(&normalized_run.parameters, &starting.run.parameters) {
+            if !may_student_change_setting(normalized_run, id, &starting.change) {
                 broken_rules.push(format!(
                     "{setting} is {actual_value} instead of {required_value}",
                     setting = names.alias_or_id(NameKind::Setting, id),
@@ -222,11 +222,11 @@ impl SubmissionRuleReport {
         }
         for timed in &normalized_run.commands {
             let Command::Set { parameter, value } = &timed.command else { continue };
-            let mut set = given.run.parameters.clone();
-            let changes = set.set(parameter, value).is_ok() && set != given.run.parameters;
+            let mut set = starting.run.parameters.clone();
+            let changes = set.set(parameter, value).is_ok() && set != starting.run.parameters;
             if changes
-                && !may_student_change_setting(normalized_run, parameter, &given.change)
-                && !given.run.commands.contains(timed)
+                && !may_student_change_setting(normalized_run, parameter, &starting.change)
+                && !starting.run.commands.contains(timed)
             {
                 broken_rules.push(format!(
                     "the run sets {}, which is not allowed",
@@ -235,7 +235,7 @@ impl SubmissionRuleReport {
             }
         }
         // Each given command matches only once, so a repeat counts as the student's own.
-        let mut left = given.run.commands.clone();
+        let mut left = starting.run.commands.clone();
         student_command_indices.clear();
         for (at, timed) in normalized_run.commands.iter().enumerate() {
             match left.iter().position(|given| given == timed) {

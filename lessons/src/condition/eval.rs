@@ -280,8 +280,8 @@ struct FunctionCall<'a> {
 }
 
 impl FunctionCall<'_> {
-    fn evaluate(&self, function: &str) -> ConditionValue {
-        match function {
+    fn evaluate(&self, function_name: &str) -> ConditionValue {
+        match function_name {
             "now" => ConditionValue::Happened(Some(self.playback.shown_moment().at)),
             "up" => {
                 self.any_named_actor_satisfies(|a| matches!(a.status, ActorStatus::Up | ActorStatus::Paused))
@@ -326,8 +326,8 @@ impl FunctionCall<'_> {
             "did" => self.last_matching_command_time(),
             "survived" => saturating_value_from_u64(self.playback.other_runs_without_violation_count()),
             "messages_per_request" => self.messages_per_request(),
-            "sent" | "received" | "lost" => self.last_matching_message_time(function),
-            _ => self.last_matching_operation_time(function),
+            "sent" | "received" | "lost" => self.last_matching_message_time(function_name),
+            _ => self.last_matching_operation_time(function_name),
         }
     }
 
@@ -428,10 +428,10 @@ impl FunctionCall<'_> {
             .any(|cell| texts.iter().any(|text| *cell.text == *text) && is_wanted_state(cell.state))
     }
 
-    /// The time and event at which the guarantee or invariant `name` was violated. `None` if it has not been violated by the
-    /// playback's current position.
-    fn violation_time_and_event(&self, name: &str) -> Option<(Time, EventId)> {
-        self.playback.violation_time_and_event(name)
+    /// The time and event at which the guarantee or invariant `guarantee_id` was violated. `None` if it has not been
+    /// violated by the playback's current position.
+    fn violation_time_and_event(&self, guarantee_id: &str) -> Option<(Time, EventId)> {
+        self.playback.violation_time_and_event(guarantee_id)
     }
 
     fn is_in_scope(&self, event: EventId) -> bool {
@@ -473,7 +473,7 @@ impl FunctionCall<'_> {
         ConditionValue::Happened(fitting.next().map(|mark| mark.at))
     }
 
-    fn last_matching_message_time(&self, function: &str) -> ConditionValue {
+    fn last_matching_message_time(&self, function_name: &str) -> ConditionValue {
         let (from, to, kind) =
             (self.actors_named_by_argument(0), self.actors_named_by_argument(1), self.argument_text(2));
         let story = self.playback.timeline();
@@ -485,7 +485,7 @@ impl FunctionCall<'_> {
             if !right_kind || !from.contains(&arrow.from) || !(to.is_empty() || to.contains(&arrow.to)) {
                 continue;
             }
-            let at = match function {
+            let at = match function_name {
                 "sent" if self.is_in_scope(arrow.sent_by) => Some(arrow.sent),
                 "received" if arrow.end == MessageOutcome::Delivered && self.is_in_scope(arrow.end_event) => {
                     Some(arrow.ended)
@@ -516,8 +516,8 @@ impl FunctionCall<'_> {
     /// Evaluates `asked`, `pending`, `answered`, `failed`, `gave_up` or `answered_by`, and returns the latest time at which that
     /// happened to a matching client operation. The first argument names the client, except that `answered_by` takes the node
     /// first and the client second.
-    fn last_matching_operation_time(&self, function: &str) -> ConditionValue {
-        let first = usize::from(function == "answered_by");
+    fn last_matching_operation_time(&self, function_name: &str) -> ConditionValue {
+        let first = usize::from(function_name == "answered_by");
         let clients = self.actors_named_by_argument(first);
         let by = if first == 1 { self.actors_named_by_argument(0) } else { Vec::new() };
         let words: Vec<Vec<String>> =
@@ -536,7 +536,7 @@ impl FunctionCall<'_> {
             let asked = self.is_in_scope(operation.invoked_by).then_some(operation.invoked);
             let in_view = operation.invoked_by < self.playback.view().events;
             let still_open = operation.completed_by.is_none_or(|event| event >= self.playback.view().events);
-            let at = match (function, operation.outcome) {
+            let at = match (function_name, operation.outcome) {
                 ("asked", _) => asked,
                 ("pending", _) if in_view && still_open => Some(operation.invoked),
                 ("answered", OperationOutcome::Ok) => done,

@@ -25,7 +25,7 @@ const MAX_EVENTS_PER_SAMPLE_RUN: u64 = 10_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum VocabularyCategory {
-    Fact,
+    TraceFact,
     MessageType,
     ActorField,
     Role,
@@ -34,7 +34,7 @@ enum VocabularyCategory {
 impl VocabularyCategory {
     fn to_name_kind(self) -> NameKind {
         match self {
-            VocabularyCategory::Fact => NameKind::Fact,
+            VocabularyCategory::TraceFact => NameKind::Fact,
             VocabularyCategory::MessageType => NameKind::Message,
             VocabularyCategory::ActorField => NameKind::Field,
             VocabularyCategory::Role => NameKind::Role,
@@ -90,7 +90,7 @@ impl LabVocabulary {
     }
 
     fn add_names_from_trace(&mut self, trace: &Trace) {
-        self.known_names.extend(trace.facts.iter().map(|fact| (VocabularyCategory::Fact, fact.name)));
+        self.known_names.extend(trace.facts.iter().map(|fact| (VocabularyCategory::TraceFact, fact.name)));
         self.known_names
             .extend(trace.story.kinds.iter().map(|kind| (VocabularyCategory::MessageType, *kind)));
         for band in trace.story.lanes.iter().flat_map(|lane| &lane.bands) {
@@ -136,7 +136,7 @@ impl LabVocabulary {
             words.any(|word| word == name) || self.node_program_source_text.contains(&format!("\"{name}\""));
         let id = self.run.lab().names().id_for_alias(category.to_name_kind(), name);
         self.known_names.iter().any(|known| known.0 == category && known.1 == id)
-            || category != VocabularyCategory::Fact && in_program
+            || category != VocabularyCategory::TraceFact && in_program
     }
 
     /// Returns a warning for each fact, message, field or role name in `condition` that the lab does not seem to have. Before it
@@ -161,7 +161,7 @@ impl LabVocabulary {
 
     fn unknown_name_warning(&self, category: VocabularyCategory, name: &str) -> String {
         let noun = match category {
-            VocabularyCategory::Fact => "fact",
+            VocabularyCategory::TraceFact => "fact",
             VocabularyCategory::MessageType => "message",
             VocabularyCategory::ActorField => "field",
             VocabularyCategory::Role => "role",
@@ -174,7 +174,7 @@ impl LabVocabulary {
             None => format!("The sample runs have these {noun}s: {}", known.join(", ")),
         };
         let lab = self.run.lab_id();
-        let invented = category != VocabularyCategory::Fact && !self.node_program_source_text.is_empty();
+        let invented = category != VocabularyCategory::TraceFact && !self.node_program_source_text.is_empty();
         let exception = if invented {
             "a student's program defines this name"
         } else {
@@ -210,10 +210,10 @@ fn collect_referenced_names(node: &Expression, names: &mut Vec<(VocabularyCatego
         Expression::Not(inner) => collect_referenced_names(inner, names),
         Expression::Call(function, arguments) => {
             let (category, name) = match function.as_str() {
-                "fact" | "count" => (VocabularyCategory::Fact, literal(arguments.first())),
+                "fact" | "count" => (VocabularyCategory::TraceFact, literal(arguments.first())),
                 "field" => (VocabularyCategory::ActorField, literal(arguments.get(1))),
                 "sent" | "received" | "lost" => (VocabularyCategory::MessageType, literal(arguments.get(2))),
-                _ => (VocabularyCategory::Fact, None),
+                _ => (VocabularyCategory::TraceFact, None),
             };
             let is_any_message = |name: &String| category == VocabularyCategory::MessageType && name == "*";
             names.extend(name.filter(|name| !is_any_message(name)).map(|name| (category, name)));
