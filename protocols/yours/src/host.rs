@@ -10,7 +10,7 @@ use sim::prelude::*;
 use std::sync::Arc;
 
 /// A message's fields, as JSON.
-type Body = serde_json::Map<String, Json>;
+type MessageBody = serde_json::Map<String, Json>;
 
 /// The maximum number of messages, timer changes, disk operations and output lines that handling one event may produce.
 const MAX_EFFECTS_PER_EVENT: usize = 1_000;
@@ -45,8 +45,8 @@ pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 17] = [
 
 /// A side effect of a program. Effects are recorded, and applied in order when the handler returns.
 pub(crate) enum HostEffect {
-    Send { to: ActorId, body: Body, size_bytes: u64, cached_value: Option<Value> },
-    CallService { name: &'static str, body: Body, size_bytes: u64 },
+    Send { to: ActorId, body: MessageBody, size_bytes: u64, cached_value: Option<Value> },
+    CallService { name: &'static str, body: MessageBody, size_bytes: u64 },
     SetTimer { name: Arc<str>, delay: Span },
     CancelTimer { name: Arc<str> },
     Write(WriteRecord),
@@ -136,8 +136,8 @@ impl<'a> NodeHost<'a> {
         Self { event_context, effects: Vec::new(), bytes_sent: 0 }
     }
 
-    fn require_context(&mut self, meter: &mut ResourceMeter, steps: u64) -> EvalResult<&mut HandlerContext> {
-        meter.charge_steps(steps)?;
+    fn require_context(&mut self, meter: &mut ResourceMeter, steps_to_charge: u64) -> EvalResult<&mut HandlerContext> {
+        meter.charge_steps(steps_to_charge)?;
         let Some(turn) = self.event_context.as_deref_mut() else {
             return throw_text("outside of functions there is no node that could do this");
         };
@@ -162,9 +162,9 @@ impl<'a> NodeHost<'a> {
         Ok(Value::Unit)
     }
 
-    fn node_names(&mut self, includes_me: bool, meter: &mut ResourceMeter) -> EvalResult {
+    fn node_names(&mut self, includes_this_node: bool, meter: &mut ResourceMeter) -> EvalResult {
         let turn = self.require_context(meter, 30)?;
-        let nodes = (1..=turn.nodes).map(ActorId::node).filter(|node| includes_me || *node != turn.me);
+        let nodes = (1..=turn.nodes).map(ActorId::node).filter(|node| includes_this_node || *node != turn.me);
         Ok(nodes.map(actor_id_value).collect::<Vec<_>>().into())
     }
 
@@ -189,7 +189,7 @@ impl<'a> NodeHost<'a> {
         to_json(value).or_else(|reason| throw_text(&reason))
     }
 
-    fn serialize_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<Body> {
+    fn serialize_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<MessageBody> {
         match self.serialize_and_charge(message, meter)? {
             Json::Object(body) => Ok(body),
             _ => throw_text("a message is a map: #{ type: \"hello\" }"),
@@ -218,7 +218,7 @@ impl<'a> NodeHost<'a> {
         Ok(HostEffect::Send { to, body, size_bytes, cached_value })
     }
 
-    fn serialize_typed_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<Body> {
+    fn serialize_typed_body(&mut self, message: &Value, meter: &mut ResourceMeter) -> EvalResult<MessageBody> {
         let body = self.serialize_body(message, meter)?;
         if !body.get("type").is_some_and(Json::is_string) {
             return throw_text("a message says what it is: #{ type: \"hello\" }");

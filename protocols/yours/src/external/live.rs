@@ -2,7 +2,7 @@
 //! a replay.
 
 use super::history::{HistoryStep, ProcessHistory};
-use super::lock;
+use super::lock_ignoring_poison;
 use super::process::{Launcher, Process, ProcessInput, ProcessOutput};
 use crate::value_conversion::truncate_chars;
 use sim::Time;
@@ -28,18 +28,18 @@ struct OutputCache {
 }
 
 impl OutputCache {
-    fn get(&self, hash: u64) -> Option<Arc<ProcessOutput>> {
-        self.new_generation.get(&hash).or_else(|| self.old_generation.get(&hash)).cloned()
+    fn get(&self, input_history_hash: u64) -> Option<Arc<ProcessOutput>> {
+        self.new_generation.get(&input_history_hash).or_else(|| self.old_generation.get(&input_history_hash)).cloned()
     }
 
-    /// Caches `output` under `hash` and returns the cached value. If another thread has already stored an output for `hash`, that
+    /// Caches `output` under `input_history_hash` and returns the cached value. If another thread has already stored an output for `input_history_hash`, that
     /// one is kept and returned, so that all runs agree.
-    fn insert(&mut self, hash: u64, output: ProcessOutput) -> Arc<ProcessOutput> {
+    fn insert(&mut self, input_history_hash: u64, output: ProcessOutput) -> Arc<ProcessOutput> {
         if self.new_generation_bytes > CACHE_GENERATION_BYTES {
             (self.old_generation, self.new_generation_bytes) = (std::mem::take(&mut self.new_generation), 0);
         }
         self.new_generation_bytes += output.size_bytes();
-        Arc::clone(self.new_generation.entry(hash).or_insert_with(|| Arc::new(output)))
+        Arc::clone(self.new_generation.entry(input_history_hash).or_insert_with(|| Arc::new(output)))
     }
 }
 
@@ -68,7 +68,7 @@ impl LiveProgram {
     /// The output of a process with this history when it is given `input`.
     pub fn output_for(&self, history: &ProcessHistory, input: &ProcessInput) -> Arc<ProcessOutput> {
         let input_history_hash = history.hash_after(input);
-        if let Some(output) = lock(&self.output_cache).get(input_history_hash) {
+        if let Some(output) = lock_ignoring_poison(&self.output_cache).get(input_history_hash) {
             return output;
         }
         let output = match self.process_with_history(history) {
@@ -82,7 +82,7 @@ impl LiveProgram {
             }
             Err(reason) => ProcessOutput::failed(reason),
         };
-        lock(&self.output_cache).insert(input_history_hash, output)
+        lock_ignoring_poison(&self.output_cache).insert(input_history_hash, output)
     }
 
     /// Starts a process and replays a history to it. The error describes the first output that differs.
@@ -90,7 +90,7 @@ impl LiveProgram {
         let mut steps = history.steps();
         // A failure may not have come from the process, and a limit on CPU time need not be reached at the same point twice.
         steps.pop_if(|step| step.output.failure.is_some());
-        replay(self.launcher.launch(history.seed())?, steps)
+        replay_steps(self.launcher.launch(history.seed())?, steps)
     }
 
     /// Returns a process that has received exactly the inputs in `history`. It replays the missing inputs to the idle process
@@ -100,23 +100,23 @@ impl LiveProgram {
         for step in history.steps_newest_first() {
             if let Some(process) = self.take_idle_process(step.input_history_hash) {
                 missed_steps.reverse();
-                return replay(process, missed_steps);
+                return replay_steps(process, missed_steps);
             }
             missed_steps.push(step);
         }
         self.replay_in_new_process(history)
     }
 
-    fn take_idle_process(&self, hash: u64) -> Option<Box<dyn Process>> {
-        let mut pool = lock(&self.idle_processes);
-        let index = pool.iter().rposition(|idle| idle.input_history_hash == hash)?;
+    fn take_idle_process(&self, input_history_hash: u64) -> Option<Box<dyn Process>> {
+        let mut pool = lock_ignoring_poison(&self.idle_processes);
+        let index = pool.iter().rposition(|idle| idle.input_history_hash == input_history_hash)?;
         Some(pool.remove(index).process)
     }
 
     /// Adds `process` to the idle pool. Ends any pooled process that no run can continue with, and the least recently used one if
     /// the pool is full.
     fn return_to_idle_pool(&self, process: IdleProcess) {
-        let mut pool = lock(&self.idle_processes);
+        let mut pool = lock_ignoring_poison(&self.idle_processes);
         let is_freed = |step: &Weak<HistoryStep>| step.strong_count() == 0;
         let mut evicted =
             Vec::from_iter(pool.extract_if(.., |it| it.previous_step.as_ref().is_some_and(is_freed)));
@@ -130,7 +130,7 @@ impl LiveProgram {
     }
 }
 
-fn replay(mut process: Box<dyn Process>, steps: Vec<&HistoryStep>) -> Result<Box<dyn Process>, String> {
+fn replay_steps(mut process: Box<dyn Process>, steps: Vec<&HistoryStep>) -> Result<Box<dyn Process>, String> {
     for step in steps {
         let output = process.step(&step.input);
         if output != *step.output {

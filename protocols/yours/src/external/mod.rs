@@ -43,7 +43,7 @@ const MAX_REPLAYED_EVENTS: u64 = 1_000_000_000;
 /// The registered programs, by their description. An entry lasts as long as a run refers to it.
 static REGISTERED_PROGRAMS: Mutex<Vec<(String, Weak<LiveProgram>)>> = Mutex::new(Vec::new());
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -57,7 +57,7 @@ pub fn register_program(
     launcher: Box<dyn Launcher>,
 ) -> ProgramSource {
     let (text, live) = (description.to_text(), Arc::new(LiveProgram::new(launcher)));
-    let mut registered = lock(&REGISTERED_PROGRAMS);
+    let mut registered = lock_ignoring_poison(&REGISTERED_PROGRAMS);
     registered.retain(|(_, program)| program.strong_count() > 0);
     registered.push((text.clone(), Arc::downgrade(&live)));
     let source = ProgramSource::external(&text, options, None);
@@ -68,7 +68,7 @@ pub fn register_program(
 /// Whether `source` describes an external program that has no registered launcher. Such a run can at most play back recorded
 /// output.
 pub fn is_program_missing(source: &ProgramSource) -> bool {
-    ExternalProgram::from_source(source).is_some_and(|it| !matches!(it.outputs, OutputSource::Live(_)))
+    ExternalProgram::from_source(source).is_some_and(|it| !matches!(it.output_source, OutputSource::Live(_)))
 }
 
 /// Where an external program's outputs come from: live processes or a recording.
@@ -84,7 +84,7 @@ enum OutputSource {
 #[derive(Clone)]
 pub(crate) struct ExternalProgram {
     description: ProgramDescription,
-    outputs: OutputSource,
+    output_source: OutputSource,
     /// Collects the latest history of every process, while [`replay_incarnations`] replays a run.
     observed_incarnations: Option<Arc<Mutex<Vec<ProcessIncarnation>>>>,
 }
@@ -96,8 +96,8 @@ impl fmt::Debug for ExternalProgram {
 }
 
 impl ExternalProgram {
-    fn new(description: &ProgramDescription, outputs: OutputSource) -> Self {
-        Self { description: description.clone(), outputs, observed_incarnations: None }
+    fn new(description: &ProgramDescription, output_source: OutputSource) -> Self {
+        Self { description: description.clone(), output_source, observed_incarnations: None }
     }
 
     /// The program that `source` describes, or `None` if it is a Rhai program.
@@ -105,15 +105,15 @@ impl ExternalProgram {
         let description = ProgramDescription::from_source(source)?;
         Some(source.parse_cached(|text| {
             use OutputSource::{Live, Recorded, Unavailable};
-            let outputs = match source.recorded_output().map(Recording::decode) {
+            let output_source = match source.recorded_output().map(Recording::decode) {
                 Some(Some(recording)) => Recorded(Arc::new(recording)),
                 Some(None) => Unavailable("the program's recorded output is damaged"),
-                None => lock(&REGISTERED_PROGRAMS)
+                None => lock_ignoring_poison(&REGISTERED_PROGRAMS)
                     .iter()
                     .find_map(|(known, program)| program.upgrade().filter(|_| known == text))
                     .map_or(Unavailable("the run does not include its program's output"), Live),
             };
-            Self::new(&description, outputs)
+            Self::new(&description, output_source)
         }))
     }
 
@@ -125,7 +125,7 @@ impl ExternalProgram {
         history: &ProcessHistory,
         input: ProcessInput,
     ) -> Result<ProcessHistory, &'static str> {
-        let output = match &self.outputs {
+        let output = match &self.output_source {
             OutputSource::Live(program) => program.output_for(history, &input),
             OutputSource::Recorded(recording) => recording
                 .output_for(history, &input)
@@ -134,7 +134,7 @@ impl ExternalProgram {
         };
         let history = history.with_step(input, output);
         if let Some(observed) = &self.observed_incarnations {
-            let mut observed = lock(observed);
+            let mut observed = lock_ignoring_poison(observed);
             match observed.iter_mut().rev().find(|known| known.history.seed() == history.seed()) {
                 Some(known) => known.history = history.clone(),
                 None => observed.push(ProcessIncarnation { node, history: history.clone() }),
@@ -190,7 +190,7 @@ pub fn replay_incarnations(setup: &RunSetup) -> Result<Vec<ProcessIncarnation>, 
     match run.advance(end, MAX_REPLAYED_EVENTS, &mut TraceRecorder::for_trace(&mut trace)) {
         sim::lab::StopReason::Stuck(reason) => Err(reason.to_string()),
         sim::lab::StopReason::EventLimit => Err("the run is too long to replay".to_owned()),
-        _ => Ok(std::mem::take(&mut *lock(&observed))),
+        _ => Ok(std::mem::take(&mut *lock_ignoring_poison(&observed))),
     }
 }
 
@@ -205,7 +205,7 @@ pub fn with_recording(source: &ProgramSource, incarnations: &[ProcessIncarnation
 /// first output that differs, or `None` if all match or the program is not available.
 pub fn find_nondeterminism(source: &ProgramSource, incarnations: &[ProcessIncarnation]) -> Option<String> {
     let program = ExternalProgram::from_source(source)?;
-    let OutputSource::Live(live) = &program.outputs else { return None };
+    let OutputSource::Live(live) = &program.output_source else { return None };
     incarnations.iter().find_map(|ProcessIncarnation { node, history }| {
         live.replay_in_new_process(history).err().map(|difference| format!("{node}: {difference}"))
     })

@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// A message's fields, as JSON.
-type Body = Map<String, Json>;
+type MessageBody = Map<String, Json>;
 
 /// Fires when the program's earliest sleep ends.
 const ALARM_TIMER: Timer = Timer::Own(0);
@@ -179,15 +179,15 @@ impl ExternalNode {
         }
     }
 
-    /// Runs the program once for its alarm if `is_alarm` is set, and then once for each queued input line. Aborts the node if the
+    /// Runs the program once for its alarm if `has_alarm_fired` is set, and then once for each queued input line. Aborts the node if the
     /// program fails, and halts the run if the program's output is unavailable.
-    fn run_pending_steps(&mut self, is_alarm: bool, context: &mut Context<'_>) {
+    fn run_pending_steps(&mut self, has_alarm_fired: bool, context: &mut Context<'_>) {
         context.simulate_processing_time(context.settings().work);
-        let mut outcome = if is_alarm { self.step(None, context) } else { Ok(()) };
+        let mut outcome = if has_alarm_fired { self.run_program_step(None, context) } else { Ok(()) };
         while outcome.is_ok()
             && let Some(line) = self.ready_input_lines.pop_front()
         {
-            outcome = self.step(Some(line), context);
+            outcome = self.run_program_step(Some(line), context);
         }
         match outcome {
             Ok(()) => {}
@@ -203,7 +203,7 @@ impl ExternalNode {
         }
     }
 
-    fn step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
+    fn run_program_step(&mut self, stdin_line: Option<String>, context: &mut Context<'_>) -> Result<(), NodeHaltReason> {
         context.report_cpu_cost(PROCESS_STEP_COST_IN_EVENTS);
         let now_ns = context.monotonic_time().0;
         let wall_ns = RUN_START_UNIX_NS.saturating_add(context.wall_time().0);
@@ -284,7 +284,7 @@ impl ExternalNode {
 
     /// Returns the label for this message's type on the timeline and in commands, such as `AppendEntries`. Returns `None` if the
     /// type is not a short identifier, or if the process already has [`MAX_MESSAGE_KINDS`] other labels.
-    fn message_kind(&mut self, body: &Body) -> Option<&'static str> {
+    fn message_kind(&mut self, body: &MessageBody) -> Option<&'static str> {
         // The type of an RPC may be qualified, as in `Raft.AppendEntries`.
         let word = body.get("type")?.as_str()?.rsplit('.').next()?;
         if let Some(known) = self.message_kinds.iter().find(|known| **known == word) {
@@ -299,7 +299,7 @@ impl ExternalNode {
         Some(kind)
     }
 
-    fn handle_setup_reply(&mut self, body: &Body, context: &Context<'_>) -> Result<(), String> {
+    fn handle_setup_reply(&mut self, body: &MessageBody, context: &Context<'_>) -> Result<(), String> {
         let in_reply_to = body.get("in_reply_to").and_then(Json::as_u64);
         let Some(request) = self.pending_setup.take_if(|request| in_reply_to == Some(*request as u64)) else {
             return Ok(());
@@ -318,7 +318,7 @@ impl ExternalNode {
         Ok(())
     }
 
-    fn serve_disk_request(&mut self, mut request: Body, context: &mut Context<'_>) -> Result<(), String> {
+    fn serve_disk_request(&mut self, mut request: MessageBody, context: &mut Context<'_>) -> Result<(), String> {
         let id = request.remove("msg_id");
         match request.get("type").and_then(Json::as_str) {
             Some("load") => {
@@ -347,7 +347,7 @@ impl ExternalNode {
 }
 
 /// Splits a message into its source, destination and body.
-fn parse_envelope(line: &str) -> Option<(String, String, Body)> {
+fn parse_envelope(line: &str) -> Option<(String, String, MessageBody)> {
     let Json::Object(mut envelope) = serde_json::from_str(line).ok()? else { return None };
     match (envelope.remove("src")?, envelope.remove("dest")?, envelope.remove("body")?) {
         (Json::String(from), Json::String(to), Json::Object(body)) => Some((from, to, body)),

@@ -123,11 +123,11 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    pub(super) fn assign(&mut self, to: &'a Expr, op: Option<&'a BinaryOp>, value: &'a Expr) -> EvalResult {
+    pub(super) fn assign(&mut self, target: &'a Expr, op: Option<&'a BinaryOp>, value: &'a Expr) -> EvalResult {
         let mut value = self.evaluate(value)?;
-        let (root, links) = match &to.kind {
+        let (root, links) = match &target.kind {
             ExprKind::AccessChain(root, links) => (&**root, &links[..]),
-            _ => (to, &[][..]),
+            _ => (target, &[][..]),
         };
         let steps = self.evaluate_links(links)?;
         let change: MutationFn<'_, 'a> = &mut |machine, target_value| {
@@ -150,16 +150,16 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Whether the expression `root` can be modified in place, which is true of `this` and of non-constant local variables.
-    /// `method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
+    /// `called_method` is the method being called on it, or `None` for an assignment. Assigning to a local constant, or calling a
     /// mutating built-in on one, is an error; any other method gets a copy.
-    pub(super) fn is_assignable(&self, root: &Expr, method: Option<NameId>) -> EvalResult<bool> {
+    pub(super) fn is_assignable(&self, root: &Expr, called_method: Option<NameId>) -> EvalResult<bool> {
         let ExprKind::Variable(name) = root.kind else { return Ok(matches!(root.kind, ExprKind::This)) };
-        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), method) {
+        match (self.local_variable_index(name).map(|index| self.variables[index].is_constant), called_method) {
             (Some(false), _) => Ok(true),
             (Some(true), None) => self.constant_assignment_error(name),
-            (Some(true), Some(method)) if self.script.names[method.0].is_mutating_builtin => {
-                let method = self.script.name_text(method).to_owned();
-                script_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(method, Position::NONE))
+            (Some(true), Some(called_method)) if self.script.names[called_method.0].is_mutating_builtin => {
+                let called_method = self.script.name_text(called_method).to_owned();
+                script_error(EvalAltResult::ErrorNonPureMethodCallOnConstant(called_method, Position::NONE))
             }
             _ => Ok(false),
         }
@@ -177,12 +177,12 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Applies `change` to the element at `path` inside `root`, which must be `this` or a mutable variable. The root's value is
-    /// moved out during the change so that it need not be cloned. `adds_key` allows a missing last key to be inserted.
+    /// moved out during the change so that it need not be cloned. `inserts_missing_key` allows a missing last key to be inserted.
     fn modify_at_path(
         &mut self,
         root: &Expr,
         path: &[EvaluatedLink<'a>],
-        adds_key: bool,
+        inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let variable = match root.kind {
@@ -191,19 +191,19 @@ impl<'a> Evaluator<'a> {
         };
         let Some((name, index)) = variable else {
             let Some(mut this) = self.this.take() else { return unbound_this_error() };
-            let outcome = self.mutate_and_check_size(&mut this, path, adds_key, change);
+            let outcome = self.mutate_and_check_size(&mut this, path, inserts_missing_key, change);
             self.this = Some(this);
             return outcome;
         };
         self.charge_deferred_copy(index)?;
         if let Value::CapturedVariable(cell) = self.variables[index].value {
             let Some(mut value) = self.captured_cells[cell].take() else { return self.data_race_error(name) };
-            let outcome = self.mutate_and_check_size(&mut value, path, adds_key, change);
+            let outcome = self.mutate_and_check_size(&mut value, path, inserts_missing_key, change);
             self.captured_cells[cell] = Some(value);
             return outcome;
         }
         let mut value = std::mem::take(&mut self.variables[index].value);
-        let outcome = self.mutate_and_check_size(&mut value, path, adds_key, change);
+        let outcome = self.mutate_and_check_size(&mut value, path, inserts_missing_key, change);
         self.variables[index].value = value;
         outcome
     }
@@ -214,10 +214,10 @@ impl<'a> Evaluator<'a> {
         &mut self,
         root: &mut Value,
         path: &[EvaluatedLink<'a>],
-        adds_key: bool,
+        inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
-        let outcome = self.mutate_path(root, path, adds_key, change);
+        let outcome = self.mutate_path(root, path, inserts_missing_key, change);
         if outcome.as_ref().err().is_none_or(|interrupt| interrupt.is_catchable()) {
             self.meter.check_size_and_depth(root)?;
         }
@@ -225,12 +225,12 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Follows `path` from `value`, applies `change` to the element that it reaches, and returns the result of `change`. If
-    /// `adds_key` is set, a missing map key at the end of the path is inserted first.
+    /// `inserts_missing_key` is set, a missing map key at the end of the path is inserted first.
     fn mutate_path(
         &mut self,
         value: &mut Value,
         path: &[EvaluatedLink<'a>],
-        adds_key: bool,
+        inserts_missing_key: bool,
         change: MutationFn<'_, 'a>,
     ) -> EvalResult {
         let Some((step, rest)) = path.split_first() else { return change(self, value) };
@@ -242,35 +242,35 @@ impl<'a> Evaluator<'a> {
                 machine.meter.charge_string_scan(key)?;
                 let index = match map.find_interned_key_index(key) {
                     Ok(index) => index,
-                    Err(index) if adds_key && rest.is_empty() => {
+                    Err(index) if inserts_missing_key && rest.is_empty() => {
                         machine.meter.charge_item_shifts(map.keys().len() - index)?;
                         machine.meter.charge_allocation(2 * SCALAR_SIZE_BYTES)?;
                         Arc::make_mut(map).insert_at(index, key.clone(), Value::Unit);
                         index
                     }
-                    Err(_) => return machine.mutate_path(&mut Value::Unit, rest, adds_key, change),
+                    Err(_) => return machine.mutate_path(&mut Value::Unit, rest, inserts_missing_key, change),
                 };
                 Arc::make_mut(map)
-                    .update_value_at(index, |item| machine.mutate_path(item, rest, adds_key, change))
+                    .update_value_at(index, |item| machine.mutate_path(item, rest, inserts_missing_key, change))
             }
-            (_, ChainAccess::Property(name)) if adds_key && rest.is_empty() => {
+            (_, ChainAccess::Property(name)) if inserts_missing_key && rest.is_empty() => {
                 let (name, type_name) = (truncate_name(name), value.type_name());
                 let text = format!("“{name}” cannot be set on a value of type {type_name}");
                 script_error(EvalAltResult::ErrorDotExpr(text, Position::NONE))
             }
             (_, ChainAccess::Property(name)) => {
                 let mut copy = machine.read_property(value, name)?;
-                machine.mutate_path(&mut copy, rest, adds_key, change)
+                machine.mutate_path(&mut copy, rest, inserts_missing_key, change)
             }
             (Value::Array(array), _) => {
                 let index = step.array_index(array)?;
                 Arc::make_mut(array)
-                    .update_item_at(index, |item| machine.mutate_path(item, rest, adds_key, change))
+                    .update_item_at(index, |item| machine.mutate_path(item, rest, inserts_missing_key, change))
             }
             // A character of a string, a bit of a number or a byte of a blob.
             _ => {
                 let mut part = rhai_builtins::read_index(value, &step.index, machine.meter)?;
-                let result = machine.mutate_path(&mut part, rest, adds_key, change)?;
+                let result = machine.mutate_path(&mut part, rest, inserts_missing_key, change)?;
                 *value = rhai_builtins::with_element_replaced(value, &step.index, &part, machine.meter)?;
                 Ok(result)
             }

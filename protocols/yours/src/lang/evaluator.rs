@@ -269,10 +269,10 @@ impl<'a> Evaluator<'a> {
         Ok(())
     }
 
-    /// Charges for copying the variable at `index`, if it is a parameter whose copy was deferred by [`PassingMode::ByBorrow`].
+    /// Charges for copying the variable at `variable_index`, if it is a parameter whose copy was deferred by [`PassingMode::ByBorrow`].
     /// Call this before changing or capturing the variable.
-    pub(super) fn charge_deferred_copy(&mut self, index: usize) -> EvalResult<()> {
-        let variable = &mut self.variables[index];
+    pub(super) fn charge_deferred_copy(&mut self, variable_index: usize) -> EvalResult<()> {
+        let variable = &mut self.variables[variable_index];
         let is_due = std::mem::take(&mut variable.is_copy_deferred);
         if is_due { self.meter.charge_copy(&variable.value) } else { Ok(()) }
     }
@@ -361,13 +361,13 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    fn evaluate_short_circuit(&mut self, parts: &'a [Expr], stops_on: bool) -> EvalResult {
+    fn evaluate_short_circuit(&mut self, parts: &'a [Expr], deciding_value: bool) -> EvalResult {
         for part in parts {
-            if self.evaluate_condition(part)? == stops_on {
-                return Ok(Value::Bool(stops_on));
+            if self.evaluate_condition(part)? == deciding_value {
+                return Ok(Value::Bool(deciding_value));
             }
         }
-        Ok(Value::Bool(!stops_on))
+        Ok(Value::Bool(!deciding_value))
     }
 
     fn evaluate_coalesce(&mut self, parts: &'a [Expr]) -> EvalResult {

@@ -196,19 +196,19 @@ pub(super) fn read_index(value: &Value, index: &Value, meter: &mut ResourceMeter
 pub(super) fn with_element_replaced(
     value: &Value,
     index: &Value,
-    part: &Value,
+    new_element: &Value,
     meter: &mut ResourceMeter,
 ) -> EvalResult {
     check_indexable(value, index)?;
     match (value, index) {
-        _ if !part.is_container() => call_helper_script("with_index", &[value, index, part], meter),
+        _ if !new_element.is_container() => call_helper_script("with_index", &[value, index, new_element], meter),
         // A range of a string takes the text of any value.
         (Value::Str(_), Value::Opaque(_)) => {
             let mut text = String::new();
-            super::format::write_display(part, &mut text, meter)?;
+            super::format::write_display(new_element, &mut text, meter)?;
             call_helper_script("with_index", &[value, index, &text.as_str().into()], meter)
         }
-        _ => type_mismatch("a character, a number or a boolean", part),
+        _ => type_mismatch("a character, a number or a boolean", new_element),
     }
 }
 
