@@ -35,29 +35,29 @@ const MAX_LESSON_GOAL_TEXT_EXAMPLES: usize = 12;
 
 /// Simulates sample runs and asserts that the lab's display names are valid, that its generated sentences match the golden file,
 /// and that every recorded text that a lesson goal can match still occurs.
-pub fn check_generated_text(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn check_generated_text(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let mut sample = LabTextSample::default();
-    sample_runs(lab, records).iter().for_each(|run| sample.add_run(run));
+    sample_runs(lab, golden_folder).iter().for_each(|run| sample.add_run(run));
     let id = lab.about().id;
     let (sentences, goals) = (format!("text/{id}.txt"), format!("text/{id}.goals.txt"));
-    let current = sample.sentences.to_file_text();
+    let current = sample.sentence_examples.to_file_text();
     if is_golden_update_requested() {
-        records.write(&sentences, &current);
+        golden_folder.write(&sentences, &current);
     }
     if std::env::var_os("RECORD_GOALS").is_some() {
-        records.write(&goals, &sample.lesson_goal_text_examples.to_file_text());
+        golden_folder.write(&goals, &sample.lesson_goal_text_examples.to_file_text());
     }
     let mut problems = crate::names::name_table_problems(lab, lab.names(), &sample.observed_display_name_ids);
-    if records.read(&sentences).unwrap_or_default() != current {
-        let path = records.path(&sentences);
+    if golden_folder.read(&sentences).unwrap_or_default() != current {
+        let path = golden_folder.path(&sentences);
         problems.push(format!("the sentences changed: run with UPDATE=1 and read {}", path.display()));
     }
-    let goals = records.read(&goals).expect("a new lab needs one run with RECORD_GOALS=1");
+    let goals = golden_folder.read(&goals).expect("a new lab needs one run with RECORD_GOALS=1");
     problems.extend(sample.missing_goal_text_problems(lab.names(), &goals));
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn sample_runs(lab: &'static dyn Lab, records: GoldenFilesFolder) -> Vec<Run> {
+fn sample_runs(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) -> Vec<Run> {
     let short = |seed, assignment: Option<String>| {
         let mut run = high_chaos_run(lab).with_seed(seed);
         run.end = Time::millis(12_000);
@@ -79,7 +79,7 @@ fn sample_runs(lab: &'static dyn Lab, records: GoldenFilesFolder) -> Vec<Run> {
         runs.extend(others.map(|value| short(seed, Some(format!("{}={value}", setting.id)))));
     }
     for pothole in lab.potholes() {
-        let mut run = high_chaos_run(lab).with_seed(records.recorded_pothole_seed(lab, pothole).unwrap_or(0));
+        let mut run = high_chaos_run(lab).with_seed(golden_folder.recorded_pothole_seed(lab, pothole).unwrap_or(0));
         run.parameters.assign(pothole.set).unwrap();
         runs.push(run);
     }
@@ -126,7 +126,7 @@ fn strip_numbers_actors_and_values(text: &str) -> String {
 
 #[derive(Default)]
 struct LabTextSample {
-    sentences: TextExamplesBySource,
+    sentence_examples: TextExamplesBySource,
     lesson_goal_text_examples: TextExamplesBySource,
     /// Every text seen in the sample runs that a lesson goal could match, keyed by where it appeared, such as `field lock`.
     lesson_goal_texts_by_source: BTreeMap<String, BTreeSet<String>>,
@@ -154,7 +154,7 @@ impl LabTextSample {
         }
         self.add_trace(lab, &trace);
         for note in &notes {
-            self.sentences.add("note", &note.text, usize::MAX);
+            self.sentence_examples.add("note", &note.text, usize::MAX);
         }
         let has_pothole = lab.potholes().iter().any(|pothole| run.parameters.get_switch(pothole.id));
         if has_pothole {
@@ -173,7 +173,7 @@ impl LabTextSample {
     }
 
     fn add_sentence(&mut self, source: &str, text: &str) {
-        self.sentences.add(source, text, MAX_EXAMPLES_PER_TEXT_SOURCE);
+        self.sentence_examples.add(source, text, MAX_EXAMPLES_PER_TEXT_SOURCE);
     }
 
     fn add_goal_matchable_text(&mut self, source: &str, text: &str) {
@@ -251,12 +251,12 @@ impl LabTextSample {
         }
     }
 
-    fn add_state_panel(&mut self, strip: &StatePanel) {
-        let source = format!("strip {}", strip.title);
-        self.record_name_id(NameKind::StatePanel, strip.title);
-        self.add_goal_matchable_text("strip", strip.title);
-        self.add_sentence(&format!("{source}, legend"), strip.legend);
-        match &strip.body {
+    fn add_state_panel(&mut self, panel: &StatePanel) {
+        let source = format!("strip {}", panel.title);
+        self.record_name_id(NameKind::StatePanel, panel.title);
+        self.add_goal_matchable_text("strip", panel.title);
+        self.add_sentence(&format!("{source}, legend"), panel.legend);
+        match &panel.body {
             StatePanelBody::Cells(rows) => {
                 rows.iter()
                     .flat_map(|row| &row.cells)

@@ -32,19 +32,19 @@ impl RecordedRun {
 }
 
 /// The recorded runs of all labs.
-pub fn recorded_runs(records: GoldenFilesFolder) -> Vec<RecordedRun> {
+pub fn recorded_runs(golden_folder: GoldenFilesFolder) -> Vec<RecordedRun> {
     let _guard = HASHES_FILE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    parse_recorded_runs(&records.read(TRACE_HASHES_FILE).unwrap_or_default())
+    parse_recorded_runs(&golden_folder.read(TRACE_HASHES_FILE).unwrap_or_default())
 }
 
 /// Asserts that the lab has recorded runs, and that each still has its recorded hash.
-pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let runs: Vec<RecordedRun> =
-        recorded_runs(records).into_iter().filter(|run| run.is_run_of(lab)).collect();
+        recorded_runs(golden_folder).into_iter().filter(|run| run.is_run_of(lab)).collect();
     assert!(
         !runs.is_empty(),
         "{} has no runs of this lab. Record them with UPDATE=1",
-        records.path(TRACE_HASHES_FILE).display()
+        golden_folder.path(TRACE_HASHES_FILE).display()
     );
     let describe_change = |RecordedRun { trace_hash, run_request_json }: &RecordedRun| {
         let now = compute_trace_hash(run_request_json, lab);
@@ -61,15 +61,15 @@ pub fn assert_golden_trace_hashes_match(lab: &'static dyn Lab, records: GoldenFi
 
 /// If the `UPDATE` environment variable is set, recomputes these labs' trace hashes in `hashes.txt`, and adds a standard set of
 /// runs for any lab that has none.
-pub fn update_trace_hashes_if_requested(labs: &LabList, records: GoldenFilesFolder) {
+pub fn update_trace_hashes_if_requested(labs: &LabList, golden_folder: GoldenFilesFolder) {
     if is_golden_update_requested() {
-        update_trace_hashes(labs, records);
+        update_trace_hashes(labs, golden_folder);
     }
 }
 
-pub(crate) fn update_trace_hashes(labs: &LabList, records: GoldenFilesFolder) {
+pub(crate) fn update_trace_hashes(labs: &LabList, golden_folder: GoldenFilesFolder) {
     let _guard = HASHES_FILE_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    let text = records.read(TRACE_HASHES_FILE).unwrap_or_default();
+    let text = golden_folder.read(TRACE_HASHES_FILE).unwrap_or_default();
     let mut runs = parse_recorded_runs(&text);
     for lab in labs {
         if !runs.iter().any(|run| run.is_run_of(*lab)) {
@@ -87,7 +87,7 @@ pub(crate) fn update_trace_hashes(labs: &LabList, records: GoldenFilesFolder) {
     let body = runs
         .iter()
         .map(|RecordedRun { trace_hash, run_request_json }| format!("{trace_hash} {run_request_json}\n"));
-    records.write(TRACE_HASHES_FILE, &header.chain(body).collect::<String>());
+    golden_folder.write(TRACE_HASHES_FILE, &header.chain(body).collect::<String>());
 }
 
 fn parse_recorded_runs(text: &str) -> Vec<RecordedRun> {

@@ -67,7 +67,7 @@ pub struct ScriptRunner {
     config: ScriptConfig,
     simulation: Box<dyn Running>,
     trace: Trace,
-    commands: Vec<TimedCommand>,
+    issued_commands: Vec<TimedCommand>,
     detail_text_by_message_id: BTreeMap<MessageId, String>,
     printed_violation_count: usize,
     output: String,
@@ -94,7 +94,7 @@ impl ScriptRunner {
             config,
             simulation: config.lab.start(setup),
             trace: Trace::default(),
-            commands: Vec::new(),
+            issued_commands: Vec::new(),
             detail_text_by_message_id: BTreeMap::new(),
             printed_violation_count: 0,
             output: String::new(),
@@ -229,8 +229,8 @@ impl ScriptRunner {
         let lab = self.config.lab;
         lab.check(&command, self.simulation.parameters()).unwrap_or_else(|e| panic!("{line}: {e}"));
         let at = self.simulation.hand_moment();
-        self.commands.push(TimedCommand::new(at, command));
-        self.simulation.set_commands(self.commands.clone().into());
+        self.issued_commands.push(TimedCommand::new(at, command));
+        self.simulation.set_commands(self.issued_commands.clone().into());
         let marks = self.trace.story.marks.len();
         self.run_until(RunPosition::end_of(at.at), |_| false);
         if self.trace.story.marks.get(marks).is_some_and(|mark| mark.nothing_to_do) {

@@ -117,7 +117,7 @@ fn run_with_pothole(lab: &'static dyn Lab, pothole: &Pothole, seed: u64) -> (See
 ///
 /// The recorded seed is tried first. If it no longer works, up to 2,000 seeds are searched. In deep tests, the first
 /// hundred seeds are also checked for unlisted violations.
-pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let id = lab.about().id;
     let update = is_golden_update_requested();
     let mut found = String::new();
@@ -137,7 +137,7 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, record
             }
             first.is_some()
         };
-        let known = records.recorded_pothole_seed(lab, pothole).filter(|_| !update);
+        let known = golden_folder.recorded_pothole_seed(lab, pothole).filter(|_| !update);
         let shown = known.is_some_and(|seed| record(seed, run_with_pothole(lab, pothole, seed)));
         if are_deep_tests_requested() || !shown {
             run_seeds_in_parallel(
@@ -158,7 +158,7 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, record
         found.push_str(&format!("{id} {} {first}\n", pothole.set));
     }
     if update {
-        records.write_pothole_seeds(id, &found);
+        golden_folder.write_pothole_seeds(id, &found);
     }
 }
 
@@ -171,7 +171,7 @@ pub fn assert_potholes_violate_declared_guarantees(lab: &'static dyn Lab, record
 /// under random faults, pass settings and commands that do.
 pub fn assert_monitor_matches_scan(
     lab: &'static dyn Lab,
-    records: GoldenFilesFolder,
+    golden_folder: GoldenFilesFolder,
     (settings, commands): (&[&str], &[&str]),
 ) {
     let (end, interval) = select_by_test_depth(
@@ -203,7 +203,7 @@ pub fn assert_monitor_matches_scan(
     let known = lab.potholes().iter().filter_map(|pothole| {
         Some(build_run_setup(
             lab,
-            records.recorded_pothole_seed(lab, pothole)?,
+            golden_folder.recorded_pothole_seed(lab, pothole)?,
             ChaosLevel::High,
             SWEEP_RUN_DURATION,
             &with(pothole),
@@ -350,11 +350,11 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
 
 /// Checks the lab's [rule card](crate::rule_cards::check_rule_card) and [whiteboard](crate::whiteboards::check_whiteboard), if it
 /// has them.
-pub fn check_rule_card_and_whiteboard(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+pub fn check_rule_card_and_whiteboard(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     if !lab.card().is_empty() {
         crate::rule_cards::check_rule_card(lab);
     }
     if lab.has_whiteboard() {
-        crate::whiteboards::check_whiteboard(lab, records);
+        crate::whiteboards::check_whiteboard(lab, golden_folder);
     }
 }

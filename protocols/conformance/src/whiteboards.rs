@@ -18,8 +18,8 @@ const MAX_ROLE_NAME_CHARS: usize = 18;
 
 /// Asserts that `lab`'s whiteboard diagram is well formed under random settings and faults, and depends only on the moment shown.
 /// It must mark no violation in a healthy run, and must mark one for at least one of the lab's potholes (injected bugs).
-/// `records` supplies the seed that triggers each pothole.
-pub fn check_whiteboard(lab: &'static dyn Lab, records: GoldenFilesFolder) {
+/// `golden_folder` supplies the seed that triggers each pothole.
+pub fn check_whiteboard(lab: &'static dyn Lab, golden_folder: GoldenFilesFolder) {
     let mut healthy = Playback::new(Run::new(lab));
     for second in 0..4 {
         let picture = draw_and_check_whiteboard(&mut healthy, Time::ZERO + Span::secs(second));
@@ -48,7 +48,7 @@ pub fn check_whiteboard(lab: &'static dyn Lab, records: GoldenFilesFolder) {
         }
     }
     let shows = |pothole| {
-        let mut run = high_chaos_run(lab).with_seed(records.recorded_pothole_seed(lab, pothole).unwrap_or(0));
+        let mut run = high_chaos_run(lab).with_seed(golden_folder.recorded_pothole_seed(lab, pothole).unwrap_or(0));
         run.parameters.assign(pothole.set).unwrap();
         let mut playback = Playback::new(run);
         (1..=60).any(|half| {

@@ -25,9 +25,9 @@ impl ChannelSender {
         self.last_sequence_number
     }
 
-    /// Handles a cumulative acknowledgement of all messages up to `number`.
-    pub fn acknowledge_up_to(&mut self, number: u64) {
-        while self.unacknowledged_messages.front().is_some_and(|(first, _)| *first <= number) {
+    /// Handles a cumulative acknowledgement of all messages up to `sequence_number`.
+    pub fn acknowledge_up_to(&mut self, sequence_number: u64) {
+        while self.unacknowledged_messages.front().is_some_and(|(first, _)| *first <= sequence_number) {
             self.unacknowledged_messages.pop_front();
         }
     }
@@ -53,17 +53,17 @@ pub struct ChannelReceiver {
 }
 
 impl ChannelReceiver {
-    /// Returns whether the message with sequence number `number` should be delivered, and if so records it as delivered.
-    /// Duplicates are rejected, and so are out-of-order messages unless `unordered` is set.
-    pub fn accept_for_delivery(&mut self, number: u64, unordered: bool) -> bool {
-        if number <= self.delivered_up_to || self.delivered_out_of_order.contains(&number) {
+    /// Returns whether the message with `sequence_number` should be delivered, and if so records it as delivered.
+    /// Duplicates are rejected, and so are out-of-order messages unless `allows_reordering` is set.
+    pub fn accept_for_delivery(&mut self, sequence_number: u64, allows_reordering: bool) -> bool {
+        if sequence_number <= self.delivered_up_to || self.delivered_out_of_order.contains(&sequence_number) {
             return false;
         }
-        if number > self.delivered_up_to + 1 {
+        if sequence_number > self.delivered_up_to + 1 {
             let early = &mut self.delivered_out_of_order;
-            return unordered && early.len() < 1_000 && early.insert(number);
+            return allows_reordering && early.len() < 1_000 && early.insert(sequence_number);
         }
-        self.delivered_up_to = number;
+        self.delivered_up_to = sequence_number;
         while self.delivered_out_of_order.remove(&(self.delivered_up_to + 1)) {
             self.delivered_up_to += 1;
         }

@@ -23,9 +23,10 @@ sim::figures! {
     }
 }
 
-/// Computes data point number `part` of the figure: the number of markers sent for one snapshot in a cluster of `part + 2` nodes.
-fn marker_count_points(part: u32) -> Vec<CurvePoint> {
-    let nodes = part + 2;
+/// Computes data point number `point_index` of the figure: the number of markers sent for one snapshot in a cluster of
+/// `point_index + 2` nodes.
+fn marker_count_points(point_index: u32) -> Vec<CurvePoint> {
+    let nodes = point_index + 2;
     let measures = Experiment::new(&super::LAB)
         .set(&format!("load=off nodes={nodes}"))
         .command("1ms snapshot c1 at n1")

@@ -8,10 +8,10 @@ use sim::whiteboard::ItemStyle::{Faint, InTransition, Leader, Plain, Violation};
 /// How far back in the trace the whiteboard looks for a snapshot to draw.
 const SNAPSHOT_LOOKBACK_WINDOW: Span = Span::secs(8);
 
-/// A money transfer between two bank branches. `sender` and `receiver` are zero-based branch indices.
+/// A money transfer between two bank branches. `sender_index` and `receiver_index` are zero-based branch indices.
 struct Transfer {
-    sender: usize,
-    receiver: usize,
+    sender_index: usize,
+    receiver_index: usize,
     coins: u64,
     sent_at: Time,
     received_at: Option<Time>,
@@ -29,7 +29,7 @@ struct SnapshotCut {
     /// The money that each branch recorded as in flight to it.
     in_flight: Vec<u64>,
     /// The coins that the snapshot adds up to, or `None` until it is complete.
-    total: Option<u64>,
+    recorded_total_coins: Option<u64>,
     transfers: Vec<Transfer>,
 }
 
@@ -76,14 +76,14 @@ impl SnapshotCut {
                 }
                 Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => cut.in_flight[me] += coins,
                 Fact::Taken { snapshot, accounts, channels } if Some(snapshot) == id => {
-                    cut.total = Some(accounts + channels)
+                    cut.recorded_total_coins = Some(accounts + channels)
                 }
                 Fact::Paid { coins, to } => {
-                    let (sender, receiver, had_recorded) = (me, branch_index(to), [has_recorded, true]);
+                    let (sender_index, receiver_index, had_recorded) = (me, branch_index(to), [has_recorded, true]);
                     let (sent_at, received_at) = (at, None);
                     cut.transfers.push(Transfer {
-                        sender,
-                        receiver,
+                        sender_index,
+                        receiver_index,
                         coins,
                         sent_at,
                         received_at,
@@ -93,7 +93,7 @@ impl SnapshotCut {
                 Fact::Got { coins, from } => {
                     let mut open = cut.transfers[settled..].iter_mut().filter(|it| it.received_at.is_none());
                     let key = (branch_index(from), me, coins);
-                    if let Some(transfer) = open.find(|it| (it.sender, it.receiver, it.coins) == key) {
+                    if let Some(transfer) = open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key) {
                         (transfer.received_at, transfer.had_recorded[1]) = (Some(at), has_recorded);
                     }
                     settled +=
@@ -109,9 +109,9 @@ impl SnapshotCut {
     /// flight", " counted twice", " not counted", or no suffix otherwise.
     fn transfer_label_and_style(&self, transfer: &Transfer) -> (&'static str, ItemStyle) {
         match transfer.had_recorded {
-            _ if self.total.is_none() => ("", Plain),
+            _ if self.recorded_total_coins.is_none() => ("", Plain),
             [true, false] => (" counted twice", Violation),
-            [false, true] if self.in_flight[transfer.receiver] < transfer.coins => {
+            [false, true] if self.in_flight[transfer.receiver_index] < transfer.coins => {
                 (" not counted", Violation)
             }
             [false, true] => (" in flight", InTransition),
@@ -139,8 +139,8 @@ impl SnapshotCut {
             if style == Violation || end >= period.0 && transfer.sent_at <= period.1 {
                 let item =
                     DiagramItem::new(&format!("{}{verdict}", pluralize(transfer.coins, "coin")), style);
-                let from = (transfer.sender, transfer.sent_at.min(period.1));
-                lanes.arrows.push(LaneArrow { from, to: (transfer.receiver, end.max(period.0)), item });
+                let from = (transfer.sender_index, transfer.sent_at.min(period.1));
+                lanes.arrows.push(LaneArrow { from, to: (transfer.receiver_index, end.max(period.0)), item });
             }
         }
         let title =
@@ -158,7 +158,7 @@ impl SnapshotCut {
             let cells = balance.iter().flat_map(|(_, coins)| [cell(*coins, Leader), cell(*channel, style)]);
             grid.push_row(DiagramItem::new(&branch.to_string(), Plain).selecting(branch), cells);
         }
-        let (note, style) = match self.total {
+        let (note, style) = match self.recorded_total_coins {
             Some(total) if total == expected => (format!("The total is {total}, as it should be."), Plain),
             Some(total) => {
                 (format!("The snapshot adds up to {total} coins, but the bank has {expected}."), Violation)

@@ -5,22 +5,22 @@ use super::{Ballot, Context, DiskRecord, Fact, Message, PaxosNode, Slot, SlotVal
 use sim::prelude::*;
 
 impl PaxosNode {
-    /// Handles proposer `by`'s prepare request (phase 1b). Unless `ballot` is stale, promises it and reports the values accepted
-    /// from `slot` on. A repeated request is answered again, because the first response may have been lost.
-    pub(super) fn on_prepare(&mut self, by: ActorId, ballot: Ballot, slot: Slot, context: &mut Context<'_>) {
-        if self.reject_if_ballot_stale("promise", by, ballot, context) {
+    /// Handles `proposer`'s prepare request (phase 1b). Unless `ballot` is stale, promises it and reports the values accepted
+    /// from `first_slot` on. A repeated request is answered again, because the first response may have been lost.
+    pub(super) fn on_prepare(&mut self, proposer: ActorId, ballot: Ballot, first_slot: Slot, context: &mut Context<'_>) {
+        if self.reject_if_ballot_stale("promise", proposer, ballot, context) {
             return;
         }
         let (promised, forgets) = (self.durable_state.promised, context.settings().potholes.forget_promise);
-        self.raise_promise(by, ballot, context);
+        self.raise_promise(proposer, ballot, context);
         self.observe_ballot(ballot, context);
-        let votes = self.votes_from_slot(slot);
+        let votes = self.votes_from_slot(first_slot);
         context.rule("promise", || {
             let how = if forgets { " in memory only" } else { "" };
             let values = pluralize(votes.len() as u64, "accepted value");
             format!("promises ballot {ballot}{how}, because it is not below its last promise, {promised}, and reports {values}")
         });
-        self.unsynced_writes.send_after_sync(by, Message::Promise { ballot, votes }, context);
+        self.unsynced_writes.send_after_sync(proposer, Message::Promise { ballot, votes }, context);
     }
 
     /// Handles proposer `from`'s accept request (phase 2b). Unless `ballot` is stale, accepts `payload` for `slot` and replies
@@ -63,10 +63,10 @@ impl PaxosNode {
         }
     }
 
-    fn raise_promise(&mut self, to: ActorId, ballot: Ballot, context: &mut Context<'_>) {
+    fn raise_promise(&mut self, proposer: ActorId, ballot: Ballot, context: &mut Context<'_>) {
         if ballot > self.durable_state.promised {
             self.persist_promise(ballot, context);
-            context.report_fact(Fact::Promised { ballot, to });
+            context.report_fact(Fact::Promised { ballot, to: proposer });
         }
     }
 

@@ -33,14 +33,14 @@ impl PaxosNode {
         }
     }
 
-    /// Records a pending request and tries to get it chosen. `mine` says whether this node must respond to the client.
-    fn add_pending(&mut self, command: Arc<ClientCommand>, mine: bool, context: &mut Context<'_>) {
+    /// Records a pending request and tries to get it chosen. `must_respond` says whether this node must respond to the client.
+    fn add_pending(&mut self, command: Arc<ClientCommand>, must_respond: bool, context: &mut Context<'_>) {
         match self.pending_requests.get_mut(&command.client) {
             Some(known) if known.command.sequence > command.sequence => return,
-            Some(known) if known.command.sequence == command.sequence => known.mine |= mine,
+            Some(known) if known.command.sequence == command.sequence => known.mine |= must_respond,
             _ => {
                 let sent = self.is_proposed(&command);
-                self.pending_requests.insert(command.client, PendingRequest { command, mine, sent });
+                self.pending_requests.insert(command.client, PendingRequest { command, mine: must_respond, sent });
             }
         }
         self.propose_or_forward_pending(context);
@@ -62,9 +62,9 @@ impl PaxosNode {
         }
     }
 
-    /// Records a chosen value. `counted` says whether this node counted the majority itself. The write is not synced, because
-    /// the value can be fetched again.
-    pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, counted: bool, context: &mut Context<'_>) {
+    /// Records a chosen value. `has_counted_majority` says whether this node counted the majority itself. The write is not
+    /// synced, because the value can be fetched again.
+    pub(super) fn learn(&mut self, slot: Slot, vote: &Vote, has_counted_majority: bool, context: &mut Context<'_>) {
         let Vote { ballot, ref payload, .. } = *vote;
         if self.durable_state.chosen_value(slot) == Some(payload) {
             return;
@@ -72,7 +72,7 @@ impl PaxosNode {
         let write = DiskRecord::Chosen { slot, ballot, payload: payload.clone() };
         self.durable_state.apply(&write);
         context.write(write);
-        context.report_fact(Fact::Chosen { payload: payload.clone(), slot, ballot, counted });
+        context.report_fact(Fact::Chosen { payload: payload.clone(), slot, ballot, counted: has_counted_majority });
         self.apply_chosen_values(context);
     }
 

@@ -39,9 +39,9 @@ pub(super) fn draw(cluster: &Cluster<'_, PaxosStore>, past: &TraceSoFar<'_>) -> 
     Whiteboard { panels: vec![ballots, slots_panel(cluster, on_violation.then_some(slot))] }
 }
 
-/// Summarises from `facts` how the acceptors voted on slot `wanted` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]
+/// Summarises from `facts` how the acceptors voted on `shown_slot` in recent ballots. Returns at most [`MAX_SHOWN_BALLOTS`]
 /// rounds, lowest ballot first.
-fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted: Slot) -> Vec<BallotRound<'a>> {
+fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], shown_slot: Slot) -> Vec<BallotRound<'a>> {
     let mut rounds: Vec<BallotRound<'a>> = Vec::new();
     let mut ballot_by_proposer = SortedMap::new();
     for (_, actor, fact) in facts {
@@ -52,8 +52,8 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted: Slot) -> Vec<B
             }
             Fact::Granted { ballot, .. } => (*ballot_by_proposer.get(actor).unwrap_or(ballot), None),
             Fact::Promised { ballot, .. } => (*ballot, None),
-            Fact::Proposes { slot, ballot, payload } if *slot == wanted => (*ballot, Some(payload)),
-            Fact::Accepts { slot, ballot, payload } if *slot == wanted => (*ballot, Some(payload)),
+            Fact::Proposes { slot, ballot, payload } if *slot == shown_slot => (*ballot, Some(payload)),
+            Fact::Accepts { slot, ballot, payload } if *slot == shown_slot => (*ballot, Some(payload)),
             _ => continue,
         };
         // A proposer that forgets its ballot can reuse it for another value, which then gets a row of its own.
@@ -84,7 +84,7 @@ fn recent_rounds<'a>(facts: &[(Time, ActorId, &'a Fact)], wanted: Slot) -> Vec<B
     rounds
 }
 
-fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on_violation: bool) -> Panel {
+fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, is_showing_violation: bool) -> Panel {
     let acceptors = settings.node_ids().map(|id| id.to_string());
     let mut grid = Grid::with_columns("", ["result".to_owned()].into_iter().chain(acceptors));
     let is_chosen = |round: &BallotRound<'_>| round.accepted_by.len() >= settings.majority();
@@ -92,7 +92,7 @@ fn ballots_panel(settings: &Settings, rounds: &[BallotRound<'_>], slot: Slot, on
         let proposer = round.ballot.owner(settings.nodes);
         let heading = format!("ballot {}\nproposer {proposer}", round.ballot);
         let heading = DiagramItem::new(&heading, ItemStyle::Plain).selecting(proposer);
-        let conflicts = on_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
+        let conflicts = is_showing_violation && rounds.iter().any(|it| is_chosen(it) && it.value != round.value);
         let (votes, majority) = (round.accepted_by.len(), settings.majority());
         let result = match round.value {
             Some(value) if is_chosen(round) => {

@@ -94,12 +94,12 @@ fn random_byzantine_behaviour(random: u64) -> &'static str {
     RANDOM_BEHAVIOUR_CHOICES[usize::try_from((random >> 8) % 10).unwrap_or_default()]
 }
 
-/// Returns what a replica with the Byzantine behaviour `lie` sends to `to` instead of `message`, or `None` if it sends the
+/// Returns what a replica with the Byzantine `behaviour` sends to `to` instead of `message`, or `None` if it sends the
 /// message unchanged. `random` decides any random choices.
-pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, random: u64) -> Option<Message> {
+pub(super) fn tamper_with_message(message: &Message, behaviour: &str, to: ActorId, random: u64) -> Option<Message> {
     use SignatureScheme::{Ed25519, ForgeableKeyedHash};
-    let lie = if lie == "whim" { random_byzantine_behaviour(random) } else { lie };
-    match (lie, message) {
+    let behaviour = if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour };
+    match (behaviour, message) {
         ("equivocate", _) if !is_equivocation_target(to) => None,
         ("equivocate" | "swap", _) => renumber_message(message, swap_with_adjacent),
         ("skip", _) => renumber_message(message, |old| SequenceNumber(old.0 + SEQUENCE_NUMBERS_TO_SKIP)),
@@ -126,12 +126,12 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId, ran
     }
 }
 
-/// Whether a replica with the Byzantine behaviour `lie` drops its outgoing `message` to `to`. `silent` drops everything. The
+/// Whether a replica with the Byzantine `behaviour` drops its outgoing `message` to `to`. `silent` drops everything. The
 /// behaviours that change sequence numbers drop `Relay` and `Status` messages, which would reveal to their victims what the other
 /// replicas were told.
-pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId, random: u64) -> bool {
+pub(super) fn should_withhold_message(message: &Message, behaviour: &str, to: ActorId, random: u64) -> bool {
     let tells = matches!(message, Message::Relay(_) | Message::Status(_));
-    match if lie == "whim" { random_byzantine_behaviour(random) } else { lie } {
+    match if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour } {
         "silent" => true,
         "equivocate" => tells && is_equivocation_target(to),
         "swap" | "skip" => tells,
@@ -139,11 +139,11 @@ pub(super) fn should_withhold_message(message: &Message, lie: &str, to: ActorId,
     }
 }
 
-/// Returns the client that sent `message` if it is a request and the Byzantine behaviour `lie` is `ignore`, which drops one
+/// Returns the client that sent `message` if it is a request and the Byzantine `behaviour` is `ignore`, which drops one
 /// client's requests. Otherwise returns `None`.
-pub(super) fn censored_client(message: &Message, lie: &str) -> Option<ActorId> {
+pub(super) fn censored_client(message: &Message, behaviour: &str) -> Option<ActorId> {
     let Message::Request(request) = message else { return None };
-    (lie == "ignore").then_some(request.client)
+    (behaviour == "ignore").then_some(request.client)
 }
 
 fn is_equivocation_target(to: ActorId) -> bool {
