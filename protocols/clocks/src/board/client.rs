@@ -182,10 +182,10 @@ fn server_after(node: ActorId, steps: u16, settings: &Settings) -> ActorId {
 
 /// Schedules an early retry of a request that a server refused because it does not hold the lease. The retry goes to `holder` if
 /// that is known, and otherwise to the next server.
-fn retry_at_leaseholder(open: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
+fn retry_at_leaseholder(request: &mut OpenCall, holder: Option<ActorId>, context: &mut Context<'_>) {
     if let Some(holder) = holder {
         // Select the server before the holder, because the retry advances to the next one.
-        open.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
+        request.node = server_after(holder, context.settings().servers.max(1) - 1, context.settings());
     }
     context.set_timer(Timer::ClientRetry, Span(context.settings().timeout.0 / 8 + 1));
 }

@@ -133,11 +133,11 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-fn describe_publication(me: ActorId, text: &str, commit: Time, waited: bool) -> String {
-    if waited {
-        format!("{me} publishes the post “{text}” after waiting for its commit timestamp, {commit}, to pass")
+fn describe_publication(me: ActorId, text: &str, commit_timestamp: Time, did_commit_wait: bool) -> String {
+    if did_commit_wait {
+        format!("{me} publishes the post “{text}” after waiting for its commit timestamp, {commit_timestamp}, to pass")
     } else {
-        format!("{me} publishes the post “{text}” with the commit timestamp {commit}")
+        format!("{me} publishes the post “{text}” with the commit timestamp {commit_timestamp}")
     }
 }
 

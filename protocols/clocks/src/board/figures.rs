@@ -104,23 +104,23 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
     corners.skip(2).collect()
 }
 
-/// Runs the lab to compute one point of the commit-wait figure; `part` (0 to 3) selects the message latency. The point's x is the
+/// Runs the lab to compute one point of the commit-wait figure; `latency_index` (0 to 3) selects the message latency. The point's x is the
 /// mean clock uncertainty when a post is timestamped, and its y is the mean time until the post is published, both in
 /// milliseconds.
-fn commit_wait_points(part: u32) -> Vec<CurvePoint> {
-    let latency = ["1ms", "2ms", "4ms", "7ms"][part as usize % 4];
+fn commit_wait_points(latency_index: u32) -> Vec<CurvePoint> {
+    let latency = ["1ms", "2ms", "4ms", "7ms"][latency_index as usize % 4];
     let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
     let (uncertainties, waits) =
         uncertainties_and_commit_waits(&single_server_experiment().set(&settings).run(Span::secs(30)));
     vec![(0, uncertainties.mean(), waits.mean())]
 }
 
-fn marzullo_points(row: u32) -> Vec<CurvePoint> {
-    let (_, sources) = MARZULLO_EXAMPLES[row as usize % MARZULLO_EXAMPLES.len()];
+fn marzullo_points(example_index: u32) -> Vec<CurvePoint> {
+    let (_, sources) = MARZULLO_EXAMPLES[example_index as usize % MARZULLO_EXAMPLES.len()];
     let sources = sources.iter().map(|&(low, high)| ClockOffsetBounds { low, high });
     let Some((bounds, count)) = marzullo_intersection(sources) else { return Vec::new() };
-    let row = f64::from(row);
-    vec![(0, row, bounds.low as f64), (1, row, bounds.high as f64), (2, row, f64::from(count))]
+    let x = f64::from(example_index);
+    vec![(0, x, bounds.low as f64), (1, x, bounds.high as f64), (2, x, f64::from(count))]
 }
 
 /// The largest difference between two nodes' wall clocks, in ticks, in the figure of how far a hybrid clock runs ahead.

@@ -77,14 +77,14 @@ impl CausalPast {
 #[derive(Clone, Debug)]
 struct TrackedPost {
     post: Arc<Post>,
-    past: Arc<CausalPast>,
+    causal_past: Arc<CausalPast>,
 }
 
 /// What the monitor knows about a client.
 #[derive(Clone, Debug)]
 struct TrackedClient {
     /// The causal past of everything that the client has seen.
-    past: Arc<CausalPast>,
+    causal_past: Arc<CausalPast>,
     /// The client's causal past at each of its recent requests, by request number.
     past_by_request: VecDeque<(u64, Arc<CausalPast>)>,
 }
@@ -95,7 +95,7 @@ const MAX_TRACKED_REQUESTS: usize = 32;
 /// What the monitor knows about a server.
 #[derive(Clone, Debug, Default)]
 struct TrackedServer {
-    past: CausalPast,
+    causal_past: CausalPast,
     /// The server's newest posts: enough to cover those that a crash may lose and those that others may
     /// receive late.
     recent_posts: VecDeque<TrackedPost>,
@@ -128,7 +128,7 @@ pub struct Monitor {
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let node = TrackedServer { past: CausalPast::new(settings.servers), ..TrackedServer::default() };
+        let node = TrackedServer { causal_past: CausalPast::new(settings.servers), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node.clone())).collect();
         Self { server_count: settings.servers, max_hybrid_lead: settings.ahead, servers, ..Self::default() }
     }
@@ -143,7 +143,7 @@ impl sim::Monitor<MessageBoard> for Monitor {
             Fact::Heard { post, hybrid, wall } => {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
-                node.past.merge(past.as_deref());
+                node.causal_past.merge(past.as_deref());
                 self.check_hybrid_lead(me, *hybrid, *wall, report);
             }
             Fact::Asked { number, .. } => self.on_request(me, *number),
@@ -168,7 +168,7 @@ impl sim::Monitor<MessageBoard> for Monitor {
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
         report.goal_reached_if(node.recent_posts.len() < seen, SometimesUnsyncedPostLoss);
         let empty = || CausalPast::new(self.server_count);
-        node.past = node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.past));
+        node.causal_past = node.recent_posts.back().map_or_else(empty, |seen| CausalPast::clone(&seen.causal_past));
     }
 
     fn reference(&self) -> Option<ActorId> {
@@ -180,26 +180,26 @@ impl Monitor {
     /// The monitor's state for a client, created on first use.
     fn client_state(&mut self, client: ActorId) -> &mut TrackedClient {
         let empty = || Arc::new(CausalPast::new(self.server_count));
-        let new = || TrackedClient { past: empty(), past_by_request: VecDeque::new() };
+        let new = || TrackedClient { causal_past: empty(), past_by_request: VecDeque::new() };
         self.clients.entry(client).or_insert_with(new)
     }
 
     /// Records the client's causal past at the moment of a request.
     fn on_request(&mut self, client: ActorId, number: u64) {
-        let TrackedClient { past, past_by_request } = self.client_state(client);
-        push_bounded(past_by_request, (number, Arc::clone(past)), MAX_TRACKED_REQUESTS);
+        let TrackedClient { causal_past, past_by_request } = self.client_state(client);
+        push_bounded(past_by_request, (number, Arc::clone(causal_past)), MAX_TRACKED_REQUESTS);
     }
 
     /// Adds a post that a client has seen, and that post's causal past, to the client's past.
     fn on_response(&mut self, client: ActorId, post: PostId) {
         let known = self.causal_past_of(post);
-        Arc::make_mut(&mut self.client_state(client).past).merge(known.as_deref());
+        Arc::make_mut(&mut self.client_state(client).causal_past).merge(known.as_deref());
     }
 
     /// A post's causal past, including the post itself, if the monitor still has it.
     fn causal_past_of(&self, post: PostId) -> Option<Arc<CausalPast>> {
         let node = self.servers.get(&post.origin)?;
-        node.recent_posts.iter().find(|seen| seen.post.id == post).map(|seen| Arc::clone(&seen.past))
+        node.recent_posts.iter().find(|seen| seen.post.id == post).map(|seen| Arc::clone(&seen.causal_past))
     }
 
     /// Checks a new post's timestamps against its causal past and against true time.
@@ -211,12 +211,12 @@ impl Monitor {
         let mut requests = self.clients.get(&post.client).into_iter().flat_map(|it| &it.past_by_request);
         let asked = requests.find(|(number, _)| *number == post.request).map(|(_, past)| &**past);
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
-        let known = &node.past.post_counts;
+        let known = &node.causal_past.post_counts;
         let has_news = |told: &CausalPast| told.post_counts.partial_cmp(known).is_none_or(Ordering::is_gt);
         report.goal_reached_if(asked.is_some_and(has_news), SometimesRelayedTimestamp);
-        node.past.merge(asked);
-        node.past.post_counts.tick(Settings::server_index(post.id.origin));
-        let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.past);
+        node.causal_past.merge(asked);
+        node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
+        let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.causal_past);
         if let Some(SortKey { id: before, .. }) = past.max_sort_key(order).filter(|before| *before >= key) {
             let sentence = format!(
                 "the board lists {client}'s post “{text}” before an earlier post ({before}) that causally precedes it"
@@ -249,28 +249,28 @@ impl Monitor {
             );
             report.violation(WallClockMonotonic, sentence);
         }
-        node.past.include_timestamps(post);
-        let tracked = TrackedPost { post: Arc::clone(post), past: Arc::new(node.past.clone()) };
+        node.causal_past.include_timestamps(post);
+        let tracked = TrackedPost { post: Arc::clone(post), causal_past: Arc::new(node.causal_past.clone()) };
         push_bounded(&mut node.recent_posts, tracked, MAX_TRACKED_POSTS);
         self.check_hybrid_lead(post.id.origin, stamps.hybrid, stamps.wall, report);
     }
 
-    /// Checks that server `id`'s hybrid clock is at most `max_hybrid_lead` ahead of the highest reading of its wall clock so far,
+    /// Checks that `server`'s hybrid clock is at most `max_hybrid_lead` ahead of the highest reading of its wall clock so far,
     /// including `wall`.
     fn check_hybrid_lead(
         &mut self,
-        id: ActorId,
+        server: ActorId,
         hybrid: HybridClock,
         wall: Time,
         report: &mut MonitorReport,
     ) {
-        let Some(node) = self.servers.get_mut(&id) else { return };
+        let Some(node) = self.servers.get_mut(&server) else { return };
         node.max_wall_reading = node.max_wall_reading.max(wall);
         report.goal_reached_if(hybrid.count > 0, SometimesHybridCounterIncrements);
         if hybrid.latest > node.max_wall_reading + self.max_hybrid_lead {
             let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_reading)));
             let sentence =
-                format!("{id}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
+                format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
             report.violation(HybridClockLeadIsBounded, sentence);
         }
     }
@@ -321,20 +321,20 @@ impl Monitor {
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_COMPARED_POSTS);
     }
 
-    fn on_publish(&mut self, server: ActorId, commit: Time, name: String) {
-        if self.max_published_commit.as_ref().is_none_or(|(latest, _)| *latest < commit) {
-            self.max_published_commit = Some((commit, name));
+    fn on_publish(&mut self, server: ActorId, commit_timestamp: Time, post_description: String) {
+        if self.max_published_commit.as_ref().is_none_or(|(latest, _)| *latest < commit_timestamp) {
+            self.max_published_commit = Some((commit_timestamp, post_description));
         }
         let Some(node) = self.servers.get(&server) else { return };
-        let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit);
+        let seen = node.recent_posts.iter().find(|seen| seen.post.stamps.commit == commit_timestamp);
         self.max_published_hybrid = self.max_published_hybrid.max(seen.map(|seen| seen.post.stamps.hybrid));
     }
 
-    fn check_leaseholder(&self, server: ActorId, epoch: u64, text: &str, report: &mut MonitorReport) {
+    fn check_leaseholder(&self, server: ActorId, epoch: u64, post_text: &str, report: &mut MonitorReport) {
         let Some((newest, holder)) = self.latest_lease else { return };
         report.violation_if((epoch, server) != (newest, holder), AtMostOneLeaseholder, || {
 format!(
-                "{server} served a write (pinning the post “{text}”) under lease {epoch}, after lease {newest} had \
+                "{server} served a write (pinning the post “{post_text}”) under lease {epoch}, after lease {newest} had \
                  been granted to {holder}"
             )
         });

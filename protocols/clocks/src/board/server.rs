@@ -190,16 +190,16 @@ impl Server {
         }
     }
 
-    fn on_read(&self, client: ActorId, number: u64, context: &mut Context<'_>) {
+    fn on_read(&self, client: ActorId, request_number: u64, context: &mut Context<'_>) {
         let newest = self.last_post_in_sort_order(context.settings()).cloned();
         context.rule("read", || match &newest {
             Some(post) => format!("returns “{}”, which sorts last", post.text),
             None => "returns nothing, because the board is empty".to_owned(),
         });
-        context.send(client, Message::Reply { number, answer: Response::Last(newest) });
+        context.send(client, Message::Reply { number: request_number, answer: Response::Last(newest) });
     }
 
-    fn on_pin(&mut self, client: ActorId, number: u64, text: Arc<str>, context: &mut Context<'_>) {
+    fn on_pin(&mut self, client: ActorId, request_number: u64, text: Arc<str>, context: &mut Context<'_>) {
         let wall = self.read_wall_clock(context);
         let lease = self.lease_state.unexpired_lease_epoch(wall, context);
         context.rule("pin", || match lease {
@@ -208,11 +208,11 @@ impl Server {
         });
         let Some(epoch) = lease else {
             let answer = Response::NotMine(self.lease_state.known_leaseholder());
-            return context.send(client, Message::Reply { number, answer });
+            return context.send(client, Message::Reply { number: request_number, answer });
         };
         context.report_fact(Fact::Pinned { epoch, text: Arc::clone(&text) });
         self.pinned_post_epoch_and_text = Some((epoch, text));
-        context.send(client, Message::Reply { number, answer: Response::Pinned(epoch) });
+        context.send(client, Message::Reply { number: request_number, answer: Response::Pinned(epoch) });
     }
 
     /// The post that sorts last on the board.
@@ -478,11 +478,11 @@ format!("timestamps the post with wall clock {wall}, Lamport {lamport}, vector {
     }
 }
 
-/// Rejects the client's request `number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
+/// Rejects the client's request `request_number` with `TimestampTooFarAhead`. The response is sent only once the logged rejection is
 /// durable, so that a retry can never be accepted afterwards.
-fn reject_after_sync(client: ActorId, number: u64, context: &mut Context<'_>) {
+fn reject_after_sync(client: ActorId, request_number: u64, context: &mut Context<'_>) {
     let sync = context.sync();
-    context.send_after_sync(sync, client, Message::Reply { number, answer: Response::TimestampTooFarAhead });
+    context.send_after_sync(sync, client, Message::Reply { number: request_number, answer: Response::TimestampTooFarAhead });
 }
 
 crate::deprecated::aliases!(board::server);

@@ -22,10 +22,10 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, log: &DurableSta
     }
 }
 
-fn describe_time_server(master: &TimeServer, view: &mut ActorView) {
+fn describe_time_server(time_server: &TimeServer, view: &mut ActorView) {
     view.introduce(fact::TIME_SERVER_ROLE, "Time server");
     view.subline = "provides the reference time and grants leases".to_owned();
-    if let Some(grant) = master.latest_lease_grant() {
+    if let Some(grant) = time_server.latest_lease_grant() {
         view.add_field("granted", "latest lease", format!("{} to {}", grant.epoch, grant.holder), "granted");
         view.add_field("until", "lease expiry", grant.until, "granted");
     }

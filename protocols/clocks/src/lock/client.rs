@@ -35,7 +35,7 @@ pub struct ListOperation {
 }
 
 /// A client that edits the shopping list.
-type Editor = Client<LockClient>;
+type ShoppingListClient = Client<LockClient>;
 type OpenOperation = OpenRequest<ListOperation>;
 
 impl fmt::Display for ListOperation {
@@ -284,17 +284,17 @@ impl Requests for LockClient {
 }
 
 fn on_grant(
-    client: &mut Editor,
+    client: &mut ShoppingListClient,
     from: ActorId,
-    asked: Time,
-    pass: LockCredential,
+    requested_at: Time,
+    credential: LockCredential,
     context: &mut Context<'_>,
 ) {
     let memory = &mut client.memory;
-    if memory.step != AcquiringLock || asked < memory.lock_attempt_started_at {
+    if memory.step != AcquiringLock || requested_at < memory.lock_attempt_started_at {
         let known = memory.lease.as_ref().map(|lease| lease.requested_at);
-        if ![known, memory.abandoned_lease_requested_at].contains(&Some(asked)) {
-            context.send(from, Message::Done { asked });
+        if ![known, memory.abandoned_lease_requested_at].contains(&Some(requested_at)) {
+            context.send(from, Message::Done { asked: requested_at });
         }
         return;
     }
@@ -302,8 +302,8 @@ fn on_grant(
     if memory.granting_lock_nodes.len() < context.settings().lock_quorum_size() {
         return;
     }
-    memory.last_lock_requested_at = asked;
-    let until = asked + context.settings().client_lease_duration();
+    memory.last_lock_requested_at = requested_at;
+    let until = requested_at + context.settings().client_lease_duration();
     let left = until.since(context.monotonic_time());
     if left == Span::ZERO {
         context.rule("hold", || {
@@ -312,15 +312,15 @@ fn on_grant(
         return memory.retry_after_backoff("the lock came when it had run out", context);
     }
     context.rule("hold", || format!("holds the lock for another {} by its own clock", left.rounded()));
-    context.report_fact(Fact::Holds { lock: pass.fencing_token(), left });
+    context.report_fact(Fact::Holds { lock: credential.fencing_token(), left });
     context.set_timer(Timer::ClientLeaseExpiry, left);
-    memory.lease = Some(Lease { requested_at: asked, until, pass });
+    memory.lease = Some(Lease { requested_at, until, pass: credential });
     memory.step = ReadingList;
     memory.store_request_number += 1;
     client.send_open_request(false, context);
 }
 
-fn on_reply(client: &mut Editor, from: ActorId, answer: StoreResponse, context: &mut Context<'_>) {
+fn on_reply(client: &mut ShoppingListClient, from: ActorId, answer: StoreResponse, context: &mut Context<'_>) {
     use StoreResponse::{Refused, Shown, Stored};
     let Some(OpenRequest { request, .. }) = client.open_request() else { return };
     let (day, writes) = (request.day, request.put.is_some());
@@ -347,7 +347,7 @@ fn on_reply(client: &mut Editor, from: ActorId, answer: StoreResponse, context: 
 }
 
 /// Sends the write once editing has finished, without checking the lease again.
-pub(super) fn on_edit_finished(client: &mut Editor, context: &mut Context<'_>) {
+pub(super) fn on_edit_finished(client: &mut ShoppingListClient, context: &mut Context<'_>) {
     let Some(open) = client.open_request() else { return };
     let ListOperation { day, put: Some(value) } = &open.request else { return };
     if client.memory.step == EditingList {
@@ -361,7 +361,7 @@ pub(super) fn on_edit_finished(client: &mut Editor, context: &mut Context<'_>) {
 
 /// Handles the expiry of the client's lease. A request that was already sent is left for the store to accept
 /// or reject.
-pub(super) fn on_lease_expired(client: &mut Editor, context: &mut Context<'_>) {
+pub(super) fn on_lease_expired(client: &mut ShoppingListClient, context: &mut Context<'_>) {
     context.report_fact(Fact::LeaseExpiryNoticed);
     if client.memory.step == EditingList {
         client.memory.retry_after_backoff("it cannot write any more", context);

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);
 
-/// The role of a client that believes it holds the lock with fencing token `version`.
-pub(super) const fn lock_holder_role(version: u64) -> Role {
-    Role::new(RoleCategory::Leader, "holder", version)
+/// The role of a client that believes it holds the lock with `fencing_token`.
+pub(super) const fn lock_holder_role(fencing_token: u64) -> Role {
+    Role::new(RoleCategory::Leader, "holder", fencing_token)
 }
 
 /// Describes how the request `text` ended, as in "request to read the key “mon” returns “milk”". `answer` is `ok`, `nothing`, the

@@ -40,12 +40,12 @@ sim::figures! {
 const REQUEST_INTERLEAVINGS: [[usize; 4]; 6] =
     [[0, 0, 1, 1], [0, 1, 0, 1], [0, 1, 1, 0], [1, 0, 0, 1], [1, 0, 1, 0], [1, 1, 0, 0]];
 
-fn lost_write_points(part: u32) -> Vec<CurvePoint> {
-    let (_, fencing) = FENCING_CASES[part as usize];
+fn lost_write_points(case_index: u32) -> Vec<CurvePoint> {
+    let (_, fencing) = FENCING_CASES[case_index as usize];
     let settings = Settings::of(Experiment::new(&super::LAB).set(fencing).parameters());
     let losing =
         REQUEST_INTERLEAVINGS.iter().filter(|order| interleaving_loses_write(order, &settings)).count();
-    vec![(0, f64::from(part), losing as f64)]
+    vec![(0, f64::from(case_index), losing as f64)]
 }
 
 /// Whether the store loses a write that it accepted when the two lock holders' requests arrive in `order`, an entry of

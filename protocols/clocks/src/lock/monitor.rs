@@ -12,9 +12,9 @@ pub struct Monitor {
     /// When the lock service last received each client's lock request, on the service's clock.
     last_request_times: SortedMap<ActorId, Time>,
     /// The client to which each lock node has granted its lock.
-    holders: SortedMap<ActorId, ActorId>,
+    holder_by_lock_node: SortedMap<ActorId, ActorId>,
     /// The clients that believe they hold the lock, each with `(time acquired, lease time left at that moment)`.
-    leases: SortedMap<ActorId, (Time, Span)>,
+    believed_lease_by_client: SortedMap<ActorId, (Time, Span)>,
     /// The highest fencing token on any request that the store has served.
     highest_served_token: u64,
     /// The highest fencing token issued. With signed tokens, no client can present a higher one.
@@ -37,18 +37,18 @@ impl sim::Monitor<DistributedLock> for Monitor {
             }
             Fact::Gives { client, lock } => self.on_grant(id, *client, *lock, report),
             Fact::Votes { client } | Fact::LockRecovered { client, .. } => {
-                _ = self.holders.insert(id, *client)
+                _ = self.holder_by_lock_node.insert(id, *client)
             }
-            Fact::Expired { .. } => _ = self.holders.remove(&id),
+            Fact::Expired { .. } => _ = self.holder_by_lock_node.remove(&id),
             Fact::Freed { by, .. } => {
-                let Some(holder) = self.holders.remove(&id).filter(|holder| holder != by) else { return };
+                let Some(holder) = self.holder_by_lock_node.remove(&id).filter(|holder| holder != by) else { return };
                 let sentence =
                     format!("{id} released {holder}'s lock at the request of another client, {by}");
                 report.violation(OnlyHolderReleases, sentence);
             }
             Fact::Holds { left, .. } => self.on_acquired(at, id, *left, report),
             Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
-                _ = self.leases.remove(&id)
+                _ = self.believed_lease_by_client.remove(&id)
             }
             Fact::Shown { client, lock } => self.check_served_token(*client, *lock, report),
             Fact::Took { client, lock, .. } => {
@@ -69,54 +69,54 @@ impl sim::Monitor<DistributedLock> for Monitor {
     }
 
     fn on_crash(&mut self, actor: ActorId) {
-        self.holders.remove(&actor);
+        self.holder_by_lock_node.remove(&actor);
     }
 }
 
 impl Monitor {
-    fn on_grant(&mut self, actor: ActorId, client: ActorId, lock: u64, report: &mut MonitorReport) {
-        self.holders.insert(actor, client);
-        self.highest_issued_token = self.highest_issued_token.max(lock);
+    fn on_grant(&mut self, lock_node: ActorId, client: ActorId, token: u64, report: &mut MonitorReport) {
+        self.holder_by_lock_node.insert(lock_node, client);
+        self.highest_issued_token = self.highest_issued_token.max(token);
         let last_request = self.last_request_times.get(&client).copied().unwrap_or(Time::ZERO);
         let waited = report.actor_monotonic_time().since(last_request);
         report.violation_if(waited >= self.lease_ttl, NoExpiredLeaseGranted, || {
 format!(
-                "{actor} granted {client} the lock with fencing token {lock}, but {client}'s last request was \
+                "{lock_node} granted {client} the lock with fencing token {token}, but {client}'s last request was \
                  {} old, so the lease had already expired",
                 waited.rounded()
             )
         });
     }
 
-    /// Checks mutual exclusion when client `id` acquires the lock with `left` remaining on its lease. Clocks may drift by 1%, so
+    /// Checks mutual exclusion when `client` acquires the lock with `time_left` remaining on its lease. Clocks may drift by 1%, so
     /// another client's lease counts as a conflict only if it is certainly still valid.
-    fn on_acquired(&mut self, at: Time, id: ActorId, left: Span, report: &mut MonitorReport) {
-        self.leases.remove(&id);
-        for (other, &(since, left)) in &self.leases {
-            let is_certainly_valid = since + (left - Span(left.0 / 64)) > at;
+    fn on_acquired(&mut self, at: Time, client: ActorId, time_left: Span, report: &mut MonitorReport) {
+        self.believed_lease_by_client.remove(&client);
+        for (other, &(since, time_left)) in &self.believed_lease_by_client {
+            let is_certainly_valid = since + (time_left - Span(time_left.0 / 64)) > at;
             if is_certainly_valid {
-                let left = (since + left).since(at).rounded();
-                let sentence = format!("{id} acquired the lock while {other}'s lease still had {left} left");
+                let time_left = (since + time_left).since(at).rounded();
+                let sentence = format!("{client} acquired the lock while {other}'s lease still had {time_left} left");
                 report.violation(MutualExclusion, sentence);
             } else {
                 report.goal_reached(SometimesOverlappingHolders);
             }
         }
-        self.leases.insert(id, (at, left));
+        self.believed_lease_by_client.insert(client, (at, time_left));
     }
 
-    fn check_served_token(&mut self, client: ActorId, lock: u64, report: &mut MonitorReport) {
-        let is_forged = self.uses_signed_tokens && lock > self.highest_issued_token;
+    fn check_served_token(&mut self, client: ActorId, token: u64, report: &mut MonitorReport) {
+        let is_forged = self.uses_signed_tokens && token > self.highest_issued_token;
         report.violation_if(is_forged, TokenPermissionsEnforced, || {
-            format!("the store served {client} with fencing token {lock}, which was never issued")
+            format!("the store served {client} with fencing token {token}, which was never issued")
         });
         let seen = self.highest_served_token;
-        report.violation_if(lock < seen, StaleHolderAlwaysFenced, || {
+        report.violation_if(token < seen, StaleHolderAlwaysFenced, || {
             format!(
-                "the store served {client} with fencing token {lock} after it had already seen token {seen}"
+                "the store served {client} with fencing token {token} after it had already seen token {seen}"
             )
         });
-        self.highest_served_token = self.highest_served_token.max(lock);
+        self.highest_served_token = self.highest_served_token.max(token);
     }
 }
 

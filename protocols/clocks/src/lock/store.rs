@@ -77,35 +77,35 @@ pub enum FencingDecision {
 }
 
 impl StoreState {
-    /// Decides whether the store serves, rejects or deduplicates `client`'s request `ask`, or ignores it as outdated. `number` is
-    /// the request's sequence number, and `pass` is its lock credential.
+    /// Decides whether the store serves, rejects or deduplicates `client`'s `request`, or ignores it as outdated. `request_number` is
+    /// the request's sequence number, and `credential` is its lock credential.
     pub fn fencing_decision(
         &self,
         client: ActorId,
-        number: u64,
-        pass: &LockCredential,
-        ask: &StoreRequest,
+        request_number: u64,
+        credential: &LockCredential,
+        request: &StoreRequest,
         settings: &Settings,
     ) -> FencingDecision {
         use FencingDecision::{DuplicateWrite, Refuse, Serve, SupersededRequest};
         match self.last_served_by_client.get(&client) {
-            Some((last, _)) if number < *last => SupersededRequest,
-            Some((last, true)) if number == *last => DuplicateWrite,
-            _ => self.rejection_reason(pass, ask, settings).map_or(Serve, Refuse),
+            Some((last, _)) if request_number < *last => SupersededRequest,
+            Some((last, true)) if request_number == *last => DuplicateWrite,
+            _ => self.rejection_reason(credential, request, settings).map_or(Serve, Refuse),
         }
     }
 
     fn rejection_reason(
         &self,
-        pass: &LockCredential,
-        ask: &StoreRequest,
+        credential: &LockCredential,
+        request: &StoreRequest,
         settings: &Settings,
     ) -> Option<RejectionReason> {
-        let is_write = matches!(ask, StoreRequest::Write { .. });
+        let is_write = matches!(request, StoreRequest::Write { .. });
         let newer = |lock: u64| (lock < self.newest).then_some(RejectionReason::Newer(self.newest));
-        let token = match pass {
+        let token = match credential {
             _ if !settings.store_checks_token(is_write) => return None,
-            _ if settings.store == StoreTokenCheck::FencingToken => return newer(pass.fencing_token()),
+            _ if settings.store == StoreTokenCheck::FencingToken => return newer(credential.fencing_token()),
             LockCredential::Token(token) if token.has_valid_signature() => token,
             _ => return Some(RejectionReason::ForgedToken),
         };
@@ -116,19 +116,19 @@ impl StoreState {
         })
     }
 
-    /// Builds the record that the store writes to disk after serving `client`'s request `ask`, which has sequence number `number`
-    /// and carries the credential `pass`.
+    /// Builds the record that the store writes to disk after serving `client`'s `request`, which has sequence number `request_number`
+    /// and carries `credential`.
     pub fn disk_record_for(
         &self,
         client: ActorId,
-        number: u64,
-        pass: &LockCredential,
-        ask: &StoreRequest,
+        request_number: u64,
+        credential: &LockCredential,
+        request: &StoreRequest,
         settings: &Settings,
     ) -> DiskRecord {
-        let list = if let StoreRequest::Write { list, .. } = ask { Some(list.clone()) } else { None };
-        let seen = if settings.store_checks_token(list.is_some()) { pass.fencing_token() } else { 0 };
-        DiskRecord::Served { client, number, newest: self.newest.max(seen), list }
+        let list = if let StoreRequest::Write { list, .. } = request { Some(list.clone()) } else { None };
+        let seen = if settings.store_checks_token(list.is_some()) { credential.fencing_token() } else { 0 };
+        DiskRecord::Served { client, number: request_number, newest: self.newest.max(seen), list }
     }
 }
 
@@ -195,7 +195,7 @@ impl Store {
                 StoreResponse::Refused(refusal)
             }
             FencingDecision::Serve => {
-                let answer = self.serve(client, lock, ask, context);
+                let answer = self.execute_request(client, lock, ask, context);
                 let write = self.state().disk_record_for(client, number, pass, ask, context.settings());
                 self.state_including_unsynced.apply(&write);
                 self.unsynced_writes.write_and_sync(write, context);
@@ -205,26 +205,26 @@ impl Store {
         self.unsynced_writes.send_after_sync(client, Message::Reply { number, answer }, context);
     }
 
-    fn serve(
+    fn execute_request(
         &self,
         client: ActorId,
-        lock: u64,
-        ask: &StoreRequest,
+        fencing_token: u64,
+        request: &StoreRequest,
         context: &mut Context<'_>,
     ) -> StoreResponse {
         let newest = self.state().newest;
-        let is_checked = context.settings().store_checks_token(matches!(ask, StoreRequest::Write { .. }));
+        let is_checked = context.settings().store_checks_token(matches!(request, StoreRequest::Write { .. }));
         context.rule("fence", || match is_checked {
-            true => format!("serves {client}, whose token is {lock}; the highest token seen is {newest}"),
+            true => format!("serves {client}, whose token is {fencing_token}; the highest token seen is {newest}"),
             false => format!("serves {client} without checking a fencing token"),
         });
-        match ask {
+        match request {
             StoreRequest::Read => {
-                context.report_fact(Fact::Shown { client, lock });
+                context.report_fact(Fact::Shown { client, lock: fencing_token });
                 StoreResponse::Shown(self.state().list.clone())
             }
             StoreRequest::Write { day, list } => {
-                context.report_fact(Fact::Took { client, text: ask.label().into(), lock });
+                context.report_fact(Fact::Took { client, text: request.label().into(), lock: fencing_token });
                 let text = list.describe_erased_entries(&self.state().list, *day);
                 if !text.is_empty() {
                     context.report_fact(Fact::Undone { client, text });

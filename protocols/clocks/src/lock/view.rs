@@ -26,14 +26,14 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
     }
 }
 
-fn describe_store(book: &StoreState, view: &mut ActorView) {
+fn describe_store(store: &StoreState, view: &mut ActorView) {
     view.introduce(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
-    view.subline = book.list.format_entries();
-    view.add_field("list", "shopping list", book.list.format_entries(), "took");
+    view.subline = store.list.format_entries();
+    view.add_field("list", "shopping list", store.list.format_entries(), "took");
     // A store that checks no tokens has none to show.
-    if book.newest > 0 {
-        view.badge = format!("token ≥ {}", book.newest);
-        view.add_field("newest", "highest fencing token seen", book.newest, "shown");
+    if store.newest > 0 {
+        view.badge = format!("token ≥ {}", store.newest);
+        view.add_field("newest", "highest fencing token seen", store.newest, "shown");
     }
 }
 
@@ -78,8 +78,8 @@ fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
     view.add_field("step", "current step", phase_label(client.memory.step), "checked");
 }
 
-fn phase_label(step: ClientPhase) -> &'static str {
-    match step {
+fn phase_label(phase: ClientPhase) -> &'static str {
+    match phase {
         Idle => "",
         AcquiringLock => "acquiring the lock",
         ReadingList => "reading the list",

@@ -41,14 +41,14 @@ struct LeaseInterval {
 
 struct LeaseTimeline<'a> {
     settings: &'a Settings,
-    past: &'a TraceSoFar<'a>,
+    trace_so_far: &'a TraceSoFar<'a>,
     diagram: Swimlanes,
     /// For each lane of the diagram: its actor, that actor's current lease, and when the actor last sent a write.
     lane_states: Vec<(ActorId, Option<LeaseInterval>, Time)>,
     max_token: u64,
     /// The entries that a stale write erased, as in `tue tea`.
     erased_entries: &'a str,
-    note: Option<DiagramItem>,
+    explanatory_note: Option<DiagramItem>,
 }
 
 impl<'a> LeaseTimeline<'a> {
@@ -59,7 +59,7 @@ impl<'a> LeaseTimeline<'a> {
             diagram.lanes.push(past.lane_with_downtime(&cast.kind_name_and_id(actor), actor, period));
             lane_states.push((actor, None, Time::ZERO));
         }
-        Self { settings, past, diagram, lane_states, max_token: 0, erased_entries: "", note: None }
+        Self { settings, trace_so_far: past, diagram, lane_states, max_token: 0, erased_entries: "", explanatory_note: None }
     }
 
     fn lane_index(&self, actor: ActorId) -> usize {
@@ -114,7 +114,7 @@ impl<'a> LeaseTimeline<'a> {
                 let note = format!(
                     "The store rejected {client}'s request, because it had already seen fencing token {token}."
                 );
-                self.note.get_or_insert(DiagramItem::new(&note, InTransition));
+                self.explanatory_note.get_or_insert(DiagramItem::new(&note, InTransition));
                 (*client, DiagramItem::new(&format!("rejects {client}: token < {token}"), InTransition))
             }
             Fact::Undone { client, text } => {
@@ -123,7 +123,7 @@ impl<'a> LeaseTimeline<'a> {
                 let note = format!(
                     "{client} wrote after its lease had ended, and the store accepted the stale write, erasing {lost}."
                 );
-                self.note = Some(DiagramItem::new(&note, Violation));
+                self.explanatory_note = Some(DiagramItem::new(&note, Violation));
                 if let Some((_, item)) = self.diagram.lanes[lane].points.last_mut() {
                     *item = DiagramItem::new(&format!("{client}'s stale write erases {lost}"), Violation);
                 }
@@ -162,16 +162,16 @@ impl<'a> LeaseTimeline<'a> {
         let note = format!(
             "The store accepted {client}'s write with fencing token {token} after it had seen token {highest}."
         );
-        self.note = Some(DiagramItem::new(&note, Violation));
+        self.explanatory_note = Some(DiagramItem::new(&note, Violation));
         DiagramItem::new(&format!("stale token {token} accepted"), Violation)
     }
 
     /// If the run violated `invariant` at exactly `at`, adds a marker with `label` to the lane and sets `note` as the diagram's
     /// note. Otherwise does nothing.
     fn mark_violation(&mut self, invariant: Invariant, lane: usize, at: Time, label: &str, note: &str) {
-        if self.past.violation().is_some_and(|it| it.at == at && it.id == invariant.name()) {
+        if self.trace_so_far.violation().is_some_and(|it| it.at == at && it.id == invariant.name()) {
             self.diagram.lanes[lane].points.push((at, DiagramItem::new(label, Violation)));
-            self.note = Some(DiagramItem::new(note, Violation));
+            self.explanatory_note = Some(DiagramItem::new(note, Violation));
         }
     }
 
@@ -184,7 +184,7 @@ impl<'a> LeaseTimeline<'a> {
     }
 
     fn into_panel(mut self) -> Panel {
-        let now = self.past.now();
+        let now = self.trace_so_far.now();
         for ((actor, lease, _), lane) in self.lane_states.iter().zip(&mut self.diagram.lanes) {
             let Some(lease) = *lease else { continue };
             draw_lease(lane, *actor, lease, now);
@@ -193,7 +193,7 @@ impl<'a> LeaseTimeline<'a> {
             }
         }
         let mut panel = Panel::new("Who holds the lock", Diagram::Lanes(self.diagram));
-        panel.notes.extend(self.note);
+        panel.notes.extend(self.explanatory_note);
         panel
     }
 }

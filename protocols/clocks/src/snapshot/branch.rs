@@ -100,31 +100,31 @@ impl BankBranch {
         }
     }
 
-    fn on_request(&mut self, client: ActorId, number: u64, ask: &ClientRequest, context: &mut Context<'_>) {
+    fn on_request(&mut self, client: ActorId, request_number: u64, request: &ClientRequest, context: &mut Context<'_>) {
         let last = self.last_request_by_client.get(&client);
-        if let Some((newest, answer)) = last.filter(|(newest, _)| number <= *newest) {
-            context.report_fact(Fact::Recognised { client, number });
-            if let Some(answer) = answer.filter(|_| number == *newest) {
-                context.send(client, Message::Reply { number, answer });
+        if let Some((newest, answer)) = last.filter(|(newest, _)| request_number <= *newest) {
+            context.report_fact(Fact::Recognised { client, number: request_number });
+            if let Some(answer) = answer.filter(|_| request_number == *newest) {
+                context.send(client, Message::Reply { number: request_number, answer });
             }
             return;
         }
-        self.last_request_by_client.insert(client, (number, None));
-        match ask {
+        self.last_request_by_client.insert(client, (request_number, None));
+        match request {
             ClientRequest::Send { coins, to } => {
                 let answer = self.transfer_money(*coins, *to, context);
-                self.reply(client, number, answer, context);
+                self.reply(client, request_number, answer, context);
             }
-            ClientRequest::Snapshot => self.initiate_snapshot(client, number, context),
+            ClientRequest::Snapshot => self.initiate_snapshot(client, request_number, context),
         }
     }
 
-    fn reply(&mut self, client: ActorId, number: u64, answer: Response, context: &mut Context<'_>) {
+    fn reply(&mut self, client: ActorId, request_number: u64, answer: Response, context: &mut Context<'_>) {
         let last = self.last_request_by_client.get_mut(&client);
-        if let Some((_, saved)) = last.filter(|(newest, _)| *newest == number) {
+        if let Some((_, saved)) = last.filter(|(newest, _)| *newest == request_number) {
             *saved = Some(answer);
         }
-        context.send(client, Message::Reply { number, answer });
+        context.send(client, Message::Reply { number: request_number, answer });
     }
 
     fn transfer_money(&mut self, coins: u64, to: ActorId, context: &mut Context<'_>) -> Response {
@@ -170,23 +170,23 @@ impl BankBranch {
         }
     }
 
-    fn on_packet(&mut self, from: ActorId, number: u64, payload: ChannelPayload, context: &mut Context<'_>) {
+    fn on_packet(&mut self, from: ActorId, sequence: u64, payload: ChannelPayload, context: &mut Context<'_>) {
         let unordered = context.settings().potholes.unordered;
         let Some(inward) = self.incoming_channels.get_mut(&from) else { return };
-        let (taken, upto) = (inward.accept_for_delivery(number, unordered), inward.delivered_up_to());
+        let (taken, upto) = (inward.accept_for_delivery(sequence, unordered), inward.delivered_up_to());
         context.send(from, Message::Arrived { number: upto });
-        if !taken && number > upto {
+        if !taken && sequence > upto {
             context.rule("deliver", || {
-                format!("discards message {number} from {from}, because message {} is missing", upto + 1)
+                format!("discards message {sequence} from {from}, because message {} is missing", upto + 1)
             });
-            return context.report_fact(Fact::Waited { from, number });
+            return context.report_fact(Fact::Waited { from, number: sequence });
         }
         if !taken {
-            return context.rule("deliver", || format!("ignores duplicate message {number} from {from}, having already delivered messages up to {upto}"));
+            return context.rule("deliver", || format!("ignores duplicate message {sequence} from {from}, having already delivered messages up to {upto}"));
         }
-        if number > upto {
+        if sequence > upto {
             context.rule("deliver", || {
-                format!("delivers message {number} from {from}, although message {} is missing", upto + 1)
+                format!("delivers message {sequence} from {from}, although message {} is missing", upto + 1)
             });
         }
         match payload {
@@ -264,14 +264,14 @@ impl BankBranch {
         self.record_state(snapshot, None, context);
     }
 
-    /// Records this branch's balance for `snapshot` and sends a marker on every outgoing channel. `sender` is the node whose
+    /// Records this branch's balance for `snapshot` and sends a marker on every outgoing channel. `marker_sender` is the node whose
     /// marker triggered this, or `None` on the initiator.
-    fn record_state(&mut self, snapshot: SnapshotId, sender: Option<ActorId>, context: &mut Context<'_>) {
-        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != sender).collect();
+    fn record_state(&mut self, snapshot: SnapshotId, marker_sender: Option<ActorId>, context: &mut Context<'_>) {
+        let open = self.incoming_channels.keys().copied().filter(|from| Some(*from) != marker_sender).collect();
         let recording = LocalSnapshotRecording { account: self.account, channels: SortedMap::new(), open };
         self.recordings.insert(snapshot, recording);
         self.report_balance_recorded(snapshot, context);
-        if let Some(from) = sender {
+        if let Some(from) = marker_sender {
             context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits: self.is_awaiting_markers() });
         }
         let is_late = context.settings().potholes.late_markers;
@@ -334,11 +334,11 @@ impl BankBranch {
         &mut self,
         from: ActorId,
         snapshot: SnapshotId,
-        part: (u64, u64),
+        balance_and_in_flight: (u64, u64),
         context: &mut Context<'_>,
     ) {
         let Some(running) = self.running.as_mut().filter(|running| running.id == snapshot) else { return };
-        running.parts.insert(from, part);
+        running.parts.insert(from, balance_and_in_flight);
         if running.parts.len() <= self.outgoing_channels.len() {
             return;
         }
