@@ -173,14 +173,14 @@ impl Monitor {
     }
 
     /// Reports a violation if `member` accused another member right after being paused itself, which shows as a protocol period
-    /// that lasted much longer than usual. `accused` describes the accusation for the report, as in "suspected n2".
-    fn check_not_paused(&self, member: ActorId, accused: Arguments<'_>, report: &mut MonitorReport) {
+    /// that lasted much longer than usual. `accusation` describes the accusation for the report, as in "suspected n2".
+    fn check_not_paused(&self, member: ActorId, accusation: Arguments<'_>, report: &mut MonitorReport) {
         let Some((began, _)) = self.period_start(member) else { return };
         let took = report.actor_monotonic_time().since(began);
         let was_paused = took > self.settings.period + self.settings.max_timer_delay();
         report.violation_if(was_paused, NoAccusationAfterOwnPause, || {
             let took = took.rounded();
-            format!("{member} {accused} right after its own pause; its last protocol period took {took}")
+            format!("{member} {accusation} right after its own pause; its last protocol period took {took}")
         });
     }
 

@@ -33,13 +33,13 @@ impl Member {
         self.start_period(None, context);
     }
 
-    /// Handles a timer that fired `late` after its deadline because this member was paused or overloaded. Acks may have arrived
+    /// Handles a timer that fired `timer_delay` after its deadline because this member was paused or overloaded. Acks may have arrived
     /// that it has not processed yet, so it suspects nobody and probes the same target again.
-    pub(super) fn on_local_pause(&mut self, late: Span, context: &mut Context<'_>) {
-        context.report_fact(Fact::Slept { late });
+    pub(super) fn on_local_pause(&mut self, timer_delay: Span, context: &mut Context<'_>) {
+        context.report_fact(Fact::Slept { late: timer_delay });
         let (now, slack) = (context.monotonic_time(), context.settings().max_timer_delay());
         context.rule("pause", || {
-            let late = late.rounded();
+            let late = timer_delay.rounded();
             format!("suspects no member, because its own timer fired {late} late (the limit is {slack})")
         });
         self.heartbeat_histories.values_mut().for_each(|heard| heard.reset_silence_timer(now));

@@ -91,10 +91,10 @@ pub(crate) fn format_write_count(count: u64) -> String {
     sim::kit::pluralize(count, "write")
 }
 
-fn describe_snapshot(me: ActorId, from: ActorId, copied: u64, discarded: u64) -> String {
-    let (copies, dropped) = (format_write_count(copied), format_write_count(discarded));
+fn describe_snapshot(me: ActorId, from: ActorId, copied_writes: u64, discarded_writes: u64) -> String {
+    let (copies, dropped) = (format_write_count(copied_writes), format_write_count(discarded_writes));
     let copies = format!("{me} copies {copies} from {from}");
-    if discarded == 0 { copies } else { format!("{copies} and discards {dropped} of its own") }
+    if discarded_writes == 0 { copies } else { format!("{copies} and discards {dropped} of its own") }
 }
 
 fn describe_promotion(me: ActorId, node: ActorId, predecessor: ActorId, lag: u64) -> String {

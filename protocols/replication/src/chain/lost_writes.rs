@@ -79,22 +79,22 @@ impl LostWriteDetector {
         self.acked_config_by_position.split_off(&id.place).len() as u64
     }
 
-    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last`. Forgets any later
-    /// writes that it had ordered, because no other node saw them. If it `leads` the newest configuration, returns how many
+    /// Records that server `id` started in or adopted configuration `config`, with a log that ends at `last_write`. Forgets any later
+    /// writes that it had ordered, because no other node saw them. If `is_leader` is true in the newest configuration, returns how many
     /// acknowledged writes its log lacks, and otherwise 0.
-    pub fn record_role_change(&mut self, id: ActorId, leads: bool, config: u64, last: WriteId) -> u64 {
-        self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last.place);
+    pub fn record_role_change(&mut self, id: ActorId, is_leader: bool, config: u64, last_write: WriteId) -> u64 {
+        self.first_write_per_config.retain(|(by, first)| *by != id || first.place <= last_write.place);
         self.newest_leader.take_if(|leader| leader.node == id && config < self.newest_config_number);
-        if !leads || config < self.newest_config_number {
+        if !is_leader || config < self.newest_config_number {
             return 0;
         }
         self.newest_config_number = config;
         self.newest_leader =
-            Some(LeaderLogSummary { node: id, last_write_at_promotion: last, last_position: last.place });
-        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last`.
-        self.first_write_per_config.retain(|(_, first)| first.config <= last.config);
+            Some(LeaderLogSummary { node: id, last_write_at_promotion: last_write, last_position: last_write.place });
+        // Configuration numbers never decrease along a log, so it has no write from a configuration later than that of `last_write`.
+        self.first_write_per_config.retain(|(_, first)| first.config <= last_write.config);
         let before = self.acked_config_by_position.len();
-        self.acked_config_by_position.retain(|place, by| *place <= last.place && *by <= last.config);
+        self.acked_config_by_position.retain(|place, by| *place <= last_write.place && *by <= last_write.config);
         (before - self.acked_config_by_position.len()) as u64
     }
 }

@@ -105,9 +105,9 @@ impl ConfigManager {
         context.report_fact(Fact::Declined { reason: reason.into() });
     }
 
-    /// Sends the configuration to `node`. If `since` echoes a heartbeat's send time, this also renews the server's read lease.
-    fn send_config(&self, node: ActorId, since: Option<Time>, context: &mut Context<'_>) {
-        let message = Message::Members { config: self.config.clone(), since };
+    /// Sends the configuration to `node`. If `heartbeat_sent_at` echoes a heartbeat's send time, this also renews the server's read lease.
+    fn send_config(&self, node: ActorId, heartbeat_sent_at: Option<Time>, context: &mut Context<'_>) {
+        let message = Message::Members { config: self.config.clone(), since: heartbeat_sent_at };
         self.unsynced_writes.send_after_sync(node, message, context);
     }
 
@@ -169,13 +169,13 @@ impl ConfigManager {
         self.install_config(remaining, rejoining, context);
     }
 
-    fn report_promotion(&self, node: ActorId, before: ActorId, context: &mut Context<'_>) {
-        let lacks = self.reported_position(before).saturating_sub(self.reported_position(node));
-        context.report_fact(Fact::Promotes { node, before, lacks });
+    fn report_promotion(&self, node: ActorId, old_leader: ActorId, context: &mut Context<'_>) {
+        let lacks = self.reported_position(old_leader).saturating_sub(self.reported_position(node));
+        context.report_fact(Fact::Promotes { node, before: old_leader, lacks });
     }
 
-    fn install_config(&mut self, members: Vec<ActorId>, fresh: Option<ActorId>, context: &mut Context<'_>) {
-        self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh };
+    fn install_config(&mut self, members: Vec<ActorId>, rejoining_member: Option<ActorId>, context: &mut Context<'_>) {
+        self.config = ChainConfig { number: self.config.number + 1, members: members.into(), fresh: rejoining_member };
         self.persist_config(context);
         context.report_fact(Fact::Configures { config: self.config.clone() });
         context.settings().server_ids().for_each(|node| self.send_config(node, None, context));

@@ -89,8 +89,8 @@ impl Server {
         self.send_version_query(context);
     }
 
-    fn reply_with_value(&self, caller: Caller, key: &str, max_position: u64, context: &mut Context<'_>) {
-        let value = self.log().value_as_of(key, max_position).cloned();
+    fn reply_with_value(&self, caller: Caller, key: &str, as_of_position: u64, context: &mut Context<'_>) {
+        let value = self.log().value_as_of(key, as_of_position).cloned();
         self.reply_to_client(caller, ClientResponse::Found(value), context);
     }
 
@@ -111,11 +111,11 @@ impl Server {
         }
     }
 
-    /// Replies to the reads that were waiting for the version query with ID `query` or an earlier one, with the values as of
-    /// commit position `position`. If this server's own commit position is higher, it uses that instead, which is equally valid.
-    pub(super) fn complete_pending_reads(&mut self, query: u64, position: u64, context: &mut Context<'_>) {
-        let max_position = position.max(self.commit_position);
-        let due: Vec<_> = self.pending_reads.extract_if(.., |read| read.version_query_id <= query).collect();
+    /// Replies to the reads that were waiting for the version query with ID `version_query_id` or an earlier one, with the values as of
+    /// `commit_position`. If this server's own commit position is higher, it uses that instead, which is equally valid.
+    pub(super) fn complete_pending_reads(&mut self, version_query_id: u64, commit_position: u64, context: &mut Context<'_>) {
+        let max_position = commit_position.max(self.commit_position);
+        let due: Vec<_> = self.pending_reads.extract_if(.., |read| read.version_query_id <= version_query_id).collect();
         for PendingRead { client, request_id, key, .. } in due {
             self.reply_with_value(Caller { client, request_id }, &key, max_position, context);
         }

@@ -380,13 +380,13 @@ impl Server {
         self.ack_upstream(false, context);
     }
 
-    /// Sends the upstream server this server's last write ID and commit position. If `request_missing` is true, also asks it to
+    /// Sends the upstream server this server's last write ID and commit position. If `wants_missing_writes` is true, also asks it to
     /// send all later writes.
-    fn ack_upstream(&self, request_missing: bool, context: &mut Context<'_>) {
+    fn ack_upstream(&self, wants_missing_writes: bool, context: &mut Context<'_>) {
         let (config, last) = (self.config(), self.log().last_write_id());
         let Some(source) = config.upstream_of(context.me(), context.settings().copies) else { return };
         let committed = self.commit_position;
-        let ack = Message::Has { config: config.number, last, committed, lacks: request_missing };
+        let ack = Message::Has { config: config.number, last, committed, lacks: wants_missing_writes };
         self.send_after_sync(source, ack, context);
     }
 

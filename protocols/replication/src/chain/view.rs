@@ -90,14 +90,14 @@ pub(super) fn log_and_commit_position<'a>(
     Some(server.map_or((disk, disk.last_compacted().place), |it| (it.log(), it.commit_position())))
 }
 
-fn logs_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {
+fn logs_panel(cluster: &Cluster<'_, ChainLab>, ordered_servers: &[ActorId]) -> StatePanel {
     let row = |id: &ActorId| {
         let (history, committed) = log_and_commit_position(cluster, *id)?;
         Some(history.to_view_row(*id, committed, &cluster.disk(*id)?.history))
     };
     let legend = "The number and colour show the configuration in which a write was made. Filled writes are known to \
                   be committed.";
-    StatePanel::cells("Histories", legend, order.iter().filter_map(row))
+    StatePanel::cells("Histories", legend, ordered_servers.iter().filter_map(row))
 }
 
 fn replication_lag_panel(cluster: &Cluster<'_, ChainLab>, order: &[ActorId]) -> StatePanel {

@@ -113,12 +113,12 @@ fn recent_changes<'a>(past: &TraceSoFar<'a>) -> Vec<&'a Change> {
 }
 
 /// Returns an anomaly if `device` has applied `change` but its document does not reflect it, such as an inserted item that is
-/// missing although nobody deleted it. `all` holds the recent changes of all devices.
+/// missing although nobody deleted it. `all_recent_changes` holds the recent changes of all devices.
 fn find_unreflected_change(
     device: ActorId,
     replica: &Replica,
     change: &Change,
-    all: &[&Change],
+    all_recent_changes: &[&Change],
 ) -> Option<Anomaly> {
     use Edit::*;
     let (document, id, author) = (&replica.document, change.id, change.id.device());
@@ -131,11 +131,11 @@ fn find_unreflected_change(
         );
         lost_because(text, reason)
     };
-    let edits = || all.iter().map(|it| &it.edit);
+    let edits = || all_recent_changes.iter().map(|it| &it.edit);
     let is_deleted = || edits().any(|edit| matches!(edit, Delete { item, .. } if *item == id));
     let is_untagged = || edits().any(|edit| matches!(edit, Untag { marks, .. } if marks.contains(&id)));
     let increments = || {
-        let applied = all.iter().filter(|it| replica.have.contains(it.id));
+        let applied = all_recent_changes.iter().filter(|it| replica.have.contains(it.id));
         applied.map(|it| if let Count { by } = it.edit { by } else { 0 }).sum::<u64>()
     };
     let revived = |location, text: &str| {

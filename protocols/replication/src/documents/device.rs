@@ -88,12 +88,12 @@ impl Device {
 
     // --- user requests ---
 
-    fn on_request(&mut self, from: ActorId, request_id: u64, ask: &UserRequest, context: &mut Context<'_>) {
-        if *ask != UserRequest::ReadList {
-            self.execute_once(request_id, ask, context);
+    fn on_request(&mut self, from: ActorId, request_id: u64, request: &UserRequest, context: &mut Context<'_>) {
+        if *request != UserRequest::ReadList {
+            self.execute_once(request_id, request, context);
         }
         let list = self.replica.document.visible_texts();
-        let answer = match ask {
+        let answer = match request {
             UserRequest::ReadList => DeviceResponse::Shows { list },
             _ if self.replica.full => DeviceResponse::Full { list },
             _ => DeviceResponse::Done { list },
@@ -101,28 +101,28 @@ impl Device {
         self.send_after_sync(from, Message::Reply { number: request_id, answer }, context);
     }
 
-    /// Executes the user request `ask`, unless its ID `request` shows that it is a retry or out of date. The ID is persisted even
+    /// Executes the user's `request`, unless `request_id` shows that it is a retry or out of date. The ID is persisted even
     /// if the request changes nothing. Otherwise a retry could delete an item added in the meantime, or add an item after the
     /// user was told that the list is full.
-    fn execute_once(&mut self, request: u64, ask: &UserRequest, context: &mut Context<'_>) {
+    fn execute_once(&mut self, request_id: u64, request: &UserRequest, context: &mut Context<'_>) {
         let (latest, list) = (self.replica.request, &self.replica.document.list);
-        if request <= latest {
+        if request_id <= latest {
             context.rule("edit", || {
-                format!("does not execute request {request} again, because it has already executed request {latest}")
+                format!("does not execute request {request_id} again, because it has already executed request {latest}")
             });
-            return context.report_fact(Fact::Recognised { number: request });
+            return context.report_fact(Fact::Recognised { number: request_id });
         }
-        let full = matches!(ask, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
-        match self.edit_for_request(ask, context).filter(|_| !full) {
-            Some(edit) => self.make_local_change(edit, request, context),
-            None => self.apply_and_persist(DiskRecord::Heard { request, full }, context),
+        let full = matches!(request, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
+        match self.edit_for_request(request, context).filter(|_| !full) {
+            Some(edit) => self.make_local_change(edit, request_id, context),
+            None => self.apply_and_persist(DiskRecord::Heard { request: request_id, full }, context),
         }
     }
 
-    /// Returns the edit that `ask` calls for, or `None` if it would change nothing.
-    fn edit_for_request(&self, ask: &UserRequest, context: &mut Context<'_>) -> Option<Edit> {
+    /// Returns the edit that `request` calls for, or `None` if it would change nothing.
+    fn edit_for_request(&self, request: &UserRequest, context: &mut Context<'_>) -> Option<Edit> {
         let document = &self.replica.document;
-        match ask {
+        match request {
             UserRequest::ReadList => None,
             UserRequest::Add { text, at } => Some(self.build_insert_edit(text, at, context)),
             UserRequest::Delete { text } => {
@@ -170,10 +170,10 @@ impl Device {
     }
 
     /// Creates a local change: assigns its ID, writes it to disk, and sends it to the other devices.
-    fn make_local_change(&mut self, edit: Edit, request: u64, context: &mut Context<'_>) {
+    fn make_local_change(&mut self, edit: Edit, request_id: u64, context: &mut Context<'_>) {
         let (me, seen) = (context.me(), self.replica.have);
         let (id, time) = (ChangeId::new(me, seen.sequence_of(me) + 1), self.replica.time + 1);
-        let change = Arc::new(Change { id, seen, time, wall: context.wall_time(), request, edit });
+        let change = Arc::new(Change { id, seen, time, wall: context.wall_time(), request: request_id, edit });
         let sends_before_fsync = context.settings().potholes.send_before_durable;
         context.rule("edit", || {
             let when = if sends_before_fsync { "before" } else { "once" };

@@ -3,18 +3,18 @@
 use super::{Change, ChildSide, Context, Document, Edit, VersionVector};
 use sim::kit::pluralize;
 
-/// Explains why a device that has the changes in `have` applies another device's change, or buffers it.
+/// Explains why a device that has the changes in `applied_changes` applies another device's change, or buffers it.
 pub(super) fn explain_delivery(
-    have: &VersionVector,
+    applied_changes: &VersionVector,
     change: &Change,
-    ready: bool,
+    applies_now: bool,
     context: &mut Context<'_>,
 ) {
     context.rule("deliver", || {
-        let missing = change.seen.count_missing_from(have);
+        let missing = change.seen.count_missing_from(applied_changes);
         let change = format!("change {} (“{}”)", change.id, change.edit.label());
         let lacks = format!("it lacks {} that the author had seen", pluralize(missing, "change"));
-        match (ready, missing) {
+        match (applies_now, missing) {
             (true, 0) => format!("applies {change}, because it has every change that the author had seen"),
             (true, _) => format!("applies {change}, although {lacks}"),
             (false, _) => format!("buffers {change}, because {lacks}"),

@@ -44,8 +44,8 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-fn describe_snapshot_merge(me: ActorId, from: ActorId, replaced: bool) -> String {
-    let verb = if replaced { "replaces" } else { "merges" };
+fn describe_snapshot_merge(me: ActorId, from: ActorId, replaces_own_copy: bool) -> String {
+    let verb = if replaces_own_copy { "replaces" } else { "merges" };
     format!("{me} {verb} its copy of the document with {from}'s copy")
 }
 

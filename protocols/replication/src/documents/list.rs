@@ -100,17 +100,17 @@ impl ListCrdt {
         }
     }
 
-    /// Returns the index in `ordered_items` for the new item `id` at `spot`, if it simply goes next to its parent. Returns `None`
+    /// Returns the index in `ordered_items` for the new item `id` at `position`, if it simply goes next to its parent. Returns `None`
     /// if a full traversal is needed: the item has children or siblings on the same side, or its parent is the root or missing.
-    fn fast_path_insertion_index(&self, id: ChangeId, spot: &TreePosition) -> Option<usize> {
+    fn fast_path_insertion_index(&self, id: ChangeId, position: &TreePosition) -> Option<usize> {
         let is_near = |item: &Arc<ListItem>| {
-            item.spot.parent == Some(id) || (item.spot.parent, item.spot.side) == (spot.parent, spot.side)
+            item.spot.parent == Some(id) || (item.spot.parent, item.spot.side) == (position.parent, position.side)
         };
         if self.items.values().any(is_near) {
             return None;
         }
-        let parent = self.ordered_items.iter().position(|(it, _)| Some(*it) == spot.parent)?;
-        Some(if spot.side == ChildSide::Left { parent } else { parent + 1 })
+        let parent = self.ordered_items.iter().position(|(it, _)| Some(*it) == position.parent)?;
+        Some(if position.side == ChildSide::Left { parent } else { parent + 1 })
     }
 
     pub fn delete(&mut self, id: ChangeId, deleting_change: ChangeId) {
@@ -189,9 +189,9 @@ impl ListCrdt {
 
     // --- garbage collection ---
 
-    /// Returns the tombstones that can be removed: those whose deletion `version` includes and that have at most one child.
-    pub fn removable_tombstones(&self, version: &VersionVector) -> Vec<ChangeId> {
-        let stable = self.items.iter().filter(|(_, item)| item.is_deleted_as_of(version));
+    /// Returns the tombstones that can be removed: those whose deletion `stable_changes` includes and that have at most one child.
+    pub fn removable_tombstones(&self, stable_changes: &VersionVector) -> Vec<ChangeId> {
+        let stable = self.items.iter().filter(|(_, item)| item.is_deleted_as_of(stable_changes));
         let mut loose: Vec<ChangeId> = stable.map(|(id, _)| *id).collect();
         if !loose.is_empty() {
             let mut parents: Vec<_> = self.items.values().filter_map(|item| item.spot.parent).collect();
@@ -203,10 +203,10 @@ impl ListCrdt {
         loose
     }
 
-    /// Removes every tombstone that has at most one child and whose deletion `version` includes, repeating until no such
+    /// Removes every tombstone that has at most one child and whose deletion `stable_changes` includes, repeating until no such
     /// tombstone is left. A removed tombstone's child takes its place, which preserves the list order.
-    pub fn remove_tombstones(&mut self, version: &VersionVector) {
-        while let loose @ [_, ..] = &self.removable_tombstones(version)[..] {
+    pub fn remove_tombstones(&mut self, stable_changes: &VersionVector) {
+        while let loose @ [_, ..] = &self.removable_tombstones(stable_changes)[..] {
             for id in loose {
                 let Some(gone) = self.items.remove(id) else { continue };
                 if let Some(child) = self.items.values_mut().find(|item| item.spot.parent == Some(*id)) {

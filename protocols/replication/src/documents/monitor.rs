@@ -9,7 +9,7 @@ use sim::prelude::*;
 use std::sync::Arc;
 
 /// An actor's state, if it is running.
-type State<'a> = Option<&'a Actor>;
+type ActorStateIfRunning<'a> = Option<&'a Actor>;
 
 /// An inserted list item, and the changes that deleted it.
 #[derive(Clone, Debug)]
@@ -81,7 +81,7 @@ impl sim::Monitor<DocumentsLab> for Monitor {
         }
     }
 
-    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, state: State<'_>, report: &mut MonitorReport) {
+    fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, state: ActorStateIfRunning<'_>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         self.on_due(at, report);
         match (fact, state) {
