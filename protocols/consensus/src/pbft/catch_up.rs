@@ -117,7 +117,7 @@ impl Replica {
             if !self.is_within_watermarks(*number, context) {
                 continue;
             }
-            let digest = request.as_ref().and_then(|request| Self::authenticate(from, request, context));
+            let digest = request.as_ref().and_then(|request| Self::verified_request_digest(from, request, context));
             if let Some(vote) = pre_prepare.as_ref().filter(|vote| vote.number == *number) {
                 self.on_pre_prepare(from, vote.clone(), request.as_ref(), context);
             }
@@ -129,7 +129,7 @@ impl Replica {
                 |vote: &Vote| (unsigned && settings.is_member(vote.by)) || settings.is_signed_by_member(vote);
             let (valid, forged): (Vec<Vote>, Vec<Vote>) = votes.cloned().partition(valid);
             if let Some(vote) = forged.first() {
-                Self::reject(RejectionReason::InvalidSignature, from, vote.by, context);
+                Self::report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
             }
             if !valid.is_empty() {
                 context.rule("relay", || {

@@ -93,7 +93,7 @@ impl Replica {
         if is_checkpoint_proof(&proof, first.number, context.settings()) {
             self.adopt_stable_checkpoint(proof, context);
         } else {
-            Self::reject(MalformedCertificate, from, from, context);
+            Self::report_invalid_message(MalformedCertificate, from, from, context);
         }
     }
 
@@ -139,7 +139,7 @@ impl Replica {
                 format!("rejects the state at sequence number {number}, because its digest, {digest}, is not backed by \
                      2f+1 replicas")
             });
-            return Self::reject(StateDigestMismatch, from, from, context);
+            return Self::report_invalid_message(StateDigestMismatch, from, from, context);
         }
         context.rule("state-transfer", || {
             let how = if unchecked { "without checking" } else { "after checking" };

@@ -48,9 +48,9 @@ impl Default for PbftClient {
 }
 
 impl PbftClient {
-    /// Returns the received replies that carry `response` and whose `last_write_number` equals `written`.
-    fn matching_replies(&self, response: &Response, written: u64) -> impl Iterator<Item = &ReceivedReply> {
-        self.replies.values().filter(move |one| (&one.response, one.last_write_number) == (response, written))
+    /// Returns the received replies that carry `response` and the given `last_write_number`.
+    fn matching_replies(&self, response: &Response, last_write_number: u64) -> impl Iterator<Item = &ReceivedReply> {
+        self.replies.values().filter(move |one| (&one.response, one.last_write_number) == (response, last_write_number))
     }
 
     /// The largest number of replicas whose replies to the current request agree with each other.
@@ -61,8 +61,8 @@ impl PbftClient {
     }
 
     /// Completes the client's outstanding request with the result in `reply`. Call it once enough replicas have sent that result;
-    /// `replies` is how many have.
-    fn accept_result(client: &mut Client<Self>, reply: &Reply, replies: u16, context: &mut Context<'_>) {
+    /// `matching_reply_count` is how many have.
+    fn accept_result(client: &mut Client<Self>, reply: &Reply, matching_reply_count: u16, context: &mut Context<'_>) {
         let Some(open) = client.take_request_if_current(reply.timestamp, context) else { return };
         let memory = &mut client.memory;
         let (outcome, output) = memory.workload.record_response(&open.request.operation, &reply.response);
@@ -71,7 +71,7 @@ impl PbftClient {
         memory.view = memory.view.max(views.min().unwrap_or(memory.view));
         let (text, response) = (open.request.label(), reply.response.clone());
         let timestamp = (!memory.is_direct_read).then_some(open.number);
-        context.report_fact(Fact::Answered { text, response, timestamp, replies });
+        context.report_fact(Fact::Answered { text, response, timestamp, replies: matching_reply_count });
         client.complete_request(open.id, outcome, output, reply.by, context);
     }
 }

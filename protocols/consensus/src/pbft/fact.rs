@@ -215,27 +215,27 @@ pub(super) fn describe_request(text: &str, digest: Digest) -> String {
     }
 }
 
-/// Returns a sentence saying that `replica` executes the request at `number`, or skips it as a duplicate. `done` is `None` for a
+/// Returns a sentence saying that `replica` executes the request at `number`, or skips it as a duplicate. `result` is `None` for a
 /// null request.
-fn describe_execution(replica: ActorId, number: SequenceNumber, done: Option<&ExecutionResult>) -> String {
-    let Some(ExecutionResult { client, text, again, .. }) = done else {
+fn describe_execution(replica: ActorId, number: SequenceNumber, result: Option<&ExecutionResult>) -> String {
+    let Some(ExecutionResult { client, text, again, .. }) = result else {
         return format!("{replica} executes a null request at sequence number {number}");
     };
     let action = if *again { format!("skips {client}'s duplicate") } else { format!("executes {client}'s") };
     format!("{replica} {action} request {} at sequence number {number}", quote_request(text))
 }
 
-/// Describes an invalid message that `from` sent in the name of `named`.
-fn describe_rejection(replica: ActorId, reason: &RejectionReason, from: ActorId, named: ActorId) -> String {
+/// Describes an invalid message that `from` sent in the name of `claimed_signer`.
+fn describe_rejection(replica: ActorId, reason: &RejectionReason, from: ActorId, claimed_signer: ActorId) -> String {
     let message = match reason {
         RejectionReason::InvalidNewView => "NEW-VIEW message",
         RejectionReason::StateDigestMismatch => "state transfer",
         RejectionReason::InvalidSignature | RejectionReason::MalformedCertificate => reason.name(),
     };
-    if from == named {
+    if from == claimed_signer {
         format!("{replica} rejects an invalid {message} from {from}")
     } else {
-        format!("{replica} rejects an invalid {message} that {from} sent in {named}'s name")
+        format!("{replica} rejects an invalid {message} that {from} sent in {claimed_signer}'s name")
     }
 }
 

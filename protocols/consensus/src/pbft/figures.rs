@@ -144,10 +144,10 @@ fn run_for(experiment: Experiment, seconds: u64) -> (World<Pbft>, Trace) {
     (world, trace)
 }
 
-/// Measures the total size, in kB, of all the messages that one write causes, and returns it as a single chart point. `part` is
+/// Measures the total size, in kB, of all the messages that one write causes, and returns it as a single chart point. `scheme_index` is
 /// the index of the signature scheme in `SIGNATURE_SCHEME_NAMES`.
-fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
-    let Some(scheme) = SIGNATURE_SCHEME_NAMES.get(part as usize) else { return Vec::new() };
+fn kilobytes_per_write_points(scheme_index: u32) -> Vec<CurvePoint> {
+    let Some(scheme) = SIGNATURE_SCHEME_NAMES.get(scheme_index as usize) else { return Vec::new() };
     let experiment = idle_cluster_experiment(1).set(&format!("signatures={scheme}")).command(PUT_COMMAND);
     let mut world = World::<Pbft>::new(experiment.into_setup(Span::millis(400)));
     let mut sent = SortedMap::new();
@@ -158,31 +158,31 @@ fn kilobytes_per_write_points(part: u32) -> Vec<CurvePoint> {
         sent.extend(world.view().flights.iter().map(|flight| (flight.id, flight.bytes)));
     }
     let bytes: u32 = sent.values().sum();
-    vec![(0, f64::from(part), f64::from(bytes) / 1_000.0)]
+    vec![(0, f64::from(scheme_index), f64::from(bytes) / 1_000.0)]
 }
 
-/// Counts the messages that one write causes in a cluster that tolerates f = `part` + 1 faults. Returns a chart point for each
+/// Counts the messages that one write causes in a cluster that tolerates f = `cluster_size_index` + 1 faults. Returns a chart point for each
 /// kind of message, and one for the total.
-fn message_count_points(part: u32) -> Vec<CurvePoint> {
-    let trace = idle_cluster_experiment(part + 1).command(PUT_COMMAND).run(Span::secs(2));
+fn message_count_points(cluster_size_index: u32) -> Vec<CurvePoint> {
+    let trace = idle_cluster_experiment(cluster_size_index + 1).command(PUT_COMMAND).run(Span::secs(2));
     let count = |kind| match kind {
         "total" => trace.story.arrows.len() as f64,
         "request" => trace.count_messages(&["put"]),
         kind => trace.count_messages(&[kind]),
     };
     let labels = (0u32..).zip(MESSAGE_COUNT_LABELS);
-    labels.map(|(index, kind)| (part as usize, f64::from(index), count(*kind))).collect()
+    labels.map(|(index, kind)| (cluster_size_index as usize, f64::from(index), count(*kind))).collect()
 }
 
-/// The persistent state of the replica with node number `number` (2 for n2), or `None` if it is not running.
-fn replica_durable_state(world: &World<Pbft>, number: u16) -> Option<&Durable> {
-    world.actor(ActorId::node(number)).and_then(Actor::replica).map(Replica::durable_state)
+/// The persistent state of the replica with node number `node_number` (2 for n2), or `None` if it is not running.
+fn replica_durable_state(world: &World<Pbft>, node_number: u16) -> Option<&Durable> {
+    world.actor(ActorId::node(node_number)).and_then(Actor::replica).map(Replica::durable_state)
 }
 
-/// Measures how many replicas or messages each protocol step needs in a cluster that tolerates f = `part` + 1 faults. Returns a
+/// Measures how many replicas or messages each protocol step needs in a cluster that tolerates f = `cluster_size_index` + 1 faults. Returns a
 /// chart point for each step in `QUORUM_STEP_LABELS`.
-fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
-    let f = part + 1;
+fn quorum_size_points(cluster_size_index: u32) -> Vec<CurvePoint> {
+    let f = cluster_size_index + 1;
     let idle = || idle_cluster_experiment(f);
     let (first, trace) = run_for(idle().command(PUT_COMMAND), 2);
     let (stable, _) = run_for(idle().set("checkpoint_every=1").command(PUT_COMMAND), 2);
@@ -207,7 +207,7 @@ fn quorum_size_points(part: u32) -> Vec<CurvePoint> {
     let replicas = first.view().actors.iter().filter(|actor| actor.id.is_node()).count();
     let sizes = [Some(replicas), prepares, commit_messages_received(&trace), replies, proof, begun, asked];
     let sizes = sizes.map(|size| size.map_or(f64::NAN, |size| size as f64));
-    (0u32..).zip(sizes).map(|(index, size)| (part as usize, f64::from(index), size)).collect()
+    (0u32..).zip(sizes).map(|(index, size)| (cluster_size_index as usize, f64::from(index), size)).collect()
 }
 
 /// The number of COMMIT messages that replica n2 held, including its own, when it first committed a request. Returns `None` if it
@@ -225,7 +225,7 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
 /// Computes the points of the timeout backoff figure: for each view, how long replica n7 waits for it to start when every
 /// NEW-VIEW is lost. Times are multiples of the initial view-change timeout T. The figure uses n7 because it is the last to
 /// become primary.
-fn view_change_wait_points(_part: u32) -> Vec<CurvePoint> {
+fn view_change_wait_points(_case_index: u32) -> Vec<CurvePoint> {
     // n1 is silent, and no later primary's NEW-VIEW arrives.
     let trace = idle_cluster_experiment(2)
         .set("patience=1s patience_max=600s status=100ms give_up=600s")

@@ -186,35 +186,35 @@ impl Monitor {
         }
     }
 
-    fn check_agreement(&mut self, number: SequenceNumber, new: FirstExecution, report: &mut MonitorReport) {
+    fn check_agreement(&mut self, number: SequenceNumber, execution: FirstExecution, report: &mut MonitorReport) {
         let (executions, index) = (&mut self.first_execution_by_slot, number.0 - 1);
         // There can be a gap of numbers that no replica executed, because a pothole can let a made-up state be installed.
         while executions.len() <= index {
-            executions.push(FirstExecution { digest: None, ..new.clone() });
+            executions.push(FirstExecution { digest: None, ..execution.clone() });
         }
         let Some(old @ &FirstExecution { digest: Some(first), .. }) = executions.get(index) else {
-            executions.set(index, new);
+            executions.set(index, execution);
             return;
         };
-        report.violation_if(Some(first) != new.digest, Agreement, || {
-            let (label, earlier) = (&new.request_label, describe_request(&old.request_label, first));
+        report.violation_if(Some(first) != execution.digest, Agreement, || {
+            let (label, earlier) = (&execution.request_label, describe_request(&old.request_label, first));
             let other = if old.request_label == *label { "a different " } else { "" };
-            let request = new.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
+            let request = execution.digest.map_or_else(|| quote_request(label), |it| describe_request(label, it));
             format!(
                 "{} executed {request} at sequence number {number}, \
                  but {} had already executed {other}{earlier} there",
-                new.replica, old.replica
+                execution.replica, old.replica
             )
         });
     }
 
-    fn record_result(&mut self, done: &ExecutionResult) {
+    fn record_result(&mut self, result: &ExecutionResult) {
         let results = Arc::make_mut(&mut self.result_by_request);
-        if !done.again {
-            results.entry((done.client, done.timestamp)).or_insert_with(|| done.response.clone());
+        if !result.again {
+            results.entry((result.client, result.timestamp)).or_insert_with(|| result.response.clone());
         }
-        let before = (done.client, done.timestamp.saturating_sub(20));
-        results.retain(|request, _| !((done.client, 0)..before).contains(request));
+        let before = (result.client, result.timestamp.saturating_sub(20));
+        results.retain(|request, _| !((result.client, 0)..before).contains(request));
     }
 
     /// Section 4.2: if one replica has prepared a request at a view and sequence number, no replica may prepare another there.

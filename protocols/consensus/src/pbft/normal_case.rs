@@ -20,7 +20,7 @@ impl Replica {
 
     /// Handles a request that a client has sent or a backup has forwarded.
     pub(super) fn on_request(&mut self, from: ActorId, request: Arc<Request>, context: &mut Context<'_>) {
-        if Self::authenticate(from, &request, context).is_none() {
+        if Self::verified_request_digest(from, &request, context).is_none() {
             return;
         }
         let Request { client, timestamp, direct, .. } = *request;
@@ -51,9 +51,9 @@ impl Replica {
         self.arm_view_change_timer(context);
     }
 
-    /// Returns the request's digest if its client's signature is valid. Otherwise reports that `by`, which sent or forwarded the
+    /// Returns the request's digest if its client's signature is valid. Otherwise reports that `sender`, which sent or forwarded the
     /// request, sent an invalid message, and returns `None`.
-    pub(super) fn authenticate(by: ActorId, request: &Request, context: &mut Context<'_>) -> Option<Digest> {
+    pub(super) fn verified_request_digest(sender: ActorId, request: &Request, context: &mut Context<'_>) -> Option<Digest> {
         let Request { client, timestamp, direct, signature, .. } = request;
         let digest = request.digest();
         let statement = Request::statement_to_sign(*client, *timestamp, digest, *direct);
@@ -61,7 +61,7 @@ impl Replica {
             && (!direct || request.operation.is_read())
             && context.settings().signers.accepts_signature(*client, &statement, signature);
         if !is_valid {
-            Self::reject(InvalidSignature, by, *client, context);
+            Self::report_invalid_message(InvalidSignature, sender, *client, context);
         }
         is_valid.then_some(digest)
     }
@@ -113,13 +113,13 @@ impl Replica {
         self.reply(request, Response::Value(value), Some(written), context);
     }
 
-    /// Signs a reply to the request `to` and sends it to the client. For a direct (unordered) read, `written` is the sequence
+    /// Signs a reply to `request` and sends it to the client. For a direct (unordered) read, `last_write` is the sequence
     /// number of the last write to the key; otherwise it is `None`.
-    fn reply(&mut self, to: &Request, response: Response, written: Option<u64>, context: &mut Context<'_>) {
-        let Request { client, timestamp, .. } = *to;
+    fn reply(&mut self, request: &Request, response: Response, last_write: Option<u64>, context: &mut Context<'_>) {
+        let Request { client, timestamp, .. } = *request;
         // The signature is a placeholder until the reply is complete.
         let (view, by, signature) = (self.view(), self.id, Signature::Tag(0));
-        let (direct, written) = (written.is_some(), written.unwrap_or_default());
+        let (direct, written) = (last_write.is_some(), last_write.unwrap_or_default());
         let mut reply = Reply { view, client, timestamp, response, direct, written, by, signature };
         reply.signature = keys::sign(&reply.signed_statement(), context);
         let message = Message::Reply(Arc::new(reply));
@@ -194,7 +194,7 @@ impl Replica {
             return;
         }
         if vote.phase != VotePhase::PrePrepare || vote.by != context.settings().primary(view) {
-            return Self::reject(MalformedCertificate, from, vote.by, context);
+            return Self::report_invalid_message(MalformedCertificate, from, vote.by, context);
         }
         if let Some(&Vote { digest: held, .. }) = self.durable_state.accepted.get(&number) {
             if held != vote.digest {
@@ -207,7 +207,7 @@ impl Replica {
         }
         // A pre-prepare needs its request attached. Null requests are allowed only in a NEW-VIEW.
         let Some(request) = request else { return };
-        if Self::authenticate(from, request, context) != Some(vote.digest) {
+        if Self::verified_request_digest(from, request, context) != Some(vote.digest) {
             return context.rule("prepare", || {
                 format!(
                     "ignores a {vote}, because the attached request \
@@ -270,7 +270,7 @@ impl Replica {
         }
         match vote.phase {
             Prepare | Commit | Checkpoint => self.count_vote(vote, context),
-            PrePrepare => Self::reject(MalformedCertificate, from, vote.by, context),
+            PrePrepare => Self::report_invalid_message(MalformedCertificate, from, vote.by, context),
         }
     }
 

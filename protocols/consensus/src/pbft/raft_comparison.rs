@@ -51,10 +51,10 @@ const RAFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&crate::raft::LAB, "nodes
 const PBFT_COMPARISON_SETUP: (&dyn Lab, &str, &str) = (&super::LAB, "signatures=tags", "primary");
 
 /// Runs one case of the comparison and returns two chart points, in percent: the runs in which nodes diverged, and the requests
-/// answered after `BYZANTINE_START_TIME`. `part / 2` selects the leader's behaviour; an even `part` runs Raft and an odd one
+/// answered after `BYZANTINE_START_TIME`. `case_index / 2` selects the leader's behaviour; an even `case_index` runs Raft and an odd one
 /// PBFT.
-pub(super) fn raft_pbft_comparison_points(part: u32) -> Vec<CurvePoint> {
-    let (behaviour_index, is_pbft) = (part as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), part % 2 == 1);
+pub(super) fn raft_pbft_comparison_points(case_index: u32) -> Vec<CurvePoint> {
+    let (behaviour_index, is_pbft) = (case_index as usize / 2 % BYZANTINE_LEADER_BEHAVIOURS.len(), case_index % 2 == 1);
     let ((lab, own_setting, _), same) = if is_pbft {
         (PBFT_COMPARISON_SETUP, Invariant::Agreement.name())
     } else {

@@ -239,19 +239,19 @@ impl Replica {
     pub(super) fn verify_or_reject_vote(from: ActorId, vote: &Vote, context: &mut Context<'_>) -> bool {
         let genuine = context.settings().is_signed_by_member(vote);
         if !genuine {
-            Self::reject(RejectionReason::InvalidSignature, from, vote.by, context);
+            Self::report_invalid_message(RejectionReason::InvalidSignature, from, vote.by, context);
         }
         genuine
     }
 
-    /// Reports that `from` has sent an invalid message in the name of `named`.
-    pub(super) fn reject(what: RejectionReason, from: ActorId, named: ActorId, context: &mut Context<'_>) {
-        if what == RejectionReason::InvalidSignature {
+    /// Reports that `from` has sent an invalid message in the name of `claimed_signer`.
+    pub(super) fn report_invalid_message(reason: RejectionReason, from: ActorId, claimed_signer: ActorId, context: &mut Context<'_>) {
+        if reason == RejectionReason::InvalidSignature {
             context.rule("verify", || {
-                format!("discards a message from {from}, because it lacks a valid signature of {named}")
+                format!("discards a message from {from}, because it lacks a valid signature of {claimed_signer}")
             });
         }
-        context.report_fact(Fact::Refused { what, from, named });
+        context.report_fact(Fact::Refused { what: reason, from, named: claimed_signer });
     }
 
     /// Stores a prepare or commit. For each replica, the first vote in the highest view wins.

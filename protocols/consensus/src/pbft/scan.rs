@@ -6,11 +6,11 @@ use sim::kit::monitor::unordered_pairs;
 use sim::prelude::*;
 
 type Violations = Vec<(Invariant, String)>;
-type Member<'a> = (ActorId, &'a Replica);
+type ReplicaWithId<'a> = (ActorId, &'a Replica);
 
 /// The invariants that the current state violates, each with an explanation.
 pub(super) fn find_violations(cluster: &Cluster<'_, Pbft>) -> Violations {
-    let replicas: Vec<Member<'_>> = cluster.running(Actor::replica).collect();
+    let replicas: Vec<ReplicaWithId<'_>> = cluster.running(Actor::replica).collect();
     let mut violations = Vec::new();
     for (&one, &other) in unordered_pairs(&replicas) {
         check_executions(one, other, &mut violations);
@@ -21,7 +21,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Pbft>) -> Violations {
 }
 
 /// Section 4.5.1: two replicas must have executed the same request at each sequence number that both still hold.
-fn check_executions((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
+fn check_executions((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
     let upto = replica_a.last_executed().min(replica_b.last_executed());
     for number in replica_a.votes_by_slot().keys().filter(|number| **number <= upto) {
         if let (Some(x), Some(y)) = (replica_a.committed_digest(*number), replica_b.committed_digest(*number))
@@ -35,7 +35,7 @@ fn check_executions((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, viol
 }
 
 /// Section 4.2: certificates for the same view and sequence number must name the same request.
-fn check_certificates((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
+fn check_certificates((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
     for (number, certificate) in replica_a.durable_state().prepared.iter() {
         let x = &certificate.pre_prepare;
         let y = replica_b.durable_state().prepared.get(number).map(|other| &other.pre_prepare);
@@ -48,7 +48,7 @@ fn check_certificates((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, vi
 }
 
 /// Section 4.3: checkpoints at the same sequence number must have the same digest.
-fn check_checkpoints((a, replica_a): Member<'_>, (b, replica_b): Member<'_>, violations: &mut Violations) {
+fn check_checkpoints((a, replica_a): ReplicaWithId<'_>, (b, replica_b): ReplicaWithId<'_>, violations: &mut Violations) {
     for (number, snapshot) in &replica_a.durable_state().snapshots {
         let other = replica_b.durable_state().snapshots.get(number);
         if other.is_some_and(|other| other.digest != snapshot.digest) {

@@ -170,16 +170,16 @@ impl Request {
         if self.operation.is_read() { "read".into() } else { self.operation.short_label().into() }
     }
 
-    /// Builds the statement that a client signs for a request. `digest` is the request's digest, and `direct` marks a read that
+    /// Builds the statement that a client signs for a request. `digest` is the request's digest, and `is_unordered_read` marks a read that
     /// replicas answer without ordering it.
     pub fn statement_to_sign(
         client: ActorId,
         timestamp: u64,
         digest: Digest,
-        direct: bool,
+        is_unordered_read: bool,
     ) -> SignedStatement {
         let ([a, b, c, d], client) = (digest.0, u64::from(client.raw()));
-        SignedStatement([kind::REQUEST_DOMAIN_TAG, client, timestamp, a, b, c, d, u64::from(direct)])
+        SignedStatement([kind::REQUEST_DOMAIN_TAG, client, timestamp, a, b, c, d, u64::from(is_unordered_read)])
     }
 }
 

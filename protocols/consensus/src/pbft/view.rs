@@ -205,7 +205,7 @@ fn sequence_number_in_focus(replicas: &[(ActorId, &Replica)]) -> Option<Sequence
 
 /// Builds the rows of the vote table for the sequence number that `sequence_number_in_focus` picks. Each running replica has a
 /// row, which shows the latest vote that it holds from each sender.
-fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow> {
+fn vote_rows(cluster: &Cluster<'_, Pbft>, labels: &RequestLabels) -> Vec<TableRow> {
     let replicas: Vec<_> =
         cluster.running(Actor::replica).filter(|(id, _)| cluster.settings.is_member(*id)).collect();
     let Some(number) = sequence_number_in_focus(&replicas) else { return Vec::new() };
@@ -231,7 +231,7 @@ fn vote_rows(cluster: &Cluster<'_, Pbft>, texts: &RequestLabels) -> Vec<TableRow
                 "commit" => Emphasis::Plain,
                 _ => Emphasis::Faint,
             };
-            let (text, vote) = (texts.label_for(digest), phase.to_uppercase());
+            let (text, vote) = (labels.label_for(digest), phase.to_uppercase());
             let detail = format!(
                 "{id} has a {vote} from {of} for “{text}” at sequence number {number} (digest {digest})"
             );

@@ -21,14 +21,14 @@ use super::{
 use sim::prelude::*;
 use std::sync::Arc;
 /// The digest of the request that a new view assigns to each sequence number, in ascending order of sequence number.
-type Assignments = Vec<(SequenceNumber, Digest)>;
+type DigestsBySequenceNumber = Vec<(SequenceNumber, Digest)>;
 /// The reason why a message is invalid, with a human-readable explanation.
-type Rejection = (RejectionReason, String);
+type ExplainedRejection = (RejectionReason, String);
 
 /// Computes which request each sequence number gets in a new view, from 2f+1 VIEW-CHANGE messages. Returns the latest stable
 /// checkpoint (the paper's min-s) and an assignment for each later number up to the highest one that has a prepared certificate
 /// (max-s). A number gets the request whose certificate has the highest view, or the null request if it has no certificate.
-fn new_view_assignments(changes: &[Arc<ViewChange>]) -> (SequenceNumber, Assignments) {
+fn new_view_assignments(changes: &[Arc<ViewChange>]) -> (SequenceNumber, DigestsBySequenceNumber) {
     let stable = changes.iter().map(|change| change.stable).max().unwrap_or_default();
     let mut newest: SortedMap<SequenceNumber, (View, Digest)> = SortedMap::new();
     for certificate in changes.iter().flat_map(|change| change.prepared.iter()) {
@@ -109,7 +109,7 @@ impl Replica {
         }
         if let Err((what, reason)) = check_view_change(&change, context.settings()) {
             context.rule("join", || format!("rejects {by}'s VIEW-CHANGE, because {reason}"));
-            return Self::reject(what, from, by, context);
+            return Self::report_invalid_message(what, from, by, context);
         }
         self.view_change_by_sender.insert(by, change);
         self.advance_view_change(context);
@@ -172,14 +172,14 @@ impl Replica {
         let is_signed =
             || settings.signers.accepts_signature(by, &new_view.signed_statement(), &new_view.signature);
         if by != settings.primary(view) || by == self.id || !is_signed() {
-            return Self::reject(InvalidSignature, from, by, context);
+            return Self::report_invalid_message(InvalidSignature, from, by, context);
         }
         let unchecked = context.settings().potholes.unchecked_new_view;
         if !unchecked && let Err((what, reason)) = check_new_view(new_view, settings) {
             context.rule("enter-view", || {
                 format!("rejects the NEW-VIEW for view {view} from {by}, because {reason}")
             });
-            return Self::reject(what, from, by, context);
+            return Self::report_invalid_message(what, from, by, context);
         }
         context.rule("enter-view", || {
             let how = if unchecked { "without checking" } else { "after checking" };
@@ -230,7 +230,7 @@ impl Replica {
 
 /// Checks a VIEW-CHANGE: its signature, its checkpoint proof, and that each prepared certificate is signed by that view's
 /// primary and 2f backups.
-fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), Rejection> {
+fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), ExplainedRejection> {
     let ViewChange { by, stable, ref signature, .. } = *change;
     if !settings.is_member(by)
         || !settings.signers.accepts_signature(by, &change.signed_statement(), signature)
@@ -258,7 +258,7 @@ fn check_view_change(change: &ViewChange, settings: &Settings) -> Result<(), Rej
 }
 
 /// Checks that a NEW-VIEW has 2f+1 valid VIEW-CHANGE messages and exactly the pre-prepares that follow from them.
-fn check_new_view(new_view: &NewView, settings: &Settings) -> Result<(), Rejection> {
+fn check_new_view(new_view: &NewView, settings: &Settings) -> Result<(), ExplainedRejection> {
     let invalid = |reason: String| Err((InvalidNewView, reason));
     let senders: SortedSet<ActorId> = new_view.changes.iter().map(|change| change.by).collect();
     let quorum = usize::from(settings.quorum_size());

@@ -38,17 +38,17 @@ impl RaftNode {
     }
 
     /// Handles an operator command that was sent to every node. Only the leader executes it.
-    pub(super) fn on_admin_command(&mut self, verb: AdminCommand, node: ActorId, context: &mut Context<'_>) {
+    pub(super) fn on_admin_command(&mut self, command: AdminCommand, node: ActorId, context: &mut Context<'_>) {
         if self.is_leader()
-            && let Err(reason) = self.run_command(verb, node, context)
+            && let Err(reason) = self.run_command(command, node, context)
         {
-            let name = verb.name();
-            context.rule(rule_card_id_for(verb), || describe_refusal(&format!("{name} {node}: {reason}")));
+            let name = command.name();
+            context.rule(rule_card_id_for(command), || describe_refusal(&format!("{name} {node}: {reason}")));
         }
     }
 
-    fn run_command(&mut self, verb: AdminCommand, node: ActorId, context: &mut Context<'_>) -> AdminResult {
-        match verb {
+    fn run_command(&mut self, command: AdminCommand, node: ActorId, context: &mut Context<'_>) -> AdminResult {
+        match command {
             AdminCommand::AddServer => self.start_adding_server(node, context),
             AdminCommand::RemoveServer => self.remove_server(node, context),
             AdminCommand::TransferLeadership => self.transfer_leadership(node, context),

@@ -23,12 +23,12 @@ pub(super) const BYZANTINE_BEHAVIOURS: &[&str] =
 /// How much a Byzantine node with the `higher-term` behaviour adds to the term in its outgoing messages.
 const FORGED_TERM_INCREMENT: u64 = 10;
 
-/// Returns the message that a node with the Byzantine behaviour named `lie` sends to `to` in place of `message`, or `None` if
+/// Returns the message that a node with the Byzantine behaviour named `behaviour` sends to `to` in place of `message`, or `None` if
 /// that behaviour leaves it unchanged.
-pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId) -> Option<Message> {
+pub(super) fn tamper_with_message(message: &Message, behaviour: &str, to: ActorId) -> Option<Message> {
     use MessageBody::{Append, PreVoteReply, VoteReply};
     let with = |body| Some(Message { term: message.term, body });
-    match (lie, &message.body) {
+    match (behaviour, &message.body) {
         ("equivocate", _) if !(to.is_node() && to.number() % 2 == 1) => None,
         ("equivocate" | "swap", &Append { previous, ref entries, committed, round }) => {
             with(Append { previous, entries: entries.iter().map(forged_entry).collect(), committed, round })
@@ -45,9 +45,9 @@ pub(super) fn tamper_with_message(message: &Message, lie: &str, to: ActorId) -> 
     }
 }
 
-/// Whether a node with the Byzantine behaviour named `lie` drops its outgoing messages. Only "silent" does.
-pub(super) fn should_withhold_message(lie: &str) -> bool {
-    lie == "silent"
+/// Whether a node with the Byzantine behaviour named `behaviour` drops its outgoing messages. Only "silent" does.
+pub(super) fn should_withhold_message(behaviour: &str) -> bool {
+    behaviour == "silent"
 }
 
 /// Replaces the value that a client wrote with a forged one, such as `no-milk` for `milk`.

@@ -60,9 +60,9 @@ impl RaftNode {
 
     /// Starts an election (§5.2). Vote requests go out once the node's own vote is durable or, with `parallel_votes`, while it
     /// is being written. Either way, that vote counts only once it is durable.
-    pub(super) fn campaign(&mut self, is_transfer: bool, context: &mut Context<'_>) {
+    pub(super) fn campaign(&mut self, is_leadership_transfer: bool, context: &mut Context<'_>) {
         let log_is_durable = !self.is_syncing();
-        self.become_candidate(is_transfer, context);
+        self.become_candidate(is_leadership_transfer, context);
         let last_entry = self.last_entry_id();
         context.rule("campaign", || {
             let (term, log_end) = (self.term(), describe_log_end(last_entry));
@@ -70,7 +70,7 @@ impl RaftNode {
         });
         // Only the vote may still be unsynced. Voters decide on the candidate's log, so the log must be durable.
         let in_parallel = context.settings().parallel_votes && log_is_durable;
-        let request = MessageBody::Vote { last: last_entry, transfer: is_transfer };
+        let request = MessageBody::Vote { last: last_entry, transfer: is_leadership_transfer };
         for peer in self.peers() {
             match in_parallel {
                 true => self.send(peer, request.clone(), context),
@@ -190,12 +190,12 @@ impl RaftNode {
 
     // --- as a candidate ---
 
-    /// Records whether node `by` granted this node's pre-vote request for term `about`, and starts the real election once a
+    /// Records whether node `by` granted this node's pre-vote request for term `proposed_term`, and starts the real election once a
     /// majority has granted it.
     pub(super) fn on_pre_vote_reply(
         &mut self,
         by: ActorId,
-        about: Term,
+        proposed_term: Term,
         granted: bool,
         context: &mut Context<'_>,
     ) {
@@ -203,7 +203,7 @@ impl RaftNode {
         let Role::PreCandidate(votes) = &mut self.role else {
             return context.note_decision(|| "ignores a late response to a pre-vote that has ended".into());
         };
-        if about != next {
+        if proposed_term != next {
             return;
         }
         votes.record(by, granted);

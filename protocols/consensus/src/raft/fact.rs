@@ -202,13 +202,13 @@ fn describe_truncation_reason(from: EntryId, matched_leader: bool) -> String {
     }
 }
 
-fn describe_commit(index: LogIndex, counted: bool, older_and_current_term: Option<(Term, Term)>) -> String {
+fn describe_commit(index: LogIndex, is_decided_as_leader: bool, older_and_current_term: Option<(Term, Term)>) -> String {
     match older_and_current_term {
         Some((theirs, mine)) => format!(
             "commits entry {index} of term {theirs} in term {mine} just by counting replicas, although a later \
              leader could still overwrite it"
         ),
-        None if counted => format!("commits its log up to index {index}, because a majority has stored it"),
+        None if is_decided_as_leader => format!("commits its log up to index {index}, because a majority has stored it"),
         None => format!("learns that the log is committed up to index {index}"),
     }
 }

@@ -310,13 +310,13 @@ impl RaftNode {
 
     // --- committing ---
 
-    /// The highest value, such as a match index, that a majority of the voters has reached. `own` is the leader's value, and `of`
+    /// The highest value, such as a match index, that a majority of the voters has reached. `leader_value` is the leader's value, and `follower_value`
     /// extracts a follower's from its replication state. Returns `None` if this node is not the leader or there are no voters.
-    fn majority_value<T: Ord + Copy + Default>(&self, own: T, of: fn(&FollowerProgress) -> T) -> Option<T> {
+    fn majority_value<T: Ord + Copy + Default>(&self, leader_value: T, follower_value: fn(&FollowerProgress) -> T) -> Option<T> {
         let Role::Leader(leader) = &self.role else { return None };
         self.configuration().majority_value(|node| match leader.progress.get(&node) {
-            Some(progress) => of(progress),
-            None if node == self.id => own,
+            Some(progress) => follower_value(progress),
+            None if node == self.id => leader_value,
             None => T::default(),
         })
     }
@@ -350,12 +350,12 @@ impl RaftNode {
     }
 
     /// Advances the commit index to `index`, applies the newly committed entries, and responds to the clients waiting for them.
-    /// `counted_replicas` is true if this node committed them as the leader, by counting the nodes that store them.
-    pub(super) fn commit_to(&mut self, index: LogIndex, counted_replicas: bool, context: &mut Context<'_>) {
+    /// `is_decided_as_leader` is true if this node committed them as the leader, by counting the nodes that store them.
+    pub(super) fn commit_to(&mut self, index: LogIndex, is_decided_as_leader: bool, context: &mut Context<'_>) {
         let before = std::mem::replace(&mut self.commit_index, index);
         let (mine, theirs) = (self.term(), self.durable_state.log.term_at(index));
-        let older = theirs.filter(|theirs| counted_replicas && *theirs < mine).map(|theirs| (theirs, mine));
-        context.report_fact(Fact::Committed { from: before.next(), index, counted: counted_replicas, older });
+        let older = theirs.filter(|theirs| is_decided_as_leader && *theirs < mine).map(|theirs| (theirs, mine));
+        context.report_fact(Fact::Committed { from: before.next(), index, counted: is_decided_as_leader, older });
         self.apply_committed(context);
         self.on_config_committed(before, context);
         self.serve_ready_reads(context);

@@ -191,9 +191,9 @@ impl Log {
         first
     }
 
-    /// The index of the last entry of `term` that is at or before index `before`, if the log has one.
-    pub fn last_index_of_term(&self, term: Term, before: LogIndex) -> Option<LogIndex> {
-        let mut index = before.min(self.last_entry_id().index);
+    /// The index of the last entry of `term` that is at or before index `max_index`, if the log has one.
+    pub fn last_index_of_term(&self, term: Term, max_index: LogIndex) -> Option<LogIndex> {
+        let mut index = max_index.min(self.last_entry_id().index);
         while index > self.last_compacted.index {
             match self.term_at(index) {
                 Some(here) if here == term => return Some(index),
