@@ -258,11 +258,11 @@ impl Requests for ClientState {
     }
 }
 
-/// Completes the write operation `id`, which the node `by` acknowledged. Under the write-then-read-back workload it also
+/// Completes the write operation `id`, which the node `coordinator` acknowledged. Under the write-then-read-back workload it also
 /// schedules the read, unless another request is queued.
-fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, by: ActorId, context: &mut Context<'_>) {
+fn on_write_acked(client: &mut Client<ClientState>, id: OperationId, coordinator: ActorId, context: &mut Context<'_>) {
     if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
-        return client.complete_request(id, OperationOutcome::Ok, None, by, context);
+        return client.complete_request(id, OperationOutcome::Ok, None, coordinator, context);
     }
     // A probe skips its think time, and reads its write back after the probe delay.
     context.complete_operation(id, OperationOutcome::Ok, None, Some(by));

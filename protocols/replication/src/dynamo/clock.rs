@@ -39,15 +39,15 @@ struct ClockEntry {
 }
 
 impl ClockEntry {
-    fn contains(&self, count: u64) -> bool {
-        count <= self.contiguous_up_to || self.counters_past_gap.binary_search(&count).is_ok()
+    fn contains(&self, counter: u64) -> bool {
+        counter <= self.contiguous_up_to || self.counters_past_gap.binary_search(&counter).is_ok()
     }
 
-    fn insert(&mut self, count: u64) {
-        if count > self.contiguous_up_to
-            && let Err(index) = self.counters_past_gap.binary_search(&count)
+    fn insert(&mut self, counter: u64) {
+        if counter > self.contiguous_up_to
+            && let Err(index) = self.counters_past_gap.binary_search(&counter)
         {
-            self.counters_past_gap.insert(index, count);
+            self.counters_past_gap.insert(index, counter);
             self.absorb_contiguous_counters();
         }
     }

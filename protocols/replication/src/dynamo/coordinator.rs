@@ -20,7 +20,7 @@ pub use super::in_flight::{CoordinatedRequest, LatestRequest, QuorumOperation, R
 
 /// The sub-requests of one client request, one for each replica of the key.
 type ReplicaRequests = SmallVec<[ReplicaRequest; 3]>;
-type Versions = Arc<VersionSet>;
+type SharedVersionSet = Arc<VersionSet>;
 
 impl ReplicaRequest {
     fn record_response_from(&mut self, node: ActorId) {
@@ -127,11 +127,11 @@ impl Node {
     }
 
     /// Picks the next fallback node for `key`: the first node after the key's replicas in the preference list that is neither
-    /// suspected nor the target of one of the requests in `legs`.
-    fn next_fallback(&self, key: &Key, legs: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
+    /// suspected nor the target of one of `replica_requests`.
+    fn next_fallback(&self, key: &Key, replica_requests: &[ReplicaRequest], context: &Context<'_>) -> Option<ActorId> {
         let preference_list = self.ring.preference_list(key_ring_position(key));
         let mut candidates = preference_list.into_iter().skip(usize::from(context.settings().n));
-        candidates.find(|it| !self.suspected_peers.contains(it) && legs.iter().all(|leg| leg.node != *it))
+        candidates.find(|it| !self.suspected_peers.contains(it) && replica_requests.iter().all(|sent| sent.node != *it))
     }
 
     fn track_request(&mut self, id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
@@ -146,10 +146,10 @@ impl Node {
         context.cancel_timer(Timer::Deadline(id));
     }
 
-    /// Returns true if the request to one replica (`leg`) has a response that counts towards the quorum: one from the replica
+    /// Returns true if `request`, which went to one replica, has a response that counts towards the quorum: one from the replica
     /// itself or, if the settings allow it, from a fallback node.
-    fn counts_towards_quorum(leg: &ReplicaRequest, context: &Context<'_>) -> bool {
-        leg.owner_responded || (leg.fallback_responded && context.settings().counts_fallbacks_in_quorum())
+    fn counts_towards_quorum(request: &ReplicaRequest, context: &Context<'_>) -> bool {
+        request.owner_responded || (request.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
 
     fn quorum_responders(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
@@ -294,7 +294,7 @@ impl Node {
         &mut self,
         from: ActorId,
         id: u64,
-        entry: Versions,
+        entry: SharedVersionSet,
         context: &mut Context<'_>,
     ) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };

@@ -187,11 +187,11 @@ fn node_name_or_it(me: ActorId, node: ActorId) -> String {
     if me == node { "it".to_owned() } else { node.to_string() }
 }
 
-/// Describes the replicas in `used` from the viewpoint of the coordinator `me`. With the preposition `on`, it returns text such
+/// Describes `replicas` from the viewpoint of the coordinator `me`. With the preposition `on`, it returns text such
 /// as `locally`, `on n2 and n3` or `locally and on n2`.
-fn describe_replicas(me: ActorId, preposition: &str, used: &[ActorId]) -> String {
-    let others: Vec<_> = used.iter().filter(|node| **node != me).collect();
-    match (used.contains(&me), others.is_empty()) {
+fn describe_replicas(me: ActorId, preposition: &str, replicas: &[ActorId]) -> String {
+    let others: Vec<_> = replicas.iter().filter(|node| **node != me).collect();
+    match (replicas.contains(&me), others.is_empty()) {
         (true, true) => "locally".to_owned(),
         (true, false) => format!("locally and {preposition} {}", join_and(others)),
         (false, _) => format!("{preposition} {}", join_and(others)),

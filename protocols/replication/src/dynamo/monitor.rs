@@ -276,29 +276,29 @@ impl Monitor {
         history.map(|history| history.purged_writes.clone()).unwrap_or_default()
     }
 
-    /// Checks the result of a read that client `by` started at time `asked`, and describes the violation if it contains an
-    /// overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing write, that
-    /// write has been purged, or the replicas have had time to converge.
+    /// Checks the result of a read that client `reader` started at time `started_at`, and describes the violation if it
+    /// contains an overwritten or deleted value. Such a value is a violation only if the read's clock includes the replacing
+    /// write, that write has been purged, or the replicas have had time to converge.
     fn check_for_replaced_value(
         &mut self,
-        by: ActorId,
+        reader: ActorId,
         key: &Key,
-        asked: Time,
+        started_at: Time,
         read: ReadResult<'_>,
     ) -> Option<String> {
         let (clock, values) = read;
         let within = self.convergence_time_bound.filter(|_| self.is_healed);
         let (converged_by, purged) = (self.convergence_checks_start_at, self.deliberately_purged_writes(key));
         let is_over = |&ReplacingWrite { dot, acked_at, .. }: &ReplacingWrite| {
-            let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < asked);
+            let has_converged = within.is_some_and(|within| converged_by.max(acked_at + within) < started_at);
             clock.contains(dot) || purged.contains(dot) || has_converged
         };
-        let (value, replaced) = self.key_history_mut(key).replaced_values.check_read(by, values, is_over)?;
+        let (value, replaced) = self.key_history_mut(key).replaced_values.check_read(reader, values, is_over)?;
         let ReplacingWrite { writer, dot, acked_at, is_deletion } = replaced;
         let did = if is_deletion { "deleted" } else { "overwritten" };
         let cause = if purged.contains(dot) { PURGED_TOMBSTONE_NOTE } else { "" };
         Some(format!(
-            "{by} read {value} from key “{key}”, although {writer} had {did} that value with write {dot}, which \
+            "{reader} read {value} from key “{key}”, although {writer} had {did} that value with write {dot}, which \
                      was acknowledged at {acked_at}{cause}"
         ))
     }

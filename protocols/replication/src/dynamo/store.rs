@@ -62,8 +62,8 @@ impl Durable {
         }
     }
 
-    fn set_write_counter(&mut self, key: &Key, issued: Option<u64>) {
-        if let Some(count) = issued {
+    fn set_write_counter(&mut self, key: &Key, new_counter: Option<u64>) {
+        if let Some(count) = new_counter {
             Arc::make_mut(&mut self.issued).insert(Arc::clone(key), count);
         }
     }

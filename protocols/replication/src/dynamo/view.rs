@@ -134,9 +134,9 @@ fn replicas_disagree(stores: &[NodeStorageView<'_>], owners: &[ActorId], key: &K
 }
 
 /// Builds the table cell that shows what one node stores for `key`: its own entry, then each hinted handoff with an arrow to its
-/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `disagree` whether those replicas hold
-/// different versions.
-fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> TableEntry {
+/// intended owner. `is_replica` says whether the node is one of the key's replicas, and `replicas_differ` whether those replicas
+/// hold different versions.
+fn key_cell(durable: &Durable, key: &Key, is_replica: bool, replicas_differ: bool) -> TableEntry {
     let own = durable.entries.get(key);
     let hints: Vec<_> = durable.hints_for_key(key).collect();
     let mut text = own.map_or_else(String::new, |entry| entry.to_string());
@@ -148,7 +148,7 @@ fn key_cell(durable: &Durable, key: &Key, is_replica: bool, disagree: bool) -> T
     }
     let tone = match own {
         _ if !hints.is_empty() || (own.is_some() && !is_replica) => Emphasis::InTransition,
-        _ if is_replica && disagree => Emphasis::Divergent,
+        _ if is_replica && replicas_differ => Emphasis::Divergent,
         Some(entry) if !entry.is_deleted() => Emphasis::Plain,
         _ => Emphasis::Faint,
     };

@@ -15,26 +15,26 @@ struct FocusedKey {
     key: Key,
     /// The node that stored a deleted or overwritten version of the key again, and when it did so. `None` unless the whiteboard
     /// is showing that violation.
-    resurrection: Option<(ActorId, Time)>,
+    resurrected_at: Option<(ActorId, Time)>,
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let has_load = cluster.settings.load != super::settings::Workload::ManualOnly;
-    let mut requests = RequestTimeline::new(past, has_load);
+    let has_background_load = cluster.settings.load != super::settings::Workload::ManualOnly;
+    let mut requests = RequestTimeline::new(past, has_background_load);
     let focus = find_resurrected_version(past, &mut requests).unwrap_or_else(|| {
         let key = mark_lost_write(cluster, past, &mut requests)
             .or_else(|| Some(requests.mark_stale_read(Span::ZERO)?.key));
         // Under load the whiteboard stays on one key, instead of following the requests from key to key.
         let keys = || requests.operations.iter().map(|operation| operation.key.clone());
-        let usual = if has_load { keys().min() } else { keys().next_back() };
+        let usual = if has_background_load { keys().min() } else { keys().next_back() };
         let key = key.or(usual).unwrap_or_else(|| client::DEFAULT_KEY.into());
-        FocusedKey { key, resurrection: None }
+        FocusedKey { key, resurrected_at: None }
     });
     requests.operations.retain(|operation| operation.key == focus.key);
 
     let ring = view::merged_membership_ring(cluster);
     let owners = ring.replicas_at(key_ring_position(&focus.key), cluster.settings.n);
-    let lanes = owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_load));
+    let lanes = owners.iter().map(|id| replica_lane(past, *id, &focus, requests.shown_period, has_background_load));
     let title = format!("Requests for key “{}”", focus.key);
     let panels = vec![
         draw_versions_panel(cluster, &owners, &focus),
@@ -57,7 +57,7 @@ fn find_resurrected_version(past: &TraceSoFar<'_>, requests: &mut RequestTimelin
             "Old data came back: replica {node} stores “{text}” again, although it had seen that version deleted or \
              overwritten."
         ));
-        Some(FocusedKey { key: key.clone(), resurrection: Some((node, at)) })
+        Some(FocusedKey { key: key.clone(), resurrected_at: Some((node, at)) })
     })
 }
 
@@ -108,7 +108,7 @@ fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], foc
             _ => (String::new(), Plain),
         };
         let mut cell = entry_cell(&entry, shows_timestamps);
-        if focus.resurrection.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
+        if focus.resurrected_at.is_some_and(|(node, _)| node == id) && !entry.is_empty() {
             cell.style = Violation;
         }
         grid.push_row(DiagramItem::new(&format!("{part} {id}{status}"), style).selecting(id), [cell]);
@@ -145,22 +145,22 @@ fn node_with_slowest_clock(cluster: &Cluster<'_, DynamoLab>) -> Option<ActorId> 
 }
 
 /// Draws the timeline row of replica `id` over `period`: its downtime, and each value that it stored for the focused key. If
-/// background load is on (`has_load`), only a value that violates an invariant gets a label.
+/// background load is on (`has_background_load`), only a value that violates an invariant gets a label.
 fn replica_lane(
     past: &TraceSoFar<'_>,
     id: ActorId,
     focus: &FocusedKey,
     period: (Time, Time),
-    has_load: bool,
+    has_background_load: bool,
 ) -> Lane {
     let mut lane = past.lane_with_downtime(&format!("replica {id}"), id, period);
     for (at, _, fact) in past.facts::<Fact>(period).filter(|(_, actor, _)| *actor == id) {
         let Fact::Stored { key, text } = fact else { continue };
-        let is_resurrected = focus.resurrection == Some((id, at));
+        let is_resurrected = focus.resurrected_at == Some((id, at));
         let item = match &**text {
             _ if *key != focus.key => continue,
             _ if is_resurrected => DiagramItem::new(&format!("{text} again"), Violation),
-            _ if has_load => DiagramItem::new("", Faint),
+            _ if has_background_load => DiagramItem::new("", Faint),
             _ => DiagramItem::new(text, if &**text == TOMBSTONE_TEXT { InTransition } else { Plain }),
         };
         lane.points.push((at, item.tooltip(&format!("Replica {id} stores “{text}”."))));
