@@ -291,7 +291,7 @@ fn history_index_of_id(imported: &ImportedHistory, id: u64) -> Option<u32> {
 /// Converts the explanation of a violation into a [`Counterexample`], adding each operation's location in the history file.
 fn counterexample_from_explanation(
     imported: &ImportedHistory,
-    story: ViolationExplanation,
+    explanation: ViolationExplanation,
 ) -> Counterexample {
     let shown = |part: ProofOperation| {
         let mut shown =
@@ -306,12 +306,12 @@ fn counterexample_from_explanation(
         }
         Some(shown)
     };
-    let operations = story.proof.into_iter().filter_map(shown).collect();
-    Counterexample { sentence: story.headline, operations, because: story.because }
+    let operations = explanation.proof.into_iter().filter_map(shown).collect();
+    Counterexample { sentence: explanation.headline, operations, because: explanation.because }
 }
 
 /// One resumable analysis, which may decide several guarantees.
-trait Job {
+trait CheckJob {
     /// Drops the work that the results of the finished jobs have made unnecessary. Returns true if this job still has work to do.
     fn drop_decided_work(&mut self, _imported: &ImportedHistory, _finished: &[GuaranteeResult]) -> bool {
         true
@@ -321,10 +321,10 @@ trait Job {
     fn advance(&mut self, imported: &ImportedHistory, steps: u64) -> bool;
 
     /// Returns the job's results so far for the guarantees that it checks. It may be called before the job has finished.
-    fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult>;
 
     /// Returns the job's results for individual consistency models, including models that were not requested.
-    fn known(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn model_results(&self, _imported: &ImportedHistory) -> Vec<DirectModelResult> {
         Vec::new()
     }
 }
@@ -334,7 +334,7 @@ pub struct HistoryCheck {
     imported_history: ImportedHistory,
     requested_guarantees: Vec<Guarantee>,
     /// The unfinished jobs; the first one is running. A finished job is dropped, which frees its memory.
-    unfinished_jobs: Vec<Box<dyn Job>>,
+    unfinished_jobs: Vec<Box<dyn CheckJob>>,
     /// How many jobs there were at the start.
     initial_job_count: usize,
     /// The steps that the running job has used in its current turn.
@@ -374,7 +374,7 @@ impl HistoryCheck {
         for guarantee in &requested_guarantees {
             validate_guarantee_applies(*guarantee, &imported_history)?;
         }
-        let unfinished_jobs: Vec<Box<dyn Job>> = match &imported_history.subject {
+        let unfinished_jobs: Vec<Box<dyn CheckJob>> = match &imported_history.subject {
             HistoryContents::Objects(history) => {
                 objects::plan_object_jobs(&imported_history, history, &requested_guarantees, request)?
             }
@@ -410,8 +410,8 @@ impl HistoryCheck {
     pub fn advance(&mut self, steps: u64) -> bool {
         let Some(job) = self.unfinished_jobs.first_mut() else { return true };
         if job.advance(&self.imported_history, steps) {
-            self.finished_results.extend(job.claims(&self.imported_history));
-            self.finished_model_results.extend(job.known(&self.imported_history));
+            self.finished_results.extend(job.guarantee_results(&self.imported_history));
+            self.finished_model_results.extend(job.model_results(&self.imported_history));
             self.unfinished_jobs.remove(0);
             self.unfinished_jobs
                 .retain_mut(|job| job.drop_decided_work(&self.imported_history, &self.finished_results));
@@ -451,25 +451,25 @@ impl HistoryCheck {
 
     /// The results so far of all jobs, finished or not.
     fn job_results_so_far(&self) -> Vec<GuaranteeResult> {
-        let unfinished = self.unfinished_jobs.iter().flat_map(|job| job.claims(&self.imported_history));
+        let unfinished = self.unfinished_jobs.iter().flat_map(|job| job.guarantee_results(&self.imported_history));
         self.finished_results.iter().cloned().chain(unfinished).collect()
     }
 
-    /// Returns `claim` unchanged, unless it says that a guarantee holds although the history could not have revealed a violation,
+    /// Returns `result` unchanged, unless it says that a guarantee holds although the history could not have revealed a violation,
     /// for example because nothing was read. Such a result is changed to undecided.
     fn downgrade_if_vacuous(
         &self,
-        claim: GuaranteeResult,
+        result: GuaranteeResult,
         known_results: &[GuaranteeResult],
     ) -> GuaranteeResult {
         let in_time = |one: &GuaranteeResult| {
             matches!(one.guarantee, Guarantee::Linearizable | Guarantee::StrictSerializable)
                 && one.holds == Some(true)
         };
-        let why = if claim.holds != Some(true) {
+        let why = if result.holds != Some(true) {
             None
         } else if self.responses_cannot_reveal_violation
-            && !(claim.guarantee == Guarantee::CounterWithinBounds
+            && !(result.guarantee == Guarantee::CounterWithinBounds
                 && vacuity::has_additions_but_no_reads(&self.imported_history))
         {
             Some(
@@ -477,14 +477,14 @@ impl HistoryCheck {
                  operations",
             )
         } else if self.reads_cannot_reveal_lost_write
-            && matches!(claim.guarantee, Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement)
+            && matches!(result.guarantee, Guarantee::NoLostWrite | Guarantee::NoLostOrStaleElement)
         {
             Some(
                 "no read returned a written value or began after an acknowledged write, so a lost write would \
                  have gone unnoticed",
             )
         } else if self.imported_history.nameless
-            && claim.guarantee.depends_on_session_order()
+            && result.guarantee.depends_on_session_order()
             && !known_results.iter().any(in_time)
         {
             Some(
@@ -495,8 +495,8 @@ impl HistoryCheck {
             None
         };
         match why {
-            Some(why) => GuaranteeResult::undecided_because(claim.guarantee, why),
-            None => claim,
+            Some(why) => GuaranteeResult::undecided_because(result.guarantee, why),
+            None => result,
         }
     }
 
@@ -634,24 +634,24 @@ pub const TRANSACTION_GUARANTEES: [Guarantee; 10] = [
     Guarantee::ReadUncommitted,
 ];
 
-/// The guarantees that apply to a single-object history of this data model, strongest first. `include_optional` matters only for
+/// The guarantees that apply to a single-object history of this data model, strongest first. `include_extra_kafka_checks` matters only for
 /// Kafka histories, where it adds the guarantees that Jepsen would not check.
 fn single_object_guarantees(
     model: DataModelName,
     history: &History,
-    include_optional: bool,
+    include_extra_kafka_checks: bool,
 ) -> Vec<Guarantee> {
     if model == DataModelName::Kafka {
-        return crate::kafka::applicable_guarantees(history, include_optional);
+        return crate::kafka::applicable_guarantees(history, include_extra_kafka_checks);
     }
-    let mut include_optional = vec![Guarantee::Linearizable];
-    include_optional.extend(crate::consistency::supported_guarantees(model));
+    let mut guarantees = vec![Guarantee::Linearizable];
+    guarantees.extend(crate::consistency::supported_guarantees(model));
     for scanned in single_pass::guarantees_decidable_in_one_pass(model) {
-        if !include_optional.contains(scanned) {
-            include_optional.push(*scanned);
+        if !guarantees.contains(scanned) {
+            guarantees.push(*scanned);
         }
     }
-    include_optional
+    guarantees
 }
 
 /// The guarantees that are checked by default.

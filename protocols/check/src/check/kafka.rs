@@ -4,7 +4,7 @@ use crate::kafka::{KafkaAnomaly, KafkaReport, check_kafka_history};
 use crate::names::Guarantee;
 use crate::read::{HistoryContents, ImportedHistory};
 
-use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, Job};
+use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, CheckJob};
 
 /// The job that checks a Kafka history.
 pub(super) struct KafkaHistoryCheckJob {
@@ -12,7 +12,7 @@ pub(super) struct KafkaHistoryCheckJob {
     pub(super) report: Option<KafkaReport>,
 }
 
-impl Job for KafkaHistoryCheckJob {
+impl CheckJob for KafkaHistoryCheckJob {
     fn advance(&mut self, imported: &ImportedHistory, _steps: u64) -> bool {
         if let HistoryContents::Objects(history) = &imported.subject {
             self.report = Some(check_kafka_history(history, &imported.origins, &|lane| {
@@ -22,7 +22,7 @@ impl Job for KafkaHistoryCheckJob {
         true
     }
 
-    fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
         let Some(found) = &self.report else { return Vec::new() };
         let concerns_sends = |guarantee: Guarantee| {
             matches!(

@@ -19,7 +19,7 @@ use super::real_time_order::RealTimeOrderCheckJob;
 use super::single_pass::{self, SinglePassCheckJob};
 use super::{
     Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, GuaranteeResult, GuaranteeWitness, HistoryCheckError,
-    HistoryCheckOptions, Job, counterexample_from_explanation, guarantee_implies,
+    HistoryCheckOptions, CheckJob, counterexample_from_explanation, guarantee_implies,
 };
 
 /// Creates the jobs that check `guarantees` on a history of single-object operations, in the order in which they should run.
@@ -29,7 +29,7 @@ pub(super) fn plan_object_jobs(
     history: &History,
     guarantees: &[Guarantee],
     request: &HistoryCheckOptions,
-) -> Result<Vec<Box<dyn Job>>, HistoryCheckError> {
+) -> Result<Vec<Box<dyn CheckJob>>, HistoryCheckError> {
     if imported.model == DataModelName::Kafka {
         return Ok(vec![Box::new(KafkaHistoryCheckJob {
             requested_guarantees: guarantees.to_vec(),
@@ -42,7 +42,7 @@ pub(super) fn plan_object_jobs(
     // Linearizability takes half of the memory, and each of the two examinations a quarter.
     let memory =
         request.memory.unwrap_or(DEFAULT_MEMORY_LIMIT_BYTES) / if searched.len() > 1 { 4 } else { 1 };
-    let examination = |guarantees: Vec<Guarantee>| -> Box<dyn Job> {
+    let examination = |guarantees: Vec<Guarantee>| -> Box<dyn CheckJob> {
         let request = HistoryCheckOptions { memory: Some(memory), ..request.clone() };
         Box::new(WeakConsistencyCheckJob {
             requested_guarantees: guarantees,
@@ -51,7 +51,7 @@ pub(super) fn plan_object_jobs(
             drain_expanded_history: None,
         })
     };
-    let mut jobs: Vec<Box<dyn Job>> = Vec::new();
+    let mut jobs: Vec<Box<dyn CheckJob>> = Vec::new();
     if searched.len() < guarantees.len() {
         jobs.push(Box::new(SinglePassCheckJob {
             allowed_staleness_nanos: request.settle,
@@ -68,7 +68,7 @@ pub(super) fn plan_object_jobs(
     let (sequential, others): (Vec<_>, Vec<_>) = weaker.partition(|one| *one == Guarantee::Sequential);
     let [sequential, others] =
         [sequential, others].map(|guarantees| (!guarantees.is_empty()).then(|| examination(guarantees)));
-    let in_time = in_time.map(|job| Box::new(job) as Box<dyn Job>);
+    let in_time = in_time.map(|job| Box::new(job) as Box<dyn CheckJob>);
     // Sets and counters are often only eventually consistent, and their search is slow, so it must not delay the rest.
     let order = match imported.model {
         DataModelName::Set | DataModelName::Counter => [others, in_time, sequential],
@@ -114,12 +114,12 @@ pub(super) fn counterexample_from_proof(
     history: &History,
     proof: &ViolationProof,
 ) -> Counterexample {
-    let mut story = proof.explain_with_client_names(&|lane| super::client_name(imported, lane));
-    add_type_mismatch_hint(imported, history, &mut story);
+    let mut explanation = proof.explain_with_client_names(&|lane| super::client_name(imported, lane));
+    add_type_mismatch_hint(imported, history, &mut explanation);
     if proof.is_unwritten_value_read() {
-        add_read_before_write_hint(imported, history, &mut story);
+        add_read_before_write_hint(imported, history, &mut explanation);
     }
-    counterexample_from_explanation(imported, story)
+    counterexample_from_explanation(imported, explanation)
 }
 
 /// A value's text without its type, so that 47 and "47", `:a` and `a`, or a value and its singleton list or map
@@ -136,12 +136,12 @@ fn value_text_ignoring_type(value: &Value) -> String {
 
 /// Adds a hint if an observed value was never written but matches a written one except for its type. This usually
 /// means that the client logs numbers as strings, not that the store is faulty.
-fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, story: &mut ViolationExplanation) {
+fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, explanation: &mut ViolationExplanation) {
     // A set or a log is read as a list, even if it has only one element.
     if matches!(imported.model, DataModelName::Set | DataModelName::Log) {
         return;
     }
-    let found = story.proof.iter().find_map(|proof| {
+    let found = explanation.proof.iter().find_map(|proof| {
         let reader = history.get(proof.id).filter(|reader| reader.outcome == Outcome::Ok)?;
         let seen = reader.output.first()?;
         let wrote = |one: &&Operation| {
@@ -161,19 +161,19 @@ fn add_type_mismatch_hint(imported: &ImportedHistory, history: &History, story: 
     let Some((seen, written, op_index)) = found else { return };
     let line =
         imported.origins.get(op_index as usize).map_or(0, crate::read::OperationSourceInfo::invocation_line);
-    story.because.push(format!(
+    explanation.because.push(format!(
         "Line {line} writes {written}, which differs from {seen} only in its type. Check that the client logs \
          responses without converting them."
     ));
 }
 
-/// If the value that a read returned was first written only after the read had completed, says so in the explanation `story`.
+/// If the value that a read returned was first written only after the read had completed, says so in `explanation`.
 fn add_read_before_write_hint(
     imported: &ImportedHistory,
     history: &History,
-    story: &mut ViolationExplanation,
+    explanation: &mut ViolationExplanation,
 ) {
-    let later = story.proof.iter().find_map(|proof| {
+    let later = explanation.proof.iter().find_map(|proof| {
         let reader = history.get(proof.id)?;
         let seen = SingleValueModel::KeyValue.call(reader).ok()??.observed_value()?.clone();
         let wrote = |one: &&Operation| {
@@ -192,11 +192,11 @@ fn add_read_before_write_hint(
     let line = history.index_of(later.id).and_then(|op_index| imported.origins.get(op_index as usize));
     let line = line.map_or_else(String::new, |origin| format!(" (line {})", origin.invocation_line()));
     let client = super::client_name(imported, later.lane);
-    let headline = format!("{} yet.", story.headline.trim_end_matches('.'));
-    story
+    let headline = format!("{} yet.", explanation.headline.trim_end_matches('.'));
+    explanation
         .because
         .push(format!("The first write of {seen}, by {client}, began only after that response{line}."));
-    story.headline = headline;
+    explanation.headline = headline;
 }
 
 /// For each append in `proof`, adds a read that returned the appended value unless the proof already has one, because such reads
@@ -265,7 +265,7 @@ fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimes
     EventTimestampsByPosition::from_timestamps(clock)
 }
 
-impl Job for WeakConsistencyCheckJob {
+impl CheckJob for WeakConsistencyCheckJob {
     fn drop_decided_work(&mut self, _imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
         let is_known = |guarantee: Guarantee| {
             known_claims.iter().any(|claim| match claim.holds {
@@ -303,7 +303,7 @@ impl Job for WeakConsistencyCheckJob {
         examination.advance(history, steps)
     }
 
-    fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
         let (HistoryContents::Objects(history), Some(examination)) =
             (&imported.subject, &self.consistency_check)
         else {

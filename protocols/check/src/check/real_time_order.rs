@@ -25,7 +25,7 @@ use crate::value::{Value, Values};
 use super::drains::expand_drains_into_dequeues;
 use super::{
     Counterexample, CounterexampleOperation, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET,
-    GuaranteeResult, GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, Job,
+    GuaranteeResult, GuaranteeWitness, HistoryCheckError, HistoryCheckOptions, CheckJob,
     counterexample_from_explanation, objects,
 };
 
@@ -308,7 +308,7 @@ fn transaction_as_operation(history: &TransactionHistory, op_index: u32) -> Oper
     }
 }
 
-impl Job for RealTimeOrderCheckJob {
+impl CheckJob for RealTimeOrderCheckJob {
     fn drop_decided_work(&mut self, imported: &ImportedHistory, known_claims: &[GuaranteeResult]) -> bool {
         match imported.subject {
             // Any other violation is left to the search, which often gives a simpler counterexample.
@@ -365,7 +365,7 @@ impl Job for RealTimeOrderCheckJob {
         self.is_finished
     }
 
-    fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
         let guarantees: &[Guarantee] = match imported.subject {
             HistoryContents::Objects(_) => &[Guarantee::Linearizable],
             HistoryContents::Transactions(_) => &[Guarantee::StrictSerializable, Guarantee::Linearizable],

@@ -8,7 +8,7 @@ use crate::names::{DataModelName, Guarantee};
 use crate::read::{HistoryContents, ImportedHistory};
 use crate::value::Value;
 
-use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, Job, counters};
+use super::{Counterexample, CounterexampleOperation, GuaranteeResult, GuaranteeWitness, CheckJob, counters};
 
 /// The guarantees that one pass over a history of this data model can decide, without a search.
 pub(super) fn guarantees_decidable_in_one_pass(model: DataModelName) -> &'static [Guarantee] {
@@ -28,7 +28,7 @@ pub(super) struct SinglePassCheckJob {
     pub(super) results: Vec<GuaranteeResult>,
 }
 
-impl Job for SinglePassCheckJob {
+impl CheckJob for SinglePassCheckJob {
     fn advance(&mut self, imported: &ImportedHistory, _steps: u64) -> bool {
         let HistoryContents::Objects(history) = &imported.subject else { return true };
         self.results = match imported.model {
@@ -46,7 +46,7 @@ impl Job for SinglePassCheckJob {
         true
     }
 
-    fn claims(&self, _imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+    fn guarantee_results(&self, _imported: &ImportedHistory) -> Vec<GuaranteeResult> {
         self.results.clone()
     }
 }

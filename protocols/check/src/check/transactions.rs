@@ -17,7 +17,7 @@ use super::model_map::{DirectModelResult, ModelStatus};
 use super::real_time_order::RealTimeOrderCheckJob;
 use super::{
     Counterexample, DEFAULT_MEMORY_LIMIT_BYTES, DEFAULT_STEP_BUDGET, GuaranteeResult, GuaranteeWitness,
-    HistoryCheckOptions, Job, counterexample_from_explanation,
+    HistoryCheckOptions, CheckJob, counterexample_from_explanation,
 };
 
 /// Creates the jobs that check the `requested` guarantees on a history of transactions, in the order in which they must run.
@@ -25,7 +25,7 @@ pub(super) fn plan_transaction_jobs(
     history: &Arc<TransactionHistory>,
     requested: &[Guarantee],
     request: &HistoryCheckOptions,
-) -> Vec<Box<dyn Job>> {
+) -> Vec<Box<dyn CheckJob>> {
     let model = |guarantee: &Guarantee| {
         super::consistency_model_for_guarantee(
             *guarantee,
@@ -42,11 +42,11 @@ pub(super) fn plan_transaction_jobs(
     let steps = request.steps.unwrap_or(DEFAULT_STEP_BUDGET);
     let isolation_check = IsolationCheck::new(Arc::clone(history), goal, steps)
         .with_memory_limit(request.memory.unwrap_or(DEFAULT_MEMORY_LIMIT_BYTES));
-    let mut jobs: Vec<Box<dyn Job>> = vec![Box::new(IsolationJob { requested_models, isolation_check })];
+    let mut jobs: Vec<Box<dyn CheckJob>> = vec![Box::new(IsolationJob { requested_models, isolation_check })];
     if history.data_type() == KeyDataType::Registers && history.has_real_time() {
         jobs.extend(
             RealTimeOrderCheckJob::for_transactions(history, request)
-                .map(|job| Box::new(job) as Box<dyn Job>),
+                .map(|job| Box::new(job) as Box<dyn CheckJob>),
         );
     }
     jobs
@@ -110,12 +110,12 @@ fn requires_serial_order(model: Model) -> bool {
         || model.is_at_least_as_strong_as(Model::OneCopySerializable)
 }
 
-impl Job for IsolationJob {
+impl CheckJob for IsolationJob {
     fn advance(&mut self, _imported: &ImportedHistory, steps: u64) -> bool {
         self.isolation_check.advance(steps)
     }
 
-    fn claims(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
+    fn guarantee_results(&self, imported: &ImportedHistory) -> Vec<GuaranteeResult> {
         let history = self.isolation_check.history();
         let judged = |report: &IsolationReport, guarantee: Guarantee, model: Model| match report
             .verdict_for(model)
@@ -157,7 +157,7 @@ impl Job for IsolationJob {
         self.requested_models.iter().map(claim).collect()
     }
 
-    fn known(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
+    fn model_results(&self, imported: &ImportedHistory) -> Vec<DirectModelResult> {
         let Some(report) = self.isolation_check.report() else { return Vec::new() };
         let history = self.isolation_check.history();
         // Models that are violated by the same finding share its evidence.
