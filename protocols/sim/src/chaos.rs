@@ -168,7 +168,7 @@ pub fn plan_faults(
 
 /// Generates the faults of one class for one run.
 struct FaultGenerator<'a> {
-    class: &'a FaultClass,
+    fault_class: &'a FaultClass,
     targets: &'a ChaosTargets,
     heal_time: Time,
     rng: KeyedRng,
@@ -178,8 +178,8 @@ struct FaultGenerator<'a> {
 }
 
 impl<'a> FaultGenerator<'a> {
-    fn new(class: &'a FaultClass, targets: &'a ChaosTargets, heal_time: Time, rng: KeyedRng) -> Self {
-        Self { class, targets, heal_time, rng, faulty_nodes: Vec::new(), commands: Vec::new() }
+    fn new(fault_class: &'a FaultClass, targets: &'a ChaosTargets, heal_time: Time, rng: KeyedRng) -> Self {
+        Self { fault_class, targets, heal_time, rng, faulty_nodes: Vec::new(), commands: Vec::new() }
     }
 
     /// Generates all faults of this class for the run, on average about `mean_interval_ms` milliseconds apart (the rate varies
@@ -207,7 +207,7 @@ impl<'a> FaultGenerator<'a> {
             left -= 1;
         }
         commands.append(&mut self.commands);
-        if matches!(self.class, FaultClass::Lies { .. }) && self.rng.random_bool_basis_points(5_000) {
+        if matches!(self.fault_class, FaultClass::Lies { .. }) && self.rng.random_bool_basis_points(5_000) {
             for liar in std::mem::take(&mut self.faulty_nodes) {
                 self.inject_byzantine_fault(self.heal_time + Span::millis(1), liar, false);
             }
@@ -225,7 +225,7 @@ impl<'a> FaultGenerator<'a> {
     fn choose_run_wide_faults(&mut self) {
         let share = [50, 200, 500, 1_000][self.rng.random_below(4) as usize];
         let mut quality = LinkQualityOverrides::default();
-        match self.class {
+        match self.fault_class {
             FaultClass::Loss => quality.loss = Some(share),
             FaultClass::Duplication => quality.duplicate = Some(share * 2),
             FaultClass::Reordering => quality.reorder = Some(share * 2),
@@ -253,7 +253,7 @@ impl<'a> FaultGenerator<'a> {
     }
 
     fn inject_fault(&mut self, at: Time) {
-        match self.class {
+        match self.fault_class {
             FaultClass::Crash => self.inject_crash(at),
             FaultClass::Partition => self.inject_partition(at),
             FaultClass::OneWayPartition => self.inject_one_way_partition(at),
@@ -514,9 +514,9 @@ impl<'a> FaultGenerator<'a> {
         }
     }
 
-    /// Schedules a random Byzantine behaviour for node `liar` at time `at`, aimed at all actors or at a random subset of the
+    /// Schedules a random Byzantine behaviour for `faulty_node` at time `at`, aimed at all actors or at a random subset of the
     /// nodes. It ends after a random duration if `is_temporary`, and otherwise has no time limit.
-    fn inject_byzantine_fault(&mut self, at: Time, liar: ActorId, is_temporary: bool) {
+    fn inject_byzantine_fault(&mut self, at: Time, faulty_node: ActorId, is_temporary: bool) {
         if self.targets.lies.is_empty() {
             return;
         }
@@ -526,13 +526,13 @@ impl<'a> FaultGenerator<'a> {
             to = self
                 .initial_nodes()
                 .into_iter()
-                .filter(|node| *node != liar)
+                .filter(|node| *node != faulty_node)
                 .map(ActorSelector::Actor)
                 .collect();
             to.retain(|_| self.rng.random_bool_basis_points(5_000));
         }
         let span = is_temporary.then(|| self.random_duration());
-        self.schedule(at, Command::Lie { who: ActorSelector::Actor(liar), how, to, span });
+        self.schedule(at, Command::Lie { who: ActorSelector::Actor(faulty_node), how, to, span });
     }
 
     /// Schedules a lab-specific command, built by replacing `{node}` in `template` with a random node. If that node is a spare,

@@ -273,16 +273,16 @@ impl<M: Requests> Client<M> {
 
     // --- responses ---
 
-    /// Returns the request in progress if its sequence number is `number`. Otherwise, records a note that a late response is
+    /// Returns the request in progress if its sequence number is `request_number`. Otherwise, records a note that a late response is
     /// being ignored, and returns `None`.
     pub fn open_request_if_current(
         &mut self,
-        number: u64,
+        request_number: u64,
         context: &mut Context<'_, M::Protocol>,
     ) -> Option<&mut OpenRequest<M::Request>> {
-        let open = self.open_request.as_mut().filter(|open| open.number == number);
+        let open = self.open_request.as_mut().filter(|open| open.number == request_number);
         if open.is_none() {
-            context.note_decision(|| format!("ignores a late response to request {number}"));
+            context.note_decision(|| format!("ignores a late response to request {request_number}"));
         }
         open
     }
@@ -304,10 +304,10 @@ impl<M: Requests> Client<M> {
     /// Like [`Client::open_request_if_current`], but removes the request. The caller must then call [`Client::complete_request`].
     pub fn take_request_if_current(
         &mut self,
-        number: u64,
+        request_number: u64,
         context: &mut Context<'_, M::Protocol>,
     ) -> Option<OpenRequest<M::Request>> {
-        self.open_request_if_current(number, context)?;
+        self.open_request_if_current(request_number, context)?;
         self.open_request.take()
     }
 
@@ -421,17 +421,17 @@ pub struct UniqueValues {
 }
 
 impl UniqueValues {
-    /// Returns a number that no client in the run has been given before. `me` is the calling client and `client_count` is the
+    /// Returns a number that no client in the run has been given before. `client` is the calling client and `client_count` is the
     /// number of clients, which together keep the clients' sequences disjoint.
-    pub fn next_number(&mut self, me: ActorId, client_count: u16) -> u64 {
+    pub fn next_number(&mut self, client: ActorId, client_count: u16) -> u64 {
         self.generated_count += 1;
-        (self.generated_count - 1) * u64::from(client_count) + u64::from(me.number()) - 1
+        (self.generated_count - 1) * u64::from(client_count) + u64::from(client.number()) - 1
     }
 
-    /// Returns a readable value, such as `milk`, that no client in the run has been given before. `me` is the calling client and
+    /// Returns a readable value, such as `milk`, that no client in the run has been given before. `client` is the calling client and
     /// `client_count` is the number of clients.
-    pub fn next_value(&mut self, me: ActorId, client_count: u16) -> Arc<str> {
-        unique_value(self.next_number(me, client_count))
+    pub fn next_value(&mut self, client: ActorId, client_count: u16) -> Arc<str> {
+        unique_value(self.next_number(client, client_count))
     }
 }
 

@@ -24,18 +24,18 @@ pub(super) const fn server_role(epoch: u64) -> Role {
     Role { rank: RoleCategory::Follower, label: "server", version: epoch }
 }
 
-/// Describes how many shards will move because a server joins (`is_join`) or leaves. `needless` is how many of the `moves` are
+/// Describes how many shards will move because a server joins (`is_join`) or leaves. `unnecessary_moves` is how many of the `moves` are
 /// between two other servers.
-fn describe_shard_moves(moves: u64, needless: u64, is_join: bool) -> String {
+fn describe_shard_moves(moves: u64, unnecessary_moves: u64, is_join: bool) -> String {
     let shards = pluralize(moves, "shard");
-    match (moves, needless) {
+    match (moves, unnecessary_moves) {
         (0, _) => "no shards need to move".to_owned(),
         (_, 0) if is_join => format!("{shards} will move to the new server"),
         (_, 0) => format!("{shards} will move off the departing server"),
         _ if is_join => {
-            format!("{shards} will move, including {needless} from one existing server to another")
+            format!("{shards} will move, including {unnecessary_moves} from one existing server to another")
         }
-        _ => format!("{shards} will move, including {needless} from one remaining server to another"),
+        _ => format!("{shards} will move, including {unnecessary_moves} from one remaining server to another"),
     }
 }
 
@@ -156,12 +156,12 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-pub(super) fn describe_wrong_server(requested: u64, own: u64) -> String {
-    match own {
+pub(super) fn describe_wrong_server(client_epoch: u64, server_epoch: u64) -> String {
+    match server_epoch {
         0 => "it does not have that shard".to_owned(),
-        _ if requested == own => format!("it does not serve that shard in epoch {own}"),
+        _ if client_epoch == server_epoch => format!("it does not serve that shard in epoch {server_epoch}"),
         _ => format!(
-            "the shard is at epoch {own} on this server but at epoch {requested} in the client's shard map"
+            "the shard is at epoch {server_epoch} on this server but at epoch {client_epoch} in the client's shard map"
         ),
     }
 }

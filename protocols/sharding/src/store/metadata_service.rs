@@ -241,9 +241,9 @@ impl MetadataService {
         self.range_load(shard.low, shard.high)
     }
 
-    /// The number of requests for the key-space positions `low..high` in the last load reporting interval.
-    fn range_load(&self, low: u16, high: u16) -> u32 {
-        self.load_by_position.range(low..high).map(|(_, count)| count).sum()
+    /// The number of requests for the key-space positions `low_position..high_position` in the last load reporting interval.
+    fn range_load(&self, low_position: u16, high_position: u16) -> u32 {
+        self.load_by_position.range(low_position..high_position).map(|(_, count)| count).sum()
     }
 
     /// Splits the busiest shard among those with more than one key, if its share of all requests exceeds the `hot` setting.

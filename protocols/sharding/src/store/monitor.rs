@@ -193,30 +193,30 @@ impl Monitor {
     }
 
     /// Counts the shards whose planned owner in `map` differs from the one that the monitor last recorded, and for which
-    /// `matches(old_owner, new_owner)` is true.
-    fn count_planned_moves(&self, map: &ShardMap, matches: impl Fn(ActorId, ActorId) -> bool) -> usize {
+    /// `should_count_move(old_owner, new_owner)` is true.
+    fn count_planned_moves(&self, map: &ShardMap, should_count_move: impl Fn(ActorId, ActorId) -> bool) -> usize {
         let owners = map.shards.iter().filter_map(|it| Some((*self.planned_owners.get(&it.id)?, it.wanted)));
-        owners.filter(|(old, new)| old != new && matches(*old, *new)).count()
+        owners.filter(|(old, new)| old != new && should_count_move(*old, *new)).count()
     }
 
-    /// Records that shard `hot`, at `epoch`, received `share` percent of all requests in the interval that ended at `at`. Reports
+    /// Records that `hot_shard`, at `epoch`, received `load_percent` percent of all requests in the interval that ended at `at`. Reports
     /// a violation if it has stayed hot for too long without being split.
     fn on_hot_range(
         &mut self,
         at: Time,
-        hot: &NamedShard,
+        hot_shard: &NamedShard,
         epoch: u64,
-        share: u64,
+        load_percent: u64,
         report: &mut MonitorReport,
     ) {
         let limits = self.hot_range_time_limits.filter(|_| !self.cluster_health.is_faulty());
         let Some((within, gap)) = limits else { return };
-        let same = self.hot_range.filter(|it| it.shard == hot.id && it.epoch == epoch);
+        let same = self.hot_range.filter(|it| it.shard == hot_shard.id && it.epoch == epoch);
         let hot_since = same.filter(|it| at.since(it.last_reported_at) <= gap).map_or(at, |it| it.hot_since);
-        self.hot_range = Some(HotRange { shard: hot.id, epoch, hot_since, last_reported_at: at });
+        self.hot_range = Some(HotRange { shard: hot_shard.id, epoch, hot_since, last_reported_at: at });
         report.violation_if(at.since(hot_since) > within, Invariant::HotRangeEventuallySplit, || {
             format!(
-                "shard {hot} receives {share} % of all requests and has been hot since {hot_since} \
+                "shard {hot_shard} receives {load_percent} % of all requests and has been hot since {hot_since} \
                  without being split"
             )
         });

@@ -225,14 +225,14 @@ impl Server {
         self.send_confirmation(shard, epoch, context);
     }
 
-    /// Splits `shard` so that the new shard `upper` starts at `key`, and confirms this to the metadata service. A repeated
+    /// Splits `shard` so that the new shard `upper_shard` starts at `split_position`, and confirms this to the metadata service. A repeated
     /// command is only confirmed again, and a stale one is ignored.
     fn split_shard(
         &mut self,
         shard: ShardId,
         epoch: u64,
-        key: u16,
-        upper: ShardId,
+        split_position: u16,
+        upper_shard: ShardId,
         context: &mut Context<'_>,
     ) {
         let stored = self.working_state.stored_shard(shard);
@@ -248,11 +248,11 @@ impl Server {
         }
         if stored.epoch < epoch {
             let record =
-                DiskRecord::SplitShard { shard, split_position: key, upper_shard: upper, new_epoch: epoch };
+                DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch: epoch };
             self.apply_and_persist(record, context);
-            let (lower, upper) = (self.named_shard(shard, context), self.named_shard(upper, context));
-            context.report_fact(Fact::Cut { lower, upper });
-            context.rule("split", || format!("splits shard {shard} at key k{key} in epoch {epoch}"));
+            let (lower, upper_shard) = (self.named_shard(shard, context), self.named_shard(upper_shard, context));
+            context.report_fact(Fact::Cut { lower, upper: upper_shard });
+            context.rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
         }
         self.send_confirmation(shard, epoch, context);
     }

@@ -25,8 +25,8 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSh
     }
 }
 
-fn fill_metadata_service_view(keeper: &MetadataService, view: &mut ActorView) {
-    let map = keeper.shard_map();
+fn fill_metadata_service_view(service: &MetadataService, view: &mut ActorView) {
+    let map = service.shard_map();
     view.role = Some(fact::metadata_service_role(map.epoch));
     view.headline = format!("Metadata service, epoch {}", map.epoch);
     let unsettled = map.shards.iter().filter(|shard| !shard.is_at_planned_placement()).count();
@@ -39,8 +39,8 @@ fn fill_metadata_service_view(keeper: &MetadataService, view: &mut ActorView) {
     view.add_field("members", "members", join_with(&map.members, " "), "joined");
     view.add_field("shards", "shards", map.shards.len(), "epoch");
     view.add_field("moving", "shards to move or split", unsettled, "moving");
-    let total: u32 = keeper.load_by_position().values().sum();
-    if let Some(load) = map.shards.iter().map(|shard| keeper.shard_load(shard)).max().filter(|_| total > 0) {
+    let total: u32 = service.load_by_position().values().sum();
+    if let Some(load) = map.shards.iter().map(|shard| service.shard_load(shard)).max().filter(|_| total > 0) {
         view.add_field(
             "hottest",
             "hottest shard",

@@ -14,7 +14,7 @@ const MAX_COLUMNS_BESIDE_TIMELINE: usize = 13;
 /// The cluster state, trace and shard map from which the whiteboard's panels are drawn.
 struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, ShardingLab>,
-    past: &'a TraceSoFar<'a>,
+    trace_so_far: &'a TraceSoFar<'a>,
     map: ShardMap,
     /// The ID of the guarantee whose violation the whiteboard is showing, or an empty string if there is none.
     violated_guarantee: &'static str,
@@ -22,7 +22,7 @@ struct WhiteboardScene<'a> {
 
 pub(super) fn draw(cluster: &Cluster<'_, ShardingLab>, past: &TraceSoFar<'_>) -> Whiteboard {
     let violated_guarantee = past.shown_violation().map_or("", |it| it.id);
-    let scene = WhiteboardScene { cluster, past, map: view::authoritative_map(cluster), violated_guarantee };
+    let scene = WhiteboardScene { cluster, trace_so_far: past, map: view::authoritative_map(cluster), violated_guarantee };
     let focus = scene.focused_shard_index().unwrap_or(0);
     let mut panels = vec![scene.draw_shards_panel(focus)];
     if cluster.settings.uses_hash_ring() && violated_guarantee.is_empty() {
@@ -67,10 +67,10 @@ impl WhiteboardScene<'_> {
         use Invariant::{ServesOnlyOwnedShards, SingleOwnerPerKey};
         let (shards, is_safe) = (&self.map.shards, self.violated_guarantee.is_empty());
         let containing = |position| shards.iter().position(|shard| shard.contains_key_position(position));
-        if let Some(operation) = self.past.counterexample_operations().last().filter(|_| !is_safe) {
+        if let Some(operation) = self.trace_so_far.counterexample_operations().last().filter(|_| !is_safe) {
             return containing(self.cluster.settings.key_position(client::parse_key(&operation.key).ok()?));
         }
-        let mut facts = self.past.facts::<Fact>((Time::ZERO, self.past.focus_time())).rev();
+        let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, self.trace_so_far.focus_time())).rev();
         let culprit =
             facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwnerPerKey));
         let index_of = |id| shards.iter().position(|shard| shard.id == id);
@@ -227,10 +227,10 @@ impl WhiteboardScene<'_> {
 
     /// Returns the `(start, end)` periods between `from` and now during which `server` was serving `shard`.
     fn ownership_periods(&self, server: ActorId, shard: &Shard, from: Time) -> Vec<(Time, Time)> {
-        let now = self.past.now();
+        let now = self.trace_so_far.now();
         let keeps_serving = self.cluster.settings.potholes.serve_while_moving;
         let (mut tenures, mut since, mut is_first, mut is_handing) = (Vec::new(), None, true, false);
-        for (at, _, fact) in self.past.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server) {
+        for (at, _, fact) in self.trace_so_far.facts::<Fact>((from, now)).filter(|(_, actor, _)| *actor == server) {
             match fact {
                 Fact::Took { shard: it, .. } | Fact::Cut { upper: it, .. } if it.id == shard.id => {
                     since = Some(at)
@@ -254,7 +254,7 @@ impl WhiteboardScene<'_> {
 
     /// A timeline of the servers that owned a shard and of the requests that they served for it.
     fn draw_ownership_timeline(&self, shard: &Shard) -> Panel {
-        let (past, name) = (self.past, self.shard_name(shard));
+        let (past, name) = (self.trace_so_far, self.shard_name(shard));
         let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
         let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
         let (period, focus) = (past.time_window(length), past.focus_time());
@@ -306,12 +306,12 @@ impl WhiteboardScene<'_> {
         period: (Time, Time),
     ) -> Option<String> {
         let mut note = None;
-        for (at, actor, fact) in self.past.facts::<Fact>(period) {
+        for (at, actor, fact) in self.trace_so_far.facts::<Fact>(period) {
             let Fact::Serving { client, text, position, .. } = fact else { continue };
             if actor != server || !shard.contains_key_position(*position) {
                 continue;
             }
-            if at == self.past.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
+            if at == self.trace_so_far.focus_time() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));
@@ -336,6 +336,6 @@ impl WhiteboardScene<'_> {
             }),
             _ => None,
         };
-        self.past.facts(period).filter_map(transfer).collect()
+        self.trace_so_far.facts(period).filter_map(transfer).collect()
     }
 }
