@@ -185,11 +185,11 @@ impl<'a> Serializer for &'a mut HashingSerializer {
     }
     #[inline]
     fn serialize_seq(self, length: Option<usize>) -> Result<SequenceHashingSerializer<'a>, SerializeError> {
-        Ok(SequenceHashingSerializer::begin(self, length))
+        Ok(SequenceHashingSerializer::start_sequence(self, length))
     }
     #[inline]
     fn serialize_map(self, length: Option<usize>) -> Result<SequenceHashingSerializer<'a>, SerializeError> {
-        Ok(SequenceHashingSerializer::begin(self, length))
+        Ok(SequenceHashingSerializer::start_sequence(self, length))
     }
     #[inline]
     fn serialize_tuple(self, _length: usize) -> Result<Self, SerializeError> {
@@ -240,7 +240,7 @@ pub struct SequenceHashingSerializer<'a> {
 
 impl<'a> SequenceHashingSerializer<'a> {
     #[inline]
-    fn begin(hasher: &'a mut HashingSerializer, length: Option<usize>) -> Self {
+    fn start_sequence(hasher: &'a mut HashingSerializer, length: Option<usize>) -> Self {
         hasher.mix_word(length.map_or(UNKNOWN_LENGTH_MARKER, |n| n as u64));
         Self { hasher, needs_end_marker: length.is_none() }
     }

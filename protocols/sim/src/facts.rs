@@ -39,7 +39,7 @@ pub struct FactRecord<'a> {
 impl<'a> FactRecord<'a> {
     /// The fact as a value of the lab's own type `F`. Returns `None` for the kernel's own facts.
     pub fn downcast<F: Fact>(&self) -> Option<&'a F> {
-        let FactStorage::Protocol(column, index) = self.values.storage else { return None };
+        let FactStorage::ProtocolFact(column, index) = self.values.storage else { return None };
         column.as_any_ref().downcast_ref::<TypedFactColumn<F>>()?.facts.get(index)
     }
 
@@ -68,7 +68,7 @@ pub struct LazyFactDescription<'a> {
 /// ready-made sentence.
 #[derive(Clone, Copy)]
 enum FactStorage<'a> {
-    Protocol(&'a dyn Column, usize),
+    ProtocolFact(&'a dyn FactColumn, usize),
     KernelSentence(&'a str),
 }
 
@@ -76,7 +76,7 @@ impl Deref for LazyFactValues<'_> {
     type Target = [Value];
     fn deref(&self) -> &[Value] {
         self.cache.get_or_init(|| match self.storage {
-            FactStorage::Protocol(column, at) => column.values(at),
+            FactStorage::ProtocolFact(column, at) => column.fact_values_at(at),
             FactStorage::KernelSentence(_) => SmallVec::new(),
         })
     }
@@ -86,7 +86,7 @@ impl Deref for LazyFactDescription<'_> {
     type Target = str;
     fn deref(&self) -> &str {
         match self.fact_storage {
-            FactStorage::Protocol(column, at) => self.cache.get_or_init(|| column.sentence(at, self.actor)),
+            FactStorage::ProtocolFact(column, at) => self.cache.get_or_init(|| column.fact_sentence_at(at, self.actor)),
             FactStorage::KernelSentence(text) => text,
         }
     }
@@ -144,7 +144,7 @@ struct FactMetadata {
 pub struct FactLog {
     metadata: PagedVec<FactMetadata>,
     /// The facts that the protocol reported. `None` until the first one.
-    protocol_facts: Option<Box<dyn Column>>,
+    protocol_facts: Option<Box<dyn FactColumn>>,
     /// The name and user-facing description of each fact that the kernel reported, such as a crash.
     kernel_facts: Vec<(&'static str, Arc<str>)>,
     /// The display titles and aliases of the lab that reported these facts; see [`Trace::names`](crate::Trace::names).
@@ -176,7 +176,7 @@ impl FactLog {
             (*name, FactStorage::KernelSentence(sentence))
         } else {
             let column = self.protocol_facts.as_deref()?;
-            (column.name(storage_index), FactStorage::Protocol(column, storage_index))
+            (column.fact_name_at(storage_index), FactStorage::ProtocolFact(column, storage_index))
         };
         let values = LazyFactValues { storage, cache: OnceCell::new() };
         let sentence = LazyFactDescription { fact_storage: storage, actor, cache: OnceCell::new() };
@@ -247,9 +247,9 @@ impl FactLog {
         Some((place.at, place.actor, place.storage_index as usize))
     }
 
-    /// Returns the number of leading facts whose time satisfies `test`, by binary search.
-    pub(crate) fn partition_point_by_time(&self, test: &dyn Fn(Time) -> bool) -> usize {
-        partition_point(&self.metadata, |index| test(index.at))
+    /// Returns the number of leading facts whose time satisfies `is_early_enough`, by binary search.
+    pub(crate) fn partition_point_by_time(&self, is_early_enough: &dyn Fn(Time) -> bool) -> usize {
+        partition_point(&self.metadata, |index| is_early_enough(index.at))
     }
 
     /// Returns the index of the first fact at or after an event.
@@ -329,13 +329,13 @@ impl PartialEq for FactLog {
 }
 
 /// A type-erased list of one protocol's facts.
-trait Column: Send + Sync {
-    fn name(&self, index: usize) -> &'static str;
-    fn values(&self, index: usize) -> SmallVec<[Value; 3]>;
-    fn sentence(&self, index: usize, actor: ActorId) -> String;
+trait FactColumn: Send + Sync {
+    fn fact_name_at(&self, index: usize) -> &'static str;
+    fn fact_values_at(&self, index: usize) -> SmallVec<[Value; 3]>;
+    fn fact_sentence_at(&self, index: usize, actor: ActorId) -> String;
     fn truncate(&mut self, len: usize);
     fn size_bytes(&self) -> u64;
-    fn clone_box(&self) -> Box<dyn Column>;
+    fn clone_box(&self) -> Box<dyn FactColumn>;
     fn as_any(&mut self) -> &mut dyn Any;
     fn as_any_ref(&self) -> &dyn Any;
 }
@@ -352,16 +352,16 @@ impl<F> Default for TypedFactColumn<F> {
     }
 }
 
-impl<F: Fact> Column for TypedFactColumn<F> {
-    fn name(&self, index: usize) -> &'static str {
+impl<F: Fact> FactColumn for TypedFactColumn<F> {
+    fn fact_name_at(&self, index: usize) -> &'static str {
         self.facts.get(index).map_or("", Fact::name)
     }
 
-    fn values(&self, index: usize) -> SmallVec<[Value; 3]> {
+    fn fact_values_at(&self, index: usize) -> SmallVec<[Value; 3]> {
         self.facts.get(index).map(Fact::values).unwrap_or_default()
     }
 
-    fn sentence(&self, index: usize, actor: ActorId) -> String {
+    fn fact_sentence_at(&self, index: usize, actor: ActorId) -> String {
         self.facts.get(index).map(|fact| fact.sentence(actor)).unwrap_or_default()
     }
 
@@ -373,7 +373,7 @@ impl<F: Fact> Column for TypedFactColumn<F> {
         self.facts.size_bytes()
     }
 
-    fn clone_box(&self) -> Box<dyn Column> {
+    fn clone_box(&self) -> Box<dyn FactColumn> {
         Box::new(self.clone())
     }
 

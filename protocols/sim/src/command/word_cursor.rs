@@ -143,8 +143,8 @@ impl<'a> WordCursor<'a> {
         next
     }
 
-    pub(super) fn expect(&mut self, word: &str, expected: &'static str) -> Result<(), CommandError> {
-        if self.consume_if(word) { Ok(()) } else { Err(self.unexpected_word_error(expected)) }
+    pub(super) fn expect(&mut self, word: &str, description_for_error: &'static str) -> Result<(), CommandError> {
+        if self.consume_if(word) { Ok(()) } else { Err(self.unexpected_word_error(description_for_error)) }
     }
 
     pub(super) fn expect_end(&self) -> Result<(), CommandError> {

@@ -198,10 +198,10 @@ impl Display for TimedCommand {
     }
 }
 
-/// Writes the `mend` command, which removes partitions. If `cut` is given, its sides follow, as in `mend n1 | n2 n3`.
-fn write_reconnect_command(f: &mut Formatter<'_>, cut: Option<&Command>) -> fmt::Result {
+/// Writes the `mend` command, which removes partitions. If `partition` is given, its sides follow, as in `mend n1 | n2 n3`.
+fn write_reconnect_command(f: &mut Formatter<'_>, partition: Option<&Command>) -> fmt::Result {
     f.write_str("mend")?;
-    match cut {
+    match partition {
         Some(Command::Cut { groups, .. }) => {
             f.write_str(" ")?;
             write_partition_groups(f, groups)
@@ -221,8 +221,8 @@ fn write_endpoint(f: &mut Formatter<'_>, who: Option<&ActorSelector>) -> fmt::Re
     }
 }
 
-fn write_selectors(f: &mut Formatter<'_>, names: &[ActorSelector]) -> fmt::Result {
-    for (i, who) in names.iter().enumerate() {
+fn write_selectors(f: &mut Formatter<'_>, selectors: &[ActorSelector]) -> fmt::Result {
+    for (i, who) in selectors.iter().enumerate() {
         write!(f, "{}{who}", if i > 0 { " " } else { "" })?;
     }
     Ok(())

@@ -80,7 +80,7 @@ impl Kernel {
                 !runs
             }),
             Command::Pause { who, span } => {
-                self.apply_to_selected_actor(who, |k, actor_index| k.pause(actor_index, *span, event, trace))
+                self.apply_to_selected_actor(who, |k, actor_index| k.pause_actor(actor_index, *span, event, trace))
             }
             Command::Resume(who) => self.apply_to_selected_actor(who, |k, actor_index| {
                 k.resume_paused_actor(actor_index, event, trace)
@@ -155,7 +155,7 @@ impl Kernel {
             }
             Command::Fire { .. } | Command::Set { .. } | Command::Verb { .. } | Command::Bend { .. } => false,
             Command::Heal(who) => {
-                self.heal(who, event, trace, &mut effects);
+                self.heal_faults(who, event, trace, &mut effects);
                 true
             }
         };
@@ -175,7 +175,7 @@ impl Kernel {
         if !change(Arc::make_mut(&mut self.sites)) {
             return false;
         }
-        let site = |slot: ActorIndex| self.sites.site_of(self.actor_id(slot));
+        let site = |actor_index: ActorIndex| self.sites.site_of(self.actor_id(actor_index));
         let far = |(from, to)| match (site(from), site(to)) {
             (Some(from), Some(to)) if from != to => self.sites.latency_between(from, to),
             _ => Span::ZERO,
@@ -193,7 +193,7 @@ impl Kernel {
         act: impl FnOnce(&mut Self, ActorIndex) -> bool,
     ) -> bool {
         match self.resolve_actor(selector) {
-            Some(slot) => act(self, slot),
+            Some(actor_index) => act(self, actor_index),
             None => false,
         }
     }
@@ -204,7 +204,7 @@ impl Kernel {
         act: impl FnOnce(&mut Self, ActorIndex) -> bool,
     ) -> bool {
         match self.resolve_actor(selector) {
-            Some(slot) if self.actor_id(slot).is_node() => act(self, slot),
+            Some(actor_index) if self.actor_id(actor_index).is_node() => act(self, actor_index),
             _ => false,
         }
     }
@@ -222,7 +222,7 @@ impl Kernel {
         let mut sides: Vec<Vec<ActorIndex>> = groups.iter().map(|group| self.resolve_actors(group)).collect();
         if let [only] = &sides[..] {
             let rest =
-                self.actor_indices().filter(|slot| self.actor_id(*slot).is_node() && !only.contains(slot));
+                self.actor_indices().filter(|actor_index| self.actor_id(*actor_index).is_node() && !only.contains(actor_index));
             sides.push(rest.collect());
         }
         sides
@@ -270,90 +270,90 @@ impl Kernel {
 
     // --- pauses, slowdowns, clocks and Byzantine faults ---
 
-    fn start_new_fault_generation(&mut self, slot: ActorIndex, fault_index: usize) -> u32 {
+    fn start_new_fault_generation(&mut self, actor_index: ActorIndex, fault_kind_index: usize) -> u32 {
         let generation = self.next_schedule_generation();
-        self.actor_mut(slot).fault_generations[fault_index] = generation;
+        self.actor_mut(actor_index).fault_generations[fault_kind_index] = generation;
         generation
     }
 
-    fn pause(
+    fn pause_actor(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         span: Option<Span>,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) -> bool {
-        if !self.is_running(slot) {
+        if !self.is_running(actor_index) {
             return false;
         }
-        let generation = self.start_new_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
-        if self.actor(slot).status == ActorStatus::Up {
-            self.actor_mut(slot).status = ActorStatus::Paused;
-            self.start_timeline_band(slot, TimelineState::Paused, event, trace);
+        let generation = self.start_new_fault_generation(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        if self.actor(actor_index).status == ActorStatus::Up {
+            self.actor_mut(actor_index).status = ActorStatus::Paused;
+            self.start_timeline_band(actor_index, TimelineState::Paused, event, trace);
         }
-        self.schedule_fault_end(span, ExpiringFault::Pause(slot, generation));
+        self.schedule_fault_end(span, ExpiringFault::Pause(actor_index, generation));
         true
     }
 
     fn resume_paused_actor(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) -> bool {
-        if self.actor(slot).status != ActorStatus::Paused {
+        if self.actor(actor_index).status != ActorStatus::Paused {
             return false;
         }
-        self.start_new_fault_generation(slot, PAUSE_FAULT_GENERATION_INDEX);
-        self.actor_mut(slot).status = ActorStatus::Up;
-        let state = self.actor(slot).role.map_or(TimelineState::Up, TimelineState::Role);
-        self.start_timeline_band(slot, state, event, trace);
-        self.schedule_wakeup_if_needed(slot);
+        self.start_new_fault_generation(actor_index, PAUSE_FAULT_GENERATION_INDEX);
+        self.actor_mut(actor_index).status = ActorStatus::Up;
+        let state = self.actor(actor_index).role.map_or(TimelineState::Up, TimelineState::Role);
+        self.start_timeline_band(actor_index, state, event, trace);
+        self.schedule_wakeup_if_needed(actor_index);
         true
     }
 
-    fn set_slowdown(&mut self, slot: ActorIndex, factor: u32, span: Option<Span>) -> bool {
-        let generation = self.start_new_fault_generation(slot, SLOWDOWN_FAULT_GENERATION_INDEX);
-        let before = std::mem::replace(&mut self.actor_mut(slot).slowdown_factor, factor.max(1));
-        self.schedule_fault_end(span, ExpiringFault::Slowdown(slot, generation));
+    fn set_slowdown(&mut self, actor_index: ActorIndex, factor: u32, span: Option<Span>) -> bool {
+        let generation = self.start_new_fault_generation(actor_index, SLOWDOWN_FAULT_GENERATION_INDEX);
+        let before = std::mem::replace(&mut self.actor_mut(actor_index).slowdown_factor, factor.max(1));
+        self.schedule_fault_end(span, ExpiringFault::Slowdown(actor_index, generation));
         before != factor
     }
 
-    fn apply_clock_change(&mut self, slot: ActorIndex, change: &ClockChange, span: Option<Span>) -> bool {
+    fn apply_clock_change(&mut self, actor_index: ActorIndex, change: &ClockChange, duration: Option<Span>) -> bool {
         match change {
             ClockChange::Step(nanos) => {
-                let actor = self.actor_mut(slot);
+                let actor = self.actor_mut(actor_index);
                 actor.clock.step_wall_clock(*nanos);
                 actor.total_clock_step_nanos = actor.total_clock_step_nanos.saturating_add(*nanos);
                 *nanos != 0
             }
             ClockChange::Drift(ppb) => {
-                let generation = self.start_new_fault_generation(slot, DRIFT_FAULT_GENERATION_INDEX);
-                self.set_clock_drift(slot, *ppb);
-                self.schedule_fault_end(span, ExpiringFault::ClockDrift(slot, generation));
+                let generation = self.start_new_fault_generation(actor_index, DRIFT_FAULT_GENERATION_INDEX);
+                self.set_clock_drift(actor_index, *ppb);
+                self.schedule_fault_end(duration, ExpiringFault::ClockDrift(actor_index, generation));
                 true
             }
         }
     }
 
-    fn set_clock_drift(&mut self, slot: ActorIndex, ppb: i64) {
+    fn set_clock_drift(&mut self, actor_index: ActorIndex, ppb: i64) {
         let now = self.now();
-        self.actor_mut(slot).clock.set_drift(now, ppb);
-        self.reschedule_timers_after_drift(slot);
+        self.actor_mut(actor_index).clock.set_drift(now, ppb);
+        self.reschedule_timers_after_drift(actor_index);
     }
 
     fn set_byzantine_behaviour(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         behaviour: &Arc<str>,
         targets: &[ActorIndex],
         span: Option<Span>,
     ) -> bool {
-        let generation = self.start_new_fault_generation(slot, BYZANTINE_FAULT_GENERATION_INDEX);
+        let generation = self.start_new_fault_generation(actor_index, BYZANTINE_FAULT_GENERATION_INDEX);
         let lie = (behaviour.as_ref() != "off")
             .then(|| ByzantineFault { behaviour: Arc::clone(behaviour), targets: targets.into() });
-        let before = std::mem::replace(&mut self.actor_mut(slot).byzantine_fault, lie);
-        self.schedule_fault_end(span, ExpiringFault::Byzantine(slot, generation));
+        let before = std::mem::replace(&mut self.actor_mut(actor_index).byzantine_fault, lie);
+        self.schedule_fault_end(span, ExpiringFault::Byzantine(actor_index, generation));
         before.is_some() || behaviour.as_ref() != "off"
     }
 
@@ -366,16 +366,16 @@ impl Kernel {
 
     /// Returns an actor's Byzantine behaviour, regardless of its targets.
     #[inline]
-    pub(crate) fn byzantine_behaviour_of(&self, slot: ActorIndex) -> Option<&str> {
-        self.actor(slot).byzantine_fault.as_ref().map(|lie| &*lie.behaviour)
+    pub(crate) fn byzantine_behaviour_of(&self, actor_index: ActorIndex) -> Option<&str> {
+        self.actor(actor_index).byzantine_fault.as_ref().map(|lie| &*lie.behaviour)
     }
 
     /// Whether a Byzantine node that censors clients censors `client`. It censors the clients that its `lie` command names, or
     /// c1 if the command names none.
-    pub(crate) fn is_censoring_client(&self, liar: ActorIndex, client: ActorId) -> bool {
-        let Some(lie) = &self.actor(liar).byzantine_fault else { return false };
+    pub(crate) fn is_censoring_client(&self, byzantine_node: ActorIndex, client: ActorId) -> bool {
+        let Some(lie) = &self.actor(byzantine_node).byzantine_fault else { return false };
         let mut named =
-            lie.targets.iter().map(|slot| self.actor_id(*slot)).filter(|id| id.is_client()).peekable();
+            lie.targets.iter().map(|actor_index| self.actor_id(*actor_index)).filter(|id| id.is_client()).peekable();
         if named.peek().is_none() { client == ActorId::client(1) } else { named.any(|id| id == client) }
     }
 
@@ -518,25 +518,25 @@ impl Kernel {
 
     // --- fault expiry ---
 
-    pub(crate) fn is_expiring_fault_still_active(&self, ending: ExpiringFault) -> bool {
-        match ending {
+    pub(crate) fn is_expiring_fault_still_active(&self, fault: ExpiringFault) -> bool {
+        match fault {
             ExpiringFault::Partition(generation) => {
                 self.links.partitions.iter().any(|cut| cut.fault_generation == generation)
             }
-            ExpiringFault::Pause(slot, generation) => {
-                self.actor(slot).fault_generations[PAUSE_FAULT_GENERATION_INDEX] == generation
+            ExpiringFault::Pause(actor_index, generation) => {
+                self.actor(actor_index).fault_generations[PAUSE_FAULT_GENERATION_INDEX] == generation
             }
-            ExpiringFault::Slowdown(slot, generation) => {
-                self.actor(slot).fault_generations[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
+            ExpiringFault::Slowdown(actor_index, generation) => {
+                self.actor(actor_index).fault_generations[SLOWDOWN_FAULT_GENERATION_INDEX] == generation
             }
-            ExpiringFault::ClockDrift(slot, generation) => {
-                self.actor(slot).fault_generations[DRIFT_FAULT_GENERATION_INDEX] == generation
+            ExpiringFault::ClockDrift(actor_index, generation) => {
+                self.actor(actor_index).fault_generations[DRIFT_FAULT_GENERATION_INDEX] == generation
             }
-            ExpiringFault::Byzantine(slot, generation) => {
-                self.actor(slot).fault_generations[BYZANTINE_FAULT_GENERATION_INDEX] == generation
+            ExpiringFault::Byzantine(actor_index, generation) => {
+                self.actor(actor_index).fault_generations[BYZANTINE_FAULT_GENERATION_INDEX] == generation
             }
-            ExpiringFault::Disk(slot, generation) => {
-                self.actor(slot).disk.active_fault_generation == generation
+            ExpiringFault::Disk(actor_index, generation) => {
+                self.actor(actor_index).disk.active_fault_generation == generation
             }
             ExpiringFault::LinkQualityOverride(generation) => {
                 !self.links.links_overridden_by(generation).is_empty()
@@ -546,15 +546,15 @@ impl Kernel {
 
     /// Ends a fault whose duration has elapsed, and returns the resulting event.
     pub(crate) fn end_fault(&mut self, ending: ExpiringFault, trace: &mut TraceRecorder<'_>) -> EventId {
-        let slot = match ending {
-            ExpiringFault::Pause(slot, _)
-            | ExpiringFault::Slowdown(slot, _)
-            | ExpiringFault::ClockDrift(slot, _)
-            | ExpiringFault::Byzantine(slot, _)
-            | ExpiringFault::Disk(slot, _) => Some(slot),
+        let actor_index = match ending {
+            ExpiringFault::Pause(actor_index, _)
+            | ExpiringFault::Slowdown(actor_index, _)
+            | ExpiringFault::ClockDrift(actor_index, _)
+            | ExpiringFault::Byzantine(actor_index, _)
+            | ExpiringFault::Disk(actor_index, _) => Some(actor_index),
             ExpiringFault::Partition(_) | ExpiringFault::LinkQualityOverride(_) => None,
         };
-        let event = self.begin_event(slot, EventKind::FaultEnded, None, 0, trace);
+        let event = self.begin_event(actor_index, EventKind::FaultEnded, None, 0, trace);
         match ending {
             ExpiringFault::Partition(generation) => {
                 if let Some(at) =
@@ -564,16 +564,16 @@ impl Kernel {
                     self.links.set_partition_links_blocked(&cut, false);
                 }
             }
-            ExpiringFault::Pause(slot, _) => {
-                self.resume_paused_actor(slot, event, trace);
+            ExpiringFault::Pause(actor_index, _) => {
+                self.resume_paused_actor(actor_index, event, trace);
             }
-            ExpiringFault::Slowdown(slot, _) => self.actor_mut(slot).slowdown_factor = 1,
-            ExpiringFault::ClockDrift(slot, _) => {
-                self.set_clock_drift(slot, self.actor(slot).inherent_clock_error.drift)
+            ExpiringFault::Slowdown(actor_index, _) => self.actor_mut(actor_index).slowdown_factor = 1,
+            ExpiringFault::ClockDrift(actor_index, _) => {
+                self.set_clock_drift(actor_index, self.actor(actor_index).inherent_clock_error.drift)
             }
-            ExpiringFault::Byzantine(slot, _) => self.actor_mut(slot).byzantine_fault = None,
-            ExpiringFault::Disk(slot, _) => {
-                let disk = &mut self.actor_mut(slot).disk;
+            ExpiringFault::Byzantine(actor_index, _) => self.actor_mut(actor_index).byzantine_fault = None,
+            ExpiringFault::Disk(actor_index, _) => {
+                let disk = &mut self.actor_mut(actor_index).disk;
                 (disk.slowdown_factor, disk.is_failing, disk.is_full) = (1, false, false);
             }
             ExpiringFault::LinkQualityOverride(generation) => {
@@ -601,7 +601,7 @@ impl Kernel {
     ///
     /// A node with an unreported disk failure would abort later, and nothing would restart it, so it is crashed and restarted
     /// now.
-    fn heal(
+    fn heal_faults(
         &mut self,
         selectors: &[ActorSelector],
         event: EventId,
@@ -664,8 +664,8 @@ impl Kernel {
     /// Whether no fault is active and the run's random fault injection (chaos) is either off or stopped by a heal. Faults may
     /// have been healed or have ended by themselves.
     pub fn is_healthy(&self) -> bool {
-        let is_well = |slot: ActorIndex| {
-            let actor = self.actor(slot);
+        let is_well = |actor_index: ActorIndex| {
+            let actor = self.actor(actor_index);
             matches!(actor.status, ActorStatus::Up | ActorStatus::NotStarted)
                 && actor.slowdown_factor <= 1
                 && actor.byzantine_fault.is_none()
@@ -688,7 +688,7 @@ impl Kernel {
             let inside: Vec<Vec<ActorIndex>> = cut
                 .sides
                 .iter()
-                .map(|side| side.iter().copied().filter(|slot| healed.contains(slot)).collect())
+                .map(|side| side.iter().copied().filter(|actor_index| healed.contains(actor_index)).collect())
                 .collect();
             let touched = inside.iter().filter(|side| !side.is_empty()).count() > 1;
             if !touched {
@@ -699,7 +699,7 @@ impl Kernel {
             let outside: Vec<Vec<ActorIndex>> = cut
                 .sides
                 .iter()
-                .map(|side| side.iter().copied().filter(|slot| !healed.contains(slot)).collect())
+                .map(|side| side.iter().copied().filter(|actor_index| !healed.contains(actor_index)).collect())
                 .collect();
             let mut pieces: Vec<(Vec<Vec<ActorIndex>>, bool)> = Vec::new();
             for (a, from) in outside.iter().enumerate() {
@@ -720,17 +720,17 @@ impl Kernel {
     }
 
     /// Crashes a node, discarding its volatile state. Messages still in flight to it will find it down.
-    pub(crate) fn crash(&mut self, slot: ActorIndex, event: EventId, trace: &mut TraceRecorder<'_>) {
-        let waiting = std::mem::take(&mut self.actor_mut(slot).queued_inputs);
+    pub(crate) fn crash(&mut self, actor_index: ActorIndex, event: EventId, trace: &mut TraceRecorder<'_>) {
+        let waiting = std::mem::take(&mut self.actor_mut(actor_index).queued_inputs);
         for item in waiting {
             if let QueuedActorInput::Message(at) = item {
                 self.lose_message(at, MessageOutcome::ReceiverDown, trace);
             }
         }
-        while let Some((_, at)) = self.actor_mut(slot).disk.messages_awaiting_sync.pop_front() {
+        while let Some((_, at)) = self.actor_mut(actor_index).disk.messages_awaiting_sync.pop_front() {
             self.in_flight_messages.remove(at);
         }
-        let actor = self.actor_mut(slot);
+        let actor = self.actor_mut(actor_index);
         actor.status = ActorStatus::Down;
         actor.incarnation += 1;
         actor.timers.clear();
@@ -741,6 +741,6 @@ impl Kernel {
         actor.disk.completed_sync_count = actor.disk.next_sync_id;
         actor.disk.has_unreported_failure = false;
         actor.disk.last_sync_completes_at = Time::ZERO;
-        self.start_timeline_band(slot, TimelineState::Down, event, trace);
+        self.start_timeline_band(actor_index, TimelineState::Down, event, trace);
     }
 }

@@ -133,9 +133,9 @@ impl InFlightMessages {
 }
 
 impl InFlightMessage {
-    /// Returns the event queue key for this message's arrival. `from` and `to` are the raw actor IDs of its sender and receiver.
+    /// Returns the event queue key for this message's arrival, given the raw actor IDs of its sender and receiver.
     #[inline]
-    pub fn arrival_queue_key(&self, from: u16, to: u16) -> EventQueueKey {
-        EventQueueKey::new(self.arrives_at, to, from, self.send_order_within_instant, self.sent_at)
+    pub fn arrival_queue_key(&self, raw_sender_id: u16, raw_receiver_id: u16) -> EventQueueKey {
+        EventQueueKey::new(self.arrives_at, raw_receiver_id, raw_sender_id, self.send_order_within_instant, self.sent_at)
     }
 }

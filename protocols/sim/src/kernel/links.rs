@@ -174,8 +174,8 @@ impl LinkTable {
     }
 
     /// Returns the links, as `(from, to)`, whose current quality override was set by the fault with this generation number.
-    pub fn links_overridden_by(&self, generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
-        let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == generation;
+    pub fn links_overridden_by(&self, fault_generation: u32) -> Vec<(ActorIndex, ActorIndex)> {
+        let by = |(_, changed): &(_, &QualityOverride)| changed.fault_generation == fault_generation;
         self.quality_overrides.iter().filter(by).map(|(link, _)| *link).collect()
     }
 
@@ -187,10 +187,10 @@ impl LinkTable {
     }
 
     /// Blocks the links that cross a partition if `is_blocking` is true, and otherwise unblocks them.
-    pub fn set_partition_links_blocked(&mut self, cut: &Partition, is_blocking: bool) {
-        for (a, side) in cut.sides.iter().enumerate() {
-            for (b, other) in cut.sides.iter().enumerate() {
-                if a == b || (cut.is_one_way && (a, b) != (0, 1)) {
+    pub fn set_partition_links_blocked(&mut self, partition: &Partition, is_blocking: bool) {
+        for (a, side) in partition.sides.iter().enumerate() {
+            for (b, other) in partition.sides.iter().enumerate() {
+                if a == b || (partition.is_one_way && (a, b) != (0, 1)) {
                     continue;
                 }
                 for from in side {

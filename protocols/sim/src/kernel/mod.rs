@@ -215,9 +215,9 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn actor_id(&self, slot: ActorIndex) -> ActorId {
-        match slot.checked_sub(self.node_count) {
-            None => ActorId::node(slot + 1),
+    pub(crate) fn actor_id(&self, actor_index: ActorIndex) -> ActorId {
+        match actor_index.checked_sub(self.node_count) {
+            None => ActorId::node(actor_index + 1),
             Some(client) => ActorId::client(client + 1),
         }
     }
@@ -238,13 +238,13 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn actor(&self, slot: ActorIndex) -> &ActorState {
-        &self.actors[usize::from(slot)]
+    pub(crate) fn actor(&self, actor_index: ActorIndex) -> &ActorState {
+        &self.actors[usize::from(actor_index)]
     }
 
     #[inline]
-    pub(crate) fn actor_mut(&mut self, slot: ActorIndex) -> &mut ActorState {
-        &mut self.actors[usize::from(slot)]
+    pub(crate) fn actor_mut(&mut self, actor_index: ActorIndex) -> &mut ActorState {
+        &mut self.actors[usize::from(actor_index)]
     }
 
     #[inline]
@@ -253,8 +253,8 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn is_running(&self, slot: ActorIndex) -> bool {
-        matches!(self.actor(slot).status, ActorStatus::Up | ActorStatus::Paused)
+    pub(crate) fn is_running(&self, actor_index: ActorIndex) -> bool {
+        matches!(self.actor(actor_index).status, ActorStatus::Up | ActorStatus::Paused)
     }
 
     /// Gives each actor its inherent clock skew and drift, at the start of the run.
@@ -262,24 +262,24 @@ impl Kernel {
         &mut self,
         mut error_for_actor: impl FnMut(ActorId, &mut KeyedRng) -> InherentClockError,
     ) {
-        for slot in 0..self.actors.len() as ActorIndex {
-            let id = self.actor_id(slot);
+        for actor_index in 0..self.actors.len() as ActorIndex {
+            let id = self.actor_id(actor_index);
             let mut draw = self.random_keys.rng_for(RandomPurpose::ClockError, u64::from(id.raw()), 0, 0);
             let crystal = error_for_actor(id, &mut draw);
-            let actor = self.actor_mut(slot);
+            let actor = self.actor_mut(actor_index);
             actor.clock = Clock::with_inherent_error(crystal);
             actor.inherent_clock_error = InherentClockError { drift: actor.clock.drift_ppb(), ..crystal };
         }
     }
 
     #[inline]
-    pub(crate) fn monotonic_time(&self, slot: ActorIndex) -> Time {
-        self.actor(slot).clock.monotonic_time(self.now)
+    pub(crate) fn monotonic_time(&self, actor_index: ActorIndex) -> Time {
+        self.actor(actor_index).clock.monotonic_time(self.now)
     }
 
     #[inline]
-    pub(crate) fn wall_time(&self, slot: ActorIndex) -> Time {
-        self.actor(slot).clock.wall_time(self.now)
+    pub(crate) fn wall_time(&self, actor_index: ActorIndex) -> Time {
+        self.actor(actor_index).clock.wall_time(self.now)
     }
 
     // --- order and randomness ---
@@ -287,9 +287,9 @@ impl Kernel {
     /// Increments and returns an actor's sequence number, which restarts from 1 whenever simulated time advances. It orders the
     /// events that the actor schedules at one instant.
     #[inline]
-    pub(crate) fn next_sequence_in_instant(&mut self, slot: ActorIndex) -> u32 {
+    pub(crate) fn next_sequence_in_instant(&mut self, actor_index: ActorIndex) -> u32 {
         let now = self.now.0;
-        let actor = self.actor_mut(slot);
+        let actor = self.actor_mut(actor_index);
         if actor.current_instant_nanos != now {
             (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
                 (now, 0, 0);
@@ -299,9 +299,9 @@ impl Kernel {
     }
 
     #[inline]
-    pub(crate) fn actor_rng(&mut self, slot: ActorIndex, purpose: RandomPurpose) -> KeyedRng {
-        let (now, who) = (self.now.0, u64::from(self.actor_id(slot).raw()));
-        let actor = self.actor_mut(slot);
+    pub(crate) fn actor_rng(&mut self, actor_index: ActorIndex, purpose: RandomPurpose) -> KeyedRng {
+        let (now, who) = (self.now.0, u64::from(self.actor_id(actor_index).raw()));
+        let actor = self.actor_mut(actor_index);
         if actor.current_instant_nanos != now {
             (actor.current_instant_nanos, actor.sequence_in_instant, actor.rngs_created_in_instant) =
                 (now, 0, 0);
@@ -359,7 +359,7 @@ impl Kernel {
     #[inline(always)]
     pub(super) fn begin_event_inlined(
         &mut self,
-        slot: Option<ActorIndex>,
+        actor_index: Option<ActorIndex>,
         kind: EventKind,
         trigger: Option<EventId>,
         content_hash: u64,
@@ -367,7 +367,7 @@ impl Kernel {
     ) -> EventId {
         let event = EventId(self.event_count);
         self.event_count += 1;
-        let who = slot.map_or(0, |slot| self.actor_id(slot).raw());
+        let who = actor_index.map_or(0, |actor_index| self.actor_id(actor_index).raw());
         let tag = kind.stable_code();
         if !matches!(kind, EventKind::Command(_)) {
             self.event_count_at_current_instant += 1;
@@ -376,15 +376,15 @@ impl Kernel {
             mix_word(mix_word(self.trace_hash, self.now.0), u64::from(who) << 8 | tag),
             content_hash,
         );
-        let previous = match slot {
-            Some(slot) => std::mem::replace(&mut self.actor_mut(slot).last_event, event),
+        let previous = match actor_index {
+            Some(actor_index) => std::mem::replace(&mut self.actor_mut(actor_index).last_event, event),
             None => event,
         };
         if let Some(trace) = trace.trace.as_deref_mut() {
             let previous = if previous.0 == u64::MAX { event } else { previous };
             trace.events.push(EventRecord {
                 at: self.now,
-                actor: slot.map(|slot| self.actor_id(slot)),
+                actor: actor_index.map(|actor_index| self.actor_id(actor_index)),
                 kind,
                 trigger: trigger.unwrap_or(event),
                 previous,
@@ -398,13 +398,13 @@ impl Kernel {
     /// [`Kernel::begin_event_inlined`] without the forced inlining.
     pub(crate) fn begin_event(
         &mut self,
-        slot: Option<ActorIndex>,
+        actor_index: Option<ActorIndex>,
         kind: EventKind,
         trigger: Option<EventId>,
         content_hash: u64,
         trace: &mut TraceRecorder<'_>,
     ) -> EventId {
-        self.begin_event_inlined(slot, kind, trigger, content_hash, trace)
+        self.begin_event_inlined(actor_index, kind, trigger, content_hash, trace)
     }
 
     // --- commands ---
@@ -416,14 +416,14 @@ impl Kernel {
 
     /// Stores a lab-specific command, and returns the input that refers to it for the target actor to handle. Stored commands are
     /// never freed, because their number is bounded by the number of commands in the run.
-    pub(crate) fn store_lab_command(&mut self, verb: IssuedLabCommand) -> QueuedActorInput {
+    pub(crate) fn store_lab_command(&mut self, command: IssuedLabCommand) -> QueuedActorInput {
         let all = Arc::make_mut(&mut self.issued_lab_commands);
-        all.push(verb);
+        all.push(command);
         QueuedActorInput::LabCommand(all.len() as u32 - 1)
     }
 
-    pub(crate) fn issued_lab_command(&self, at: u32) -> Option<&IssuedLabCommand> {
-        self.issued_lab_commands.get(at as usize)
+    pub(crate) fn issued_lab_command(&self, index: u32) -> Option<&IssuedLabCommand> {
+        self.issued_lab_commands.get(index as usize)
     }
 
     #[inline]

@@ -44,7 +44,7 @@ struct TimerSlot {
     creation_order: u32,
 }
 
-/// Finds a timer's index in `PendingTimers::records` from its packed ID or from the generation of its event queue entry.
+/// Finds a timer's index in `PendingTimers::timer_slots` from its packed ID or from the generation of its event queue entry.
 #[derive(Clone, Debug, Default)]
 struct TimerLookupIndex {
     record_index_by_packed_id: BTreeMap<u64, usize>,
@@ -54,14 +54,14 @@ struct TimerLookupIndex {
 /// The pending timers of one actor.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PendingTimers {
-    records: SmallVec<[TimerSlot; 2]>,
+    timer_slots: SmallVec<[TimerSlot; 2]>,
     lookup_index: Option<Box<TimerLookupIndex>>,
     next_creation_order: u32,
 }
 
 impl PendingTimers {
     pub fn len(&self) -> usize {
-        self.records.len()
+        self.timer_slots.len()
     }
 
     pub fn clear(&mut self) {
@@ -71,7 +71,7 @@ impl PendingTimers {
     /// Iterates over the timers in arbitrary order.
     #[cfg(test)]
     pub fn iter(&self) -> impl Iterator<Item = &PendingTimer> {
-        self.records.iter().map(|alarm| &alarm.timer)
+        self.timer_slots.iter().map(|alarm| &alarm.timer)
     }
 
     /// Returns the oldest timer that satisfies `predicate`.
@@ -85,26 +85,26 @@ impl PendingTimers {
         predicate: impl Fn(&PendingTimer) -> bool,
         key: impl Fn(&PendingTimer) -> K,
     ) -> Option<&PendingTimer> {
-        let fitting = self.records.iter().filter(|alarm| predicate(&alarm.timer));
+        let fitting = self.timer_slots.iter().filter(|alarm| predicate(&alarm.timer));
         fitting.min_by_key(|alarm| (key(&alarm.timer), alarm.creation_order)).map(|alarm| &alarm.timer)
     }
 
     #[inline]
     pub fn get(&self, packed_id: u64) -> Option<&PendingTimer> {
-        self.index_of(packed_id).map(|index| &self.records[index].timer)
+        self.index_of(packed_id).map(|index| &self.timer_slots[index].timer)
     }
 
     /// Returns the timer at index `index` and its queue entry.
     #[inline]
     pub fn timer_and_queue_entry_at(&mut self, index: usize) -> (&mut PendingTimer, Option<TimerQueueEntry>) {
-        let alarm = &mut self.records[index];
+        let alarm = &mut self.timer_slots[index];
         (&mut alarm.timer, alarm.queue_entry)
     }
 
     #[inline]
     fn index_of(&self, packed_id: u64) -> Option<usize> {
         match &self.lookup_index {
-            None => self.records.iter().position(|alarm| alarm.timer.packed_timer_id == packed_id),
+            None => self.timer_slots.iter().position(|alarm| alarm.timer.packed_timer_id == packed_id),
             Some(index) => index.record_index_by_packed_id.get(&packed_id).copied(),
         }
     }
@@ -113,7 +113,7 @@ impl PendingTimers {
     #[inline]
     pub fn index_of_entry(&self, generation: u32) -> Option<usize> {
         match &self.lookup_index {
-            None => self.records.iter().position(|alarm| {
+            None => self.timer_slots.iter().position(|alarm| {
                 alarm.queue_entry.is_some_and(|entry| entry.entry_generation == generation)
             }),
             Some(index) => index.record_index_by_entry_generation.get(&generation).copied(),
@@ -122,7 +122,7 @@ impl PendingTimers {
 
     /// Whether the event queue entry with this generation belongs to a pending timer and matches that timer's current due time.
     pub fn is_queue_entry_current(&self, generation: u32) -> bool {
-        let alarm = self.index_of_entry(generation).map(|index| &self.records[index]);
+        let alarm = self.index_of_entry(generation).map(|index| &self.timer_slots[index]);
         alarm.is_some_and(|alarm| {
             alarm.queue_entry.is_some_and(|entry| entry.queue_key == alarm.timer.event_queue_key)
         })
@@ -132,11 +132,11 @@ impl PendingTimers {
     #[inline]
     pub fn set(&mut self, timer: PendingTimer) -> usize {
         if let Some(at) = self.index_of(timer.packed_timer_id) {
-            self.records[at].timer = timer;
+            self.timer_slots[at].timer = timer;
             return at;
         }
-        let at = self.records.len();
-        self.records.push(TimerSlot { timer, queue_entry: None, creation_order: self.next_creation_order });
+        let at = self.timer_slots.len();
+        self.timer_slots.push(TimerSlot { timer, queue_entry: None, creation_order: self.next_creation_order });
         self.next_creation_order = self.next_creation_order.wrapping_add(1);
         if let Some(index) = &mut self.lookup_index {
             index.record_index_by_packed_id.insert(timer.packed_timer_id, at);
@@ -147,7 +147,7 @@ impl PendingTimers {
     }
 
     fn build_timer_lookup_index(&self) -> TimerLookupIndex {
-        let each = || self.records.iter().enumerate();
+        let each = || self.timer_slots.iter().enumerate();
         TimerLookupIndex {
             record_index_by_packed_id: each()
                 .map(|(index, alarm)| (alarm.timer.packed_timer_id, index))
@@ -158,16 +158,16 @@ impl PendingTimers {
         }
     }
 
-    /// Replaces the queue entry of the timer at index `at`.
+    /// Replaces the queue entry of the timer at `timer_index`.
     #[inline]
-    pub fn set_queue_entry(&mut self, at: usize, entry: Option<TimerQueueEntry>) {
-        let before = std::mem::replace(&mut self.records[at].queue_entry, entry);
+    pub fn set_queue_entry(&mut self, timer_index: usize, entry: Option<TimerQueueEntry>) {
+        let before = std::mem::replace(&mut self.timer_slots[timer_index].queue_entry, entry);
         if let Some(index) = &mut self.lookup_index {
             if let Some(before) = before {
                 index.record_index_by_entry_generation.remove(&before.entry_generation);
             }
             if let Some(entry) = entry {
-                index.record_index_by_entry_generation.insert(entry.entry_generation, at);
+                index.record_index_by_entry_generation.insert(entry.entry_generation, timer_index);
             }
         }
     }
@@ -176,20 +176,20 @@ impl PendingTimers {
     #[inline]
     pub fn remove(&mut self, packed_id: u64) -> Option<PendingTimer> {
         let at = self.index_of(packed_id)?;
-        let removed = self.records.swap_remove(at);
+        let removed = self.timer_slots.swap_remove(at);
         let Some(index) = &mut self.lookup_index else { return Some(removed.timer) };
         index.record_index_by_packed_id.remove(&packed_id);
         if let Some(entry) = removed.queue_entry {
             index.record_index_by_entry_generation.remove(&entry.entry_generation);
         }
         // `swap_remove` moved the last timer to this index.
-        if let Some(moved) = self.records.get(at) {
+        if let Some(moved) = self.timer_slots.get(at) {
             index.record_index_by_packed_id.insert(moved.timer.packed_timer_id, at);
             if let Some(entry) = moved.queue_entry {
                 index.record_index_by_entry_generation.insert(entry.entry_generation, at);
             }
         }
-        if self.records.len() < MAX_TIMERS_FOR_LINEAR_SEARCH / 2 {
+        if self.timer_slots.len() < MAX_TIMERS_FOR_LINEAR_SEARCH / 2 {
             self.lookup_index = None;
         }
         Some(removed.timer)
