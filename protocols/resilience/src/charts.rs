@@ -58,19 +58,19 @@ impl<'a> ChartTimeWindow<'a> {
         (self.starts_at.0.div_ceil(step)..=self.trace_so_far.now().0 / step).map(move |n| Time(n * step))
     }
 
-    /// Returns a curve of events per second, given the events' `times` in ascending order. Each point counts the events in the
+    /// Returns a curve of events per second, given the events' `event_times` in ascending order. Each point counts the events in the
     /// second before it.
-    pub fn rate_curve(&self, times: &[Time]) -> CurvePoints {
-        let until = |end: Time| times.partition_point(|at| *at <= end);
-        let count = |end: Time| until(end) - times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
+    pub fn rate_curve(&self, event_times: &[Time]) -> CurvePoints {
+        let until = |end: Time| event_times.partition_point(|at| *at <= end);
+        let count = |end: Time| until(end) - event_times.partition_point(|at| at.0 + NANOS_PER_SECOND <= end.0);
         self.sample_times().map(|end| (end.seconds(), count(end) as f64)).collect()
     }
 
     /// Returns the curve of a value that changes in steps, such as a connection count. `changes` lists each time and new value,
-    /// oldest first, and `present` is the current value. Of changes that are close together, only the peak and the last are kept.
-    pub fn gauge_curve(&self, changes: &[(Time, u32)], present: u32) -> CurvePoints {
+    /// oldest first, and `current_value` is the current value. Of changes that are close together, only the peak and the last are kept.
+    pub fn gauge_curve(&self, changes: &[(Time, u32)], current_value: u32) -> CurvePoints {
         let early = changes.partition_point(|(at, _)| *at < self.starts_at);
-        let first = changes.get(early.saturating_sub(1)).map_or(present, |(_, value)| *value);
+        let first = changes.get(early.saturating_sub(1)).map_or(current_value, |(_, value)| *value);
         let mut value = if self.starts_at == Time::ZERO { 0 } else { first };
         let mut points = vec![(self.starts_at.seconds(), f64::from(value))];
         let bucket = |at: Time| at.0 / (CHART_POINT_INTERVAL_NANOS / 2);
@@ -80,7 +80,7 @@ impl<'a> ChartTimeWindow<'a> {
             value = last.1;
             points.extend([peak, last].map(|(at, value)| (at.seconds(), f64::from(value))));
         }
-        points.extend([value, present].map(|value| (self.trace_so_far.now().seconds(), f64::from(value))));
+        points.extend([value, current_value].map(|value| (self.trace_so_far.now().seconds(), f64::from(value))));
         points
     }
 
@@ -99,7 +99,7 @@ impl<'a> ChartTimeWindow<'a> {
     }
 }
 
-/// [`ItemStyle::Violation`] if `is_wrong`, and otherwise `usual`.
-pub fn error_style_if(is_wrong: bool, usual: ItemStyle) -> ItemStyle {
-    if is_wrong { ItemStyle::Violation } else { usual }
+/// [`ItemStyle::Violation`] if `is_violation`, and otherwise `default_style`.
+pub fn error_style_if(is_violation: bool, default_style: ItemStyle) -> ItemStyle {
+    if is_violation { ItemStyle::Violation } else { default_style }
 }

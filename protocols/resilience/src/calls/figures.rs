@@ -109,9 +109,9 @@ const OFFERED_LOADS_PER_SECOND: [u32; 5] = [100, 140, 160, 200, 280];
 /// The number of client devices that together generate the load in the metastable failure figure.
 const SIMULATED_DEVICE_COUNT: u64 = 100;
 
-fn metastable_failure_points(part_index: u32) -> Vec<CurvePoint> {
-    let load = OFFERED_LOADS_PER_SECOND[part_index as usize % OFFERED_LOADS_PER_SECOND.len()];
-    let retries = part_index as usize / OFFERED_LOADS_PER_SECOND.len() == 0;
+fn metastable_failure_points(point_index: u32) -> Vec<CurvePoint> {
+    let load = OFFERED_LOADS_PER_SECOND[point_index as usize % OFFERED_LOADS_PER_SECOND.len()];
+    let retries = point_index as usize / OFFERED_LOADS_PER_SECOND.len() == 0;
     // The interval between a device's calls that gives a tenth of the paper's load.
     let period = Span(SIMULATED_DEVICE_COUNT * 10_000_000_000 / u64::from(load)).to_command_syntax();
     // A single server with an effectively unbounded queue and no overload protection.
@@ -133,10 +133,10 @@ fn metastable_failure_points(part_index: u32) -> Vec<CurvePoint> {
 const RETRY_POLICY_LABELS: &[&str] =
     &["three attempts", "three attempts, 10 % retry budget", "four attempts at each of three layers"];
 
-fn retry_amplification_points(case: u32) -> Vec<CurvePoint> {
+fn retry_amplification_points(scenario_index: u32) -> Vec<CurvePoint> {
     let experiment = Experiment::new(&super::LAB).set("guard=off hedge=0s backoff=1ms");
-    let requests = if case < 2 {
-        let experiment = experiment.set(if case == 0 { "budget=1000" } else { "budget=10" });
+    let requests = if scenario_index < 2 {
+        let experiment = experiment.set(if scenario_index == 0 { "budget=1000" } else { "budget=10" });
         let experiment = experiment.set("timeout=100ms").command("1ms crash n1");
         experiment.measure(Span::secs(60), measure).front_attempts
     } else {
@@ -147,11 +147,11 @@ fn retry_amplification_points(case: u32) -> Vec<CurvePoint> {
             .commands(["1ms crash n3", "2ms flush n2", "1s get c1 milk"]);
         experiment.measure(Span::secs(30), measure).store_reads
     };
-    vec![(0, f64::from(case), requests)]
+    vec![(0, f64::from(scenario_index), requests)]
 }
 
-fn attempts_per_call_points(part_index: u32) -> Vec<CurvePoint> {
-    let lost = 10 + 20 * (part_index % 5);
+fn attempts_per_call_points(loss_rate_index: u32) -> Vec<CurvePoint> {
+    let lost = 10 + 20 * (loss_rate_index % 5);
     let measures = Experiment::new(&super::LAB)
         .set("clients=1 devices=40 timeout=400ms budget=1000 guard=off hedge=0s backoff=1ms")
         .command(&format!("0s link c1→n1 loss {lost}%"))
@@ -169,8 +169,8 @@ const MIN_SAMPLED_REQUESTS: u64 = 4_000;
 /// more requests, which it needs because few of them are slow.
 const MIN_SAMPLED_SERVER_CALLS: u64 = 400_000;
 
-fn tail_latency_points(part_index: u32) -> Vec<CurvePoint> {
-    let fan = FAN_OUT_DEGREES[part_index as usize % FAN_OUT_DEGREES.len()];
+fn tail_latency_points(fan_out_index: u32) -> Vec<CurvePoint> {
+    let fan = FAN_OUT_DEGREES[fan_out_index as usize % FAN_OUT_DEGREES.len()];
     let requests = MIN_SAMPLED_REQUESTS.max(MIN_SAMPLED_SERVER_CALLS / u64::from(fan));
     let share = |one_in: u64| {
         let slow = (0..requests).filter(|request| {
@@ -193,8 +193,8 @@ const BACKOFF_CAP_MICROS: u64 = 2_000_000;
 /// The number of simulations, each with its own seed, that are averaged for each point of the backoff and jitter figure.
 const RUNS_PER_POINT: u64 = 8;
 
-fn backoff_jitter_points(part_index: u32) -> Vec<CurvePoint> {
-    let (index, sizes) = (part_index as usize, CONTENDING_CLIENT_COUNTS);
+fn backoff_jitter_points(point_index: u32) -> Vec<CurvePoint> {
+    let (index, sizes) = (point_index as usize, CONTENDING_CLIENT_COUNTS);
     let strategy = index % BACKOFF_STRATEGY_COUNT;
     let clients = sizes[index / BACKOFF_STRATEGY_COUNT % sizes.len()];
     let calls: u64 = (0..RUNS_PER_POINT).map(|run| count_contended_calls(strategy, clients, run)).sum();
@@ -211,15 +211,15 @@ enum OptimisticLockingRequest {
     WriteIfVersion(u64),
 }
 
-/// Simulates `clients` clients that all update the same row once under optimistic concurrency control, backing off after each
-/// conflict as `strategy` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
+/// Simulates `client_count` clients that all update the same row once under optimistic concurrency control, backing off after each
+/// conflict as `strategy_index` says (see [`backoff_micros`]). Returns the total number of reads and writes sent until all have
 /// succeeded.
-fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
+fn count_contended_calls(strategy_index: usize, client_count: u32, seed: u64) -> u64 {
     use OptimisticLockingRequest::{Read, WriteIfVersion};
-    let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy as u64, u64::from(clients), 0);
+    let mut draw = KeyedRng::new(seed, RandomPurpose::Workload, strategy_index as u64, u64::from(client_count), 0);
     let first_read = |client| Reverse((network_delay_micros(&mut draw), client, Read));
-    let mut moves: BinaryHeap<_> = (0..clients).map(first_read).collect();
-    let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); clients as usize];
+    let mut moves: BinaryHeap<_> = (0..client_count).map(first_read).collect();
+    let mut tries = vec![(0u32, BACKOFF_BASE_MICROS); client_count as usize];
     let (mut version, mut calls) = (0, 0);
     while let Some(Reverse((now, client, next))) = moves.pop() {
         calls += 1;
@@ -232,7 +232,7 @@ fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
             WriteIfVersion(_) => {
                 let (attempt, before) = &mut tries[client as usize];
                 *attempt += 1;
-                let wait = backoff_micros(strategy, *attempt, before, &mut draw);
+                let wait = backoff_micros(strategy_index, *attempt, before, &mut draw);
                 let arrives = now + network_delay_micros(&mut draw) + wait + network_delay_micros(&mut draw);
                 moves.push(Reverse((arrives, client, Read)));
             }
@@ -242,23 +242,23 @@ fn count_contended_calls(strategy: usize, clients: u32, seed: u64) -> u64 {
 }
 
 /// A random one-way delay in microseconds: |N(10, 2)| ms, with the normal approximated by a sum of twelve uniform samples.
-fn network_delay_micros(draw: &mut KeyedRng) -> u64 {
-    let sum: u64 = (0..12).map(|_| draw.random_below(2_000)).sum();
+fn network_delay_micros(rng: &mut KeyedRng) -> u64 {
+    let sum: u64 = (0..12).map(|_| rng.random_below(2_000)).sum();
     (10_000 + sum).saturating_sub(12_000)
 }
 
-/// Returns the wait in microseconds after `attempt` failed writes. `strategy` is 0 for no backoff, 1 for exponential backoff, and
-/// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous`, the last wait.
-fn backoff_micros(strategy: usize, attempt: u32, previous: &mut u64, draw: &mut KeyedRng) -> u64 {
+/// Returns the wait in microseconds after `attempt` failed writes. `strategy_index` is 0 for no backoff, 1 for exponential backoff, and
+/// 2, 3 or 4 for equal, full or decorrelated jitter. Only decorrelated jitter reads and updates `previous_wait_micros`, the last wait.
+fn backoff_micros(strategy_index: usize, attempt: u32, previous_wait_micros: &mut u64, rng: &mut KeyedRng) -> u64 {
     let ceiling = (BACKOFF_BASE_MICROS << attempt.min(20)).min(BACKOFF_CAP_MICROS);
-    match strategy {
+    match strategy_index {
         0 => 0,
         1 => ceiling,
-        2 => ceiling / 2 + draw.random_below(ceiling / 2),
-        3 => draw.random_below(ceiling),
+        2 => ceiling / 2 + rng.random_below(ceiling / 2),
+        3 => rng.random_below(ceiling),
         _ => {
-            *previous = draw.random_between(BACKOFF_BASE_MICROS, *previous * 3).min(BACKOFF_CAP_MICROS);
-            *previous
+            *previous_wait_micros = rng.random_between(BACKOFF_BASE_MICROS, *previous_wait_micros * 3).min(BACKOFF_CAP_MICROS);
+            *previous_wait_micros
         }
     }
 }

@@ -53,9 +53,9 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
 }
 
 /// Returns the mean number of request messages per client call, including retries. Only messages whose sender satisfies
-/// `in_layer` count.
-fn layer_requests_per_call(trace: &Trace, in_layer: fn(ActorId) -> bool) -> f64 {
-    let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && in_layer(arrow.from));
+/// `is_sender_in_layer` count.
+fn layer_requests_per_call(trace: &Trace, is_sender_in_layer: fn(ActorId) -> bool) -> f64 {
+    let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && is_sender_in_layer(arrow.from));
     requests.count() as f64 / trace.story.operations.len() as f64
 }
 

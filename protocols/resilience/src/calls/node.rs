@@ -182,7 +182,7 @@ impl Node {
         match self.tier {
             Tier::Store => job.reply(ResponseStatus::Ok, context),
             Tier::FrontEnd => {
-                let done = self.forward(job, context);
+                let done = self.forward_to_next_tier(job, context);
                 self.on_call_finished(done, context);
             }
             Tier::Service if self.cache.is_fresh(key, context.monotonic_time()) => {
@@ -196,7 +196,7 @@ impl Node {
                         "misses {key} and reads it from the store at once, with {reads} already in flight"
                     )
                 });
-                let done = self.forward(job, context);
+                let done = self.forward_to_next_tier(job, context);
                 self.report_store_read(key, context);
                 self.on_call_finished(done, context);
             }
@@ -215,10 +215,10 @@ impl Node {
         }
     }
 
-    /// Starts a call to the next tier for the key that `job` requests, with the same deadline as `job`. Returns the failed call
+    /// Starts a call to the next tier for the key that `request` asks for, with the same deadline. Returns the failed call
     /// at once if circuit breakers or throttles block every callee, and otherwise `None`.
-    fn forward(&mut self, job: ReceivedRequest, context: &mut Context<'_>) -> Option<FinishedCall> {
-        self.outbound_calls.start_call(CallPurpose::Job(job), job.key, job.time_left(context), context)
+    fn forward_to_next_tier(&mut self, request: ReceivedRequest, context: &mut Context<'_>) -> Option<FinishedCall> {
+        self.outbound_calls.start_call(CallPurpose::Job(request), request.key, request.time_left(context), context)
     }
 
     /// Starts store reads for the keys that missed the cache, oldest first, until the limit on concurrent reads (the bulkhead) is
@@ -261,10 +261,10 @@ impl Node {
     }
 
     /// Replies to all requests that were waiting for a finished store read.
-    fn reply_to_waiters(&mut self, done: &FinishedCall, context: &mut Context<'_>) {
-        let is_ok = done.answer == ResponseStatus::Ok;
+    fn reply_to_waiters(&mut self, store_read: &FinishedCall, context: &mut Context<'_>) {
+        let is_ok = store_read.answer == ResponseStatus::Ok;
         let answer = if is_ok { ResponseStatus::Ok } else { ResponseStatus::DownstreamFailed };
-        for job in self.cache.take_waiters(done.key) {
+        for job in self.cache.take_waiters(store_read.key) {
             job.reply(answer, context);
         }
     }

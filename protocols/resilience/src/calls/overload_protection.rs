@@ -141,11 +141,11 @@ impl CalleeOverloadGuard {
 
     /// Decides whether an attempt may be sent now and, if so, counts it as sent. Returns the breaker generation to pass to
     /// [`CalleeOverloadGuard::record_outcome`], or `None` if the attempt is blocked.
-    pub fn try_admit(&mut self, now: Time, settings: &Settings, draw: &mut KeyedRng) -> Option<u32> {
+    pub fn try_admit(&mut self, now: Time, settings: &Settings, rng: &mut KeyedRng) -> Option<u32> {
         let is_admitted = match settings.effective_overload_guard() {
             OverloadGuardKind::Unguarded => true,
             OverloadGuardKind::AdaptiveThrottle => {
-                let refused = draw.random_bool_basis_points(self.rejection_basis_points());
+                let refused = rng.random_bool_basis_points(self.rejection_basis_points());
                 self.throttle_request_count += 1;
                 if self.throttle_request_count > THROTTLE_DECAY_THRESHOLD {
                     self.throttle_request_count /= 2;
@@ -173,18 +173,18 @@ impl CalleeOverloadGuard {
     }
 
     /// Returns a phrase for the user that says why the circuit breaker for `target` opened or closed. Call it on the guard as it
-    /// was before the attempt's outcome was recorded, with the `generation` and success flag that were passed to
+    /// was before the attempt's outcome was recorded, with the `admitted_generation` and success flag that were passed to
     /// [`CalleeOverloadGuard::record_outcome`].
     pub(super) fn explain_breaker_change(
         &self,
         target: ActorId,
-        generation: Option<u32>,
-        is_ok: bool,
+        admitted_generation: Option<u32>,
+        is_success: bool,
     ) -> String {
-        let is_trial = generation == Some(self.breaker_generation);
-        let (verb, reason) = match (self.breaker_state, is_ok) {
+        let is_trial = admitted_generation == Some(self.breaker_generation);
+        let (verb, reason) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
-                let (failures, count) = self.window_with_outcome(is_ok);
+                let (failures, count) = self.window_with_outcome(is_success);
                 ("opens", format!("{} of the last {count} attempts failed", failures.count_ones()))
             }
             (_, false) => ("reopens", "an attempt failed while it was half-open".to_owned()),

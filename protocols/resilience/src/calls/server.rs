@@ -151,11 +151,11 @@ impl RequestProcessor {
         }
     }
 
-    /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `job`, which still needs `work_left` in total, and sets the
+    /// Spends up to [`WORK_SLICE_DURATION`] of processing time on `request`, which still needs `work_left` in total, and sets the
     /// timer that ends this time slice.
-    fn run_work_slice(&mut self, job: ReceivedRequest, work_left: Span, context: &mut Context<'_>) {
+    fn run_work_slice(&mut self, request: ReceivedRequest, work_left: Span, context: &mut Context<'_>) {
         let slice = work_left.min(WORK_SLICE_DURATION);
-        self.request_in_service = Some((job, work_left - slice));
+        self.request_in_service = Some((request, work_left - slice));
         context.simulate_processing_time(slice);
         context.set_timer(Timer::WorkSliceDone, Span::ZERO);
     }
@@ -189,11 +189,11 @@ impl RequestProcessor {
     }
 }
 
-/// Returns true if `job` can wait for `delay` and still be processed before its deadline. Always returns true if the node ignores
+/// Returns true if `request` can wait for `expected_wait` and still be processed before its deadline. Always returns true if the node ignores
 /// deadlines, by design or because of the `stale_work_served` bug.
-fn should_serve(job: &ReceivedRequest, delay: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
-    let left = job.time_left(context);
-    let is_in_time = left > Span::ZERO && left >= delay + policy.work;
+fn should_serve(request: &ReceivedRequest, expected_wait: Span, policy: &ServingConfig, context: &Context<'_>) -> bool {
+    let left = request.time_left(context);
+    let is_in_time = left > Span::ZERO && left >= expected_wait + policy.work;
     !policy.looks || context.settings().potholes.stale_work_served || is_in_time
 }
 
@@ -203,18 +203,18 @@ fn shed_request(job: &ReceivedRequest, policy: &ServingConfig, context: &mut Con
     job.reply(ResponseStatus::Overloaded, context);
 }
 
-/// Builds a [`ReceivedRequest`] from the fields of a request that has just arrived. `left` is the time that the caller has left,
+/// Builds a [`ReceivedRequest`] from the fields of a request that has just arrived. `time_left` is the time that the caller has left,
 /// and becomes a deadline on this node's clock. If it is `None`, [`DEFAULT_DEADLINE`] is used.
 pub fn build_received_request(
     from: ActorId,
-    call: u64,
+    call_id: u64,
     attempt: u32,
     key: ItemKey,
-    left: Option<Span>,
+    time_left: Option<Span>,
     context: &Context<'_>,
 ) -> ReceivedRequest {
     let arrived = context.monotonic_time();
-    ReceivedRequest { from, call, attempt, key, due: arrived + left.unwrap_or(DEFAULT_DEADLINE), arrived }
+    ReceivedRequest { from, call: call_id, attempt, key, due: arrived + time_left.unwrap_or(DEFAULT_DEADLINE), arrived }
 }
 
 #[cfg(test)]

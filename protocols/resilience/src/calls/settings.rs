@@ -215,20 +215,20 @@ impl Settings {
     }
 
     /// Adds jitter to `wait`, so that callers do not act in lockstep: uniform between 0.5 and 1.5 times `wait`.
-    pub fn apply_jitter(&self, wait: Span, draw: &mut KeyedRng) -> Span {
-        if self.potholes.no_jitter { wait } else { Span(wait.0 / 2 + draw.random_range(0..=wait.0)) }
+    pub fn apply_jitter(&self, wait: Span, rng: &mut KeyedRng) -> Span {
+        if self.potholes.no_jitter { wait } else { Span(wait.0 / 2 + rng.random_range(0..=wait.0)) }
     }
 
     /// The backoff after `attempts` attempts, with full jitter: uniform between zero and the capped exponential backoff.
-    pub fn jittered_backoff(&self, attempts: u32, draw: &mut KeyedRng) -> Span {
+    pub fn jittered_backoff(&self, attempts: u32, rng: &mut KeyedRng) -> Span {
         let doubled = self.backoff * (1 << attempts.saturating_sub(1).min(20));
         let ceiling = doubled.min(self.backoff_max);
-        if self.potholes.no_jitter { ceiling } else { Span(draw.random_range(0..=ceiling.0)) }
+        if self.potholes.no_jitter { ceiling } else { Span(rng.random_range(0..=ceiling.0)) }
     }
 
     /// The delay before a device reconnects, spread uniformly over one request interval.
-    pub fn reconnect_delay(&self, draw: &mut KeyedRng) -> Span {
-        if self.potholes.no_jitter { self.backoff } else { Span(draw.random_range(0..=self.period.0)) }
+    pub fn reconnect_delay(&self, rng: &mut KeyedRng) -> Span {
+        if self.potholes.no_jitter { self.backoff } else { Span(rng.random_range(0..=self.period.0)) }
     }
 
     /// The total offered load, in thousandths of a request per second.

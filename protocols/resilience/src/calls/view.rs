@@ -70,10 +70,10 @@ fn fill_client_view(client: &Client, view: &mut ActorView) {
     }
 }
 
-fn describe_recent_calls(in_time: u32, finished: u32) -> String {
-    match finished {
+fn describe_recent_calls(in_time: u32, finished_count: u32) -> String {
+    match finished_count {
         0 => "no calls have finished yet".to_owned(),
-        _ => format!("{in_time} of {} completed in time", pluralize(finished.into(), "recent call")),
+        _ => format!("{in_time} of {} completed in time", pluralize(finished_count.into(), "recent call")),
     }
 }
 

@@ -102,6 +102,6 @@ fn describe_task_assignment(job: JobId, task: &PendingTask, to: ActorId) -> Stri
     }
 }
 
-fn nth_time_suffix(times: u32) -> String {
-    if times > 1 { format!(" for the {} time", ordinal(times.into())) } else { String::new() }
+fn nth_time_suffix(occurrence: u32) -> String {
+    if occurrence > 1 { format!(" for the {} time", ordinal(occurrence.into())) } else { String::new() }
 }

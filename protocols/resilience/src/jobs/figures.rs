@@ -44,10 +44,10 @@ sim::figures! {
     }
 }
 
-/// Runs one workflow that asks the AI model, pays and sends `part_index + 1` emails. Returns a single point: its number of
+/// Runs one workflow that asks the AI model, pays and sends `email_count_index + 1` emails. Returns a single point: its number of
 /// activities against the number of events in its final history.
-fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
-    let mails = part_index + 1;
+fn history_length_points(email_count_index: u32) -> Vec<CurvePoint> {
+    let mails = email_count_index + 1;
     let experiment = Experiment::new(&super::LAB).set(&format!("load=off later=0 mails={mails}"));
     let trace = experiment.command("100ms order c1").run(Span::secs(5));
     let point = trace.facts_of_type().find_map(|(.., fact)| match fact {
@@ -57,10 +57,10 @@ fn history_length_points(part_index: u32) -> Vec<CurvePoint> {
     point.into_iter().collect()
 }
 
-/// Runs the lab with `10 * part_index` percent of the only worker's messages to the workflow service lost. Returns a single
+/// Runs the lab with `10 * loss_rate_index` percent of the only worker's messages to the workflow service lost. Returns a single
 /// point: that percentage against the mean number of deliveries per task.
-fn deliveries_per_task_points(part_index: u32) -> Vec<CurvePoint> {
-    let lost = part_index * 10;
+fn deliveries_per_task_points(loss_rate_index: u32) -> Vec<CurvePoint> {
+    let lost = loss_rate_index * 10;
     let measures = Experiment::new(&super::LAB)
         .set("workers=1 clients=8 later=0 thinking=0s think=1ms reads_share=0 rest=1ms rest_most=1ms")
         .set("hide=200ms deliveries=1000 give_up=600s timeout=60s")

@@ -101,11 +101,11 @@ impl WorkflowService {
         self.unsynced_writes.write_and_sync(write, context);
     }
 
-    /// Sets the state of the workflow's pending task, and sets a timer that ends that state after `span`. The timer serves as a
+    /// Sets the state of the workflow's pending task, and sets a timer that ends that state after `timeout`. The timer serves as a
     /// visibility timeout, a backoff or a sleep, depending on `state`.
-    fn set_timed_task_state(&mut self, job: JobId, state: TaskState, span: Span, context: &mut Context<'_>) {
+    fn set_timed_task_state(&mut self, job: JobId, state: TaskState, timeout: Span, context: &mut Context<'_>) {
         self.task_states.insert(job, state);
-        context.set_timer(Timer::Job(job.0), span);
+        context.set_timer(Timer::Job(job.0), timeout);
     }
 
     fn enqueue_task(&mut self, job: JobId, context: &mut Context<'_>) {

@@ -68,15 +68,15 @@ fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
     view.add_field("tasks", "running activities", worker.running_activities().len(), "takes");
 }
 
-/// Adds an external service's latest action and its number of ledger entries to `view`. `fact` is the name of the fact that the
+/// Adds an external service's latest action and its number of ledger entries to `view`. `fact_name` is the name of the fact that the
 /// service reports when it adds an entry.
-fn add_ledger_to_view(store: &DurableJobStore, fact: &'static str, view: &mut ActorView) {
+fn add_ledger_to_view(store: &DurableJobStore, fact_name: &'static str, view: &mut ActorView) {
     let lines: usize = store.ledger_pages().map(|(_, lines)| lines.len()).sum();
     view.subline = match store.ledger_pages().last().and_then(|(_, lines)| lines.last()) {
         Some(last) => format!("latest action: {} for “{}”", last.call, last.key.job),
         None => "no requests handled yet".to_owned(),
     };
-    view.add_field("done", "payments or emails completed", lines, fact);
+    view.add_field("done", "payments or emails completed", lines, fact_name);
 }
 
 // --- strips ---
@@ -85,10 +85,10 @@ pub(super) fn state_panels(cluster: &Cluster<'_, JobsLab>) -> Vec<StatePanel> {
     vec![jobs_panel(cluster), payments_panel(cluster)]
 }
 
-/// Returns the store that holds the payment service's ledger if `is_payment`, and otherwise the email service's. It is read from
+/// Returns the store that holds the payment service's ledger if `is_payment_service`, and otherwise the email service's. It is read from
 /// the node's memory, or from its disk while the node is down.
-fn ledger_store<'a>(cluster: &Cluster<'a, JobsLab>, is_payment: bool) -> Option<&'a DurableJobStore> {
-    cluster.memory_or_disk(cluster.settings.external_service_node(is_payment), Actor::store)
+fn ledger_store<'a>(cluster: &Cluster<'a, JobsLab>, is_payment_service: bool) -> Option<&'a DurableJobStore> {
+    cluster.memory_or_disk(cluster.settings.external_service_node(is_payment_service), Actor::store)
 }
 
 /// How often an activity has really taken effect, according to the external service's ledger.

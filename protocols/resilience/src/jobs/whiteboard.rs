@@ -42,7 +42,7 @@ struct WorkflowWhiteboard<'a> {
     store: &'a DurableJobStore,
     /// The workflow that is shown in detail.
     focused_job: JobId,
-    problem: Option<WorkflowProblem>,
+    focused_job_problem: Option<WorkflowProblem>,
     /// When the focused workflow's problem occurred. It is the current time if there is no problem, or if no single event marks
     /// it, as with a stuck workflow.
     problem_time: Time,
@@ -53,7 +53,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let empty = DurableJobStore::default();
     let store = cluster.memory_or_disk(WORKFLOW_SERVICE_NODE, Actor::store).unwrap_or(&empty);
     let (focused_job, problem_time) = (JobId(0), past.now());
-    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, problem: None, problem_time };
+    let mut scene = WorkflowWhiteboard { cluster, facts, store, focused_job, focused_job_problem: None, problem_time };
     let is_empty = scene.choose_focused_job(past).is_none();
     let mut panels = vec![scene.histories_panel(is_empty)];
     panels.extend((!is_empty).then(|| scene.timeline_panel(past)));
@@ -107,7 +107,7 @@ impl WorkflowWhiteboard<'_> {
         let now = |problem| move |(id, _): (JobId, &Job)| (id, problem, past.now());
         let usual = self.store.open_jobs().next().or_else(|| self.store.jobs().next_back());
         let fallback = poison.map(now(Some(PoisonJob))).or(stuck.map(now(Some(NeverFinishes))));
-        (self.focused_job, self.problem, self.problem_time) = event.or(fallback).or(usual.map(now(None)))?;
+        (self.focused_job, self.focused_job_problem, self.problem_time) = event.or(fallback).or(usual.map(now(None)))?;
         Some(())
     }
 
@@ -145,7 +145,7 @@ impl WorkflowWhiteboard<'_> {
         if let Some(job) = job.filter(|job| job.outcome().is_none()) {
             let service = self.cluster.actor_state(WORKFLOW_SERVICE_NODE).and_then(Actor::service);
             let place = match service.and_then(|service| service.task_state(id)) {
-                _ if self.problem == Some(PoisonJob) && id.is_poison() => format!("delivery {}", job.given),
+                _ if self.focused_job_problem == Some(PoisonJob) && id.is_poison() => format!("delivery {}", job.given),
                 Some(TaskState::With(worker)) => format!("on {worker}"),
                 Some(TaskState::Acknowledged(worker)) => format!("acked by {worker}"),
                 Some(TaskState::Queued) => "queued".to_owned(),
@@ -153,7 +153,7 @@ impl WorkflowWhiteboard<'_> {
                 Some(TaskState::Sleeping) => "sleeping".to_owned(),
                 None => "service down".to_owned(),
             };
-            let is_blamed = id == self.focused_job && matches!(self.problem, Some(PoisonJob | NeverFinishes));
+            let is_blamed = id == self.focused_job && matches!(self.focused_job_problem, Some(PoisonJob | NeverFinishes));
             let style = error_style_if(is_blamed, ItemStyle::Pending);
             cells.push(match job.pending_task() {
                 PendingTask::Step(call) => activity_cell(call, &place, style),
@@ -179,7 +179,7 @@ impl WorkflowWhiteboard<'_> {
         let replayed = steps.iter().map(|(call, _)| activity_cell(*call, "from history", ItemStyle::Faint));
         let mut cells: Vec<_> = replayed.collect();
         let new_call = |call| activity_cell(call, "new call", ItemStyle::InTransition);
-        match (self.problem, self.pending_task()) {
+        match (self.focused_job_problem, self.pending_task()) {
             (Some(ReplayMismatch { recorded, called }), _) => {
                 cells.truncate(steps.iter().position(|(call, _)| *call == recorded).unwrap_or(steps.len()));
                 cells.push(activity_cell(called, "mismatch", ItemStyle::Violation));
@@ -203,15 +203,15 @@ impl WorkflowWhiteboard<'_> {
             let noun = if call == Activity::Pay { "payment" } else { "email" };
             let times = execution_count(self.cluster, self.focused_job, call);
             let style = if times > 1 { ItemStyle::InTransition } else { ItemStyle::Plain };
-            let style = error_style_if(self.problem == Some(RepeatedActivity(call)), style);
+            let style = error_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), style);
             (times > 0).then(|| DiagramItem::new(&pluralize(times.into(), noun), style))
         };
         grid_row("its side effects", steps.iter().map(|(call, _)| *call).chain(pending).map(effect).collect())
     }
 
-    fn histories_panel(&self, is_empty: bool) -> Panel {
+    fn histories_panel(&self, has_no_jobs: bool) -> Panel {
         let mut rows = Vec::new();
-        if !is_empty {
+        if !has_no_jobs {
             let steps = self.completed_activities(self.focused_job);
             rows = vec![self.history_row(self.focused_job), self.replay_row(&steps)];
             rows.extend((!self.focused_job.is_poison()).then(|| self.side_effects_row(&steps)));
@@ -225,9 +225,9 @@ impl WorkflowWhiteboard<'_> {
         let focus = wrong.unwrap_or(rows.first().map_or(0, |row| row.cells.len().saturating_sub(1)));
         let grid = Grid { rows, focused_column: Some(focus), ..Grid::with_columns("activity", 1..=width) };
         let panel = Panel::new("Workflow histories and replay", Diagram::Grid(grid));
-        match self.problem {
+        match self.focused_job_problem {
             Some(problem) => panel.with_note(&self.describe_problem(problem), ItemStyle::Violation),
-            None if is_empty => panel.with_note("No workflow has started yet.", ItemStyle::Faint),
+            None if has_no_jobs => panel.with_note("No workflow has started yet.", ItemStyle::Faint),
             None => panel.with_note("A replay reruns the code, takes recorded results from the history, and stops at the first new call.", ItemStyle::Faint),
         }
     }
@@ -271,8 +271,8 @@ impl WorkflowWhiteboard<'_> {
     /// about the focused workflow or is of a kind that the timeline omits.
     fn timeline_label_for_fact(&self, fact: &Fact) -> Option<DiagramItem> {
         use ItemStyle::{Faint, InTransition, Plain, Violation};
-        let repeated = |call| error_style_if(self.problem == Some(RepeatedActivity(call)), Plain);
-        let dead_letter_style = error_style_if(self.problem.is_some(), InTransition);
+        let repeated = |call| error_style_if(self.focused_job_problem == Some(RepeatedActivity(call)), Plain);
+        let dead_letter_style = error_style_if(self.focused_job_problem.is_some(), InTransition);
         let (job, text, style) = match *fact {
             Fact::Begins { job } => (job, "start", Plain),
             Fact::Records { job, .. } => (job, "recorded", Faint),
@@ -314,7 +314,7 @@ impl WorkflowWhiteboard<'_> {
             lane.points.extend(own.map(|(at, _, label)| (*at, label.clone())));
             let crashes = self.facts.iter().filter(|(.., fact)| matches!(fact, Fact::Dies { .. }));
             for &(at, ..) in crashes.filter(|(at, actor, _)| is_shown(*at, *actor)) {
-                let style = error_style_if(self.problem == Some(PoisonJob), ItemStyle::Down);
+                let style = error_style_if(self.focused_job_problem == Some(PoisonJob), ItemStyle::Down);
                 lane.add_bar(at, (at + settings.restart).min(past.now()), DiagramItem::new("crash", style));
             }
             lanes.lanes.push(lane);

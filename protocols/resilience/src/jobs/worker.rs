@@ -94,7 +94,7 @@ impl Worker {
                     context.rule("replay", || format!("crashes on the blank address in {}", job.describe()));
                     return self.crash_process(job, context);
                 }
-                let next = replay(&steps, version, context);
+                let next = replay_workflow_code(&steps, version, context);
                 context.rule("replay", || {
                     let history = format_activities(&steps);
                     format!("replays “{job}” (history: {history}) and finds that version {version} of the code {next}")
@@ -185,13 +185,13 @@ impl Worker {
 }
 
 /// Replays the workflow code. The `map_order` pothole shuffles the email recipients, as iterating over a hash map would.
-fn replay(recorded: &[RecordedActivity], version: u32, context: &mut Context<'_>) -> ReplayOutcome {
+fn replay_workflow_code(recorded: &[RecordedActivity], code_version: u32, context: &mut Context<'_>) -> ReplayOutcome {
     let mut recipients: Vec<u8> = (0..context.settings().mails).collect();
     if context.settings().potholes.map_order {
         let mut draw = context.new_rng();
         recipients.sort_by_cached_key(|_| draw.random_range(0..u64::MAX));
     }
-    workflow::replay_workflow(recorded, version, &recipients)
+    workflow::replay_workflow(recorded, code_version, &recipients)
 }
 
 crate::deprecated::aliases!(jobs::worker);
