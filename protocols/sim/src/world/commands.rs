@@ -15,9 +15,9 @@ use crate::view::ActorStatus;
 use std::sync::Arc;
 
 impl<P: Protocol> World<P> {
-    pub(super) fn execute_command(&mut self, by_chaos: bool, index: u32, recorder: &mut TraceRecorder<'_>) {
+    pub(super) fn execute_command(&mut self, by_chaos: bool, command_index: u32, recorder: &mut TraceRecorder<'_>) {
         let list = if by_chaos { &self.kernel.chaos_commands } else { &self.kernel.scripted_commands };
-        let Some(mut timed) = list.get(index as usize).cloned() else { return };
+        let Some(mut timed) = list.get(command_index as usize).cloned() else { return };
         if timed.disabled {
             return;
         }
@@ -197,7 +197,7 @@ impl<P: Protocol> World<P> {
         &mut self,
         verb: &Arc<str>,
         selector: &ActorSelector,
-        words: &[Arc<str>],
+        args: &[Arc<str>],
         event: EventId,
         recorder: &mut TraceRecorder<'_>,
     ) -> bool {
@@ -206,16 +206,16 @@ impl<P: Protocol> World<P> {
         let target = P::addressee(verb, id, &self.cluster());
         let target: Option<ActorIndex> = target.and_then(|id| self.kernel.actor_index_of(id));
         let Some(slot) = target.filter(|slot| self.kernel.is_running(*slot)) else { return false };
-        let words = crate::command::resolve_roles_in_args(words, &|selector| self.resolve_actor(selector));
+        let args = crate::command::resolve_roles_in_args(args, &|selector| self.resolve_actor(selector));
         if P::switches_on(verb) && self.kernel.actor(named).status == ActorStatus::NotStarted {
             self.start_actor(named, recorder);
         }
         // Another node may handle the verb (the leader handles `add n6`), so pass the target's ID as an argument.
-        let mut all: Vec<Arc<str>> = Vec::with_capacity(words.len() + 1);
+        let mut all: Vec<Arc<str>> = Vec::with_capacity(args.len() + 1);
         if id.is_node() {
             all.push(id.to_string().into());
         }
-        all.extend(words);
+        all.extend(args);
         let asked =
             IssuedLabCommand { command_name: Arc::clone(verb), args: all.into(), triggering_event: event };
         let input = self.kernel.store_lab_command(asked);

@@ -121,17 +121,17 @@ fn describe_disk_faults(kernel: &Kernel, slot: ActorIndex) -> String {
     words.join(", ")
 }
 
-/// Returns a view of each message in flight, oldest first. `describe` maps a message's handle to its (label, details); a message
+/// Returns a view of each message in flight, oldest first. `label_and_detail` maps a message's handle to its (label, details); a message
 /// for which it returns `None` is left out.
 fn in_flight_message_views(
     kernel: &Kernel,
-    describe: &dyn Fn(u32) -> Option<(String, String)>,
+    label_and_detail: &dyn Fn(u32) -> Option<(String, String)>,
 ) -> Vec<InFlightMessageView> {
     let mut counts: BTreeMap<(ActorIndex, ActorIndex, &'static str), u32> = BTreeMap::new();
     let mut all = Vec::new();
     for at in kernel.in_flight_messages.handles_oldest_first() {
         let flight = kernel.in_flight_messages.get(at);
-        let Some((label, mut detail)) = describe(at) else { continue };
+        let Some((label, mut detail)) = label_and_detail(at) else { continue };
         // Show the size only if bandwidth makes it relevant.
         if kernel.link_bytes_per_second(flight.from, flight.to).is_some() {
             let _ = write!(detail, ", {} bytes", flight.size_bytes);
@@ -208,8 +208,8 @@ fn active_faults(kernel: &Kernel, parameters: &Parameters, names: DisplayNames) 
     chips
 }
 
-fn actor_ids(kernel: &Kernel, side: &[ActorIndex]) -> Vec<ActorId> {
-    side.iter().map(|slot| kernel.actor_id(*slot)).collect()
+fn actor_ids(kernel: &Kernel, slots: &[ActorIndex]) -> Vec<ActorId> {
+    slots.iter().map(|slot| kernel.actor_id(*slot)).collect()
 }
 
 fn partition_fault_view(kernel: &Kernel, cut: &Partition) -> ActiveFault {
@@ -482,14 +482,14 @@ fn describe_reachability_after_commands(kernel: &Kernel, expanded_commands: &[Co
 fn describe_command_effect(
     kernel: &Kernel,
     names: DisplayNames,
-    order: &Command,
-    unsynced: &dyn Fn(ActorIndex) -> u32,
+    command: &Command,
+    count_unsynced_writes: &dyn Fn(ActorIndex) -> u32,
 ) -> String {
-    let told = match order {
+    let told = match command {
         Command::Crash { who, .. } => {
             kernel.resolve_actor(who).filter(|slot| kernel.is_running(*slot)).map(|slot| {
                 let node = kernel.actor_id(slot);
-                match unsynced(slot) {
+                match count_unsynced_writes(slot) {
                     0 => format!("{node} crashes, with no unsynced writes to lose"),
                     n => {
                         format!(

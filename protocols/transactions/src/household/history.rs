@@ -67,13 +67,13 @@ impl ClientTransaction {
         self.operation.completed.unwrap_or(Time::MAX)
     }
 
-    /// The balances that the transaction read, each formatted as account name and balance, such as `ann 100`. `opening` is each
+    /// The balances that the transaction read, each formatted as account name and balance, such as `ann 100`. `initial_balance` is each
     /// account's initial balance.
-    pub fn format_balances_read(&self, opening: Coins) -> Vec<String> {
+    pub fn format_balances_read(&self, initial_balance: Coins) -> Vec<String> {
         let booked = |entries: &[Value]| entries.iter().filter_map(parse_ledger_entry).map(|it| it.1).sum();
         self.reads
             .iter()
-            .map(|(account, entries)| format!("{account} {}", opening + booked(entries)))
+            .map(|(account, entries)| format!("{account} {}", initial_balance + booked(entries)))
             .collect()
     }
 
@@ -112,14 +112,14 @@ pub struct ShownTransactions {
 
 impl ShownTransactions {
     /// Selects the transactions to draw. After a recent violation, these are the ones that demonstrate it, if they can be
-    /// identified. Otherwise they are the newest `count` in the household of the account `suspect`, or in that of the newest
-    /// transaction if `suspect` is `None`.
-    pub fn select(past: &TraceSoFar<'_>, suspect: Option<Account>, count: usize) -> Self {
+    /// identified. Otherwise they are the newest `max_transactions` in the household of `suspect_account`, or in that of the newest
+    /// transaction if `suspect_account` is `None`.
+    pub fn select(past: &TraceSoFar<'_>, suspect_account: Option<Account>, max_transactions: usize) -> Self {
         let is_recent = past.shown_violation().is_some();
         let operations = past.operations((diagram_time_range(past).0, past.focus_time()));
         let newest = operations.into_iter().rev().take(2 * MAX_SEARCHED_TRANSACTIONS);
         let mut transactions: Vec<_> = newest.map(ClientTransaction::new).collect();
-        let account = suspect.or_else(|| transactions.first()?.read_set.first().copied());
+        let account = suspect_account.or_else(|| transactions.first()?.read_set.first().copied());
         let pair = account.map(Account::household);
         transactions.retain(|it| it.read_set.iter().any(|account| Some(account.household()) == pair));
         transactions.truncate(MAX_SEARCHED_TRANSACTIONS);
@@ -138,9 +138,9 @@ impl ShownTransactions {
                 describe_dependency_cycle(&proof),
                 proof.iter().map(|it| it.with_anomaly_flag(true)).collect(),
             ),
-            None => (None, newest_including_writer(transactions, count)),
+            None => (None, newest_including_writer(transactions, max_transactions)),
         };
-        transactions.truncate(count + 1);
+        transactions.truncate(max_transactions + 1);
         transactions.sort_by_key(|transaction| transaction.operation.invoked_by);
         Self { transactions, anomaly }
     }
@@ -170,18 +170,18 @@ fn newest_including_writer(mut all: Vec<ClientTransaction>, count: usize) -> Vec
     newest
 }
 
-/// The transactions to draw for an anomaly: `reader`, then `missed`, whose write `reader` did not see. If `reader` did see the
-/// write of a transaction in `recent` that began after `missed` completed, the first such transaction follows.
+/// The transactions to draw for an anomaly: `reader`, then `missed_writer`, whose write `reader` did not see. If `reader` did see the
+/// write of a transaction in `recent` that began after `missed_writer` completed, the first such transaction follows.
 fn transactions_in_anomaly(
     reader: &ClientTransaction,
-    missed: &ClientTransaction,
+    missed_writer: &ClientTransaction,
     recent: &[ClientTransaction],
 ) -> Vec<ClientTransaction> {
-    let is_mutual = missed.visibility_witness(reader, false).is_some()
-        && missed.completed_at() > reader.operation.invoked;
-    let is_later = |it: &ClientTransaction| it.operation.invoked > missed.completed_at();
+    let is_mutual = missed_writer.visibility_witness(reader, false).is_some()
+        && missed_writer.completed_at() > reader.operation.invoked;
+    let is_later = |it: &ClientTransaction| it.operation.invoked > missed_writer.completed_at();
     let seen = recent.iter().find(|it| is_later(it) && reader.visibility_witness(it, true).is_some());
-    [reader.with_anomaly_flag(true), missed.with_anomaly_flag(is_mutual)]
+    [reader.with_anomaly_flag(true), missed_writer.with_anomaly_flag(is_mutual)]
         .into_iter()
         .chain(seen.cloned())
         .collect()

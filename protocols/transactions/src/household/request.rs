@@ -50,10 +50,10 @@ impl TransactionRequest {
         self.books.is_empty()
     }
 
-    /// The entry that this transaction, named `name`, appends to `account`, if any.
-    pub fn entry_appended_to(&self, account: Account, name: &Arc<str>) -> Option<LedgerEntry> {
+    /// The entry that this transaction, named `transaction_name`, appends to `account`, if any.
+    pub fn entry_appended_to(&self, account: Account, transaction_name: &Arc<str>) -> Option<LedgerEntry> {
         let (_, amount) = self.books.iter().find(|(booked, _)| *booked == account)?;
-        Some(LedgerEntry { what: Arc::clone(name), amount: *amount })
+        Some(LedgerEntry { what: Arc::clone(transaction_name), amount: *amount })
     }
 
     /// Checks the balances in `values_read` for insufficient funds. Returns the lowest combined balance among the
@@ -61,10 +61,10 @@ impl TransactionRequest {
     pub fn overdrawn_balance(
         &self,
         values_read: &SortedMap<Account, LedgerEntries>,
-        opening: Coins,
+        initial_balance: Coins,
     ) -> Option<Coins> {
         let holds =
-            |account: &Account| balance(values_read.get(account).map_or(&[], |cell| &cell[..]), opening);
+            |account: &Account| balance(values_read.get(account).map_or(&[], |cell| &cell[..]), initial_balance);
         let pairs = self.looks.chunks(2).map(|both| {
             let booked = self.books.iter().filter(|(account, _)| both.contains(account));
             let change: Coins = booked.map(|(_, amount)| *amount).sum();

@@ -27,11 +27,11 @@ pub struct ShownLock {
 }
 
 /// Builds the Accounts table for the newest households, newest first: a row for each of a household's two accounts, then their
-/// total. `shard_of` gives the node that stores an account, and `opening` is each account's initial balance.
+/// total. `shard_of` gives the node that stores an account, and `initial_balance` is each account's initial balance.
 pub fn accounts_table_panel(
     shown: &SortedMap<Account, ShownAccount>,
     shard_of: impl Fn(Account) -> ActorId,
-    opening: Coins,
+    initial_balance: Coins,
 ) -> StatePanel {
     let mut pairs: Vec<u32> = shown.keys().rev().map(|account| account.household()).collect();
     pairs.dedup();
@@ -40,7 +40,7 @@ pub fn accounts_table_panel(
     }
     let of_account = |account: Account| {
         let ShownAccount { cell, lock } = shown.get(&account).cloned().unwrap_or_default();
-        let holds = balance(&cell, opening);
+        let holds = balance(&cell, initial_balance);
         let pending = |text: String| TableEntry::new(text).emphasised(Emphasis::InTransition);
         let holds = match lock.as_ref().map(|lock| lock.would) {
             None => TableEntry::new(holds.to_string()),
@@ -55,7 +55,7 @@ pub fn accounts_table_panel(
     };
     let of_pair = |pair: u32| {
         let both = Account::of_household(pair);
-        let holds = |account: &Account| shown.get(account).map_or(opening, |it| balance(&it.cell, opening));
+        let holds = |account: &Account| shown.get(account).map_or(initial_balance, |it| balance(&it.cell, initial_balance));
         let sum: Coins = both.iter().map(holds).sum();
         let tone = if sum < Coins(0) { Emphasis::Divergent } else { Emphasis::Plain };
         let together =

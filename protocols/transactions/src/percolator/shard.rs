@@ -45,7 +45,7 @@ impl Shard {
             _ => return,
         };
         let answer = match message {
-            Message::Read { ticket, start, account } => self.read(ticket, start, account, context),
+            Message::Read { ticket, start, account } => self.read_at_snapshot(ticket, start, account, context),
             Message::Lock { ticket, start, primary, account, cell } => {
                 let what = cell.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
                 let refused = self.prewrite(account, Lock { what, start, primary, cell }, context);
@@ -56,7 +56,7 @@ impl Shard {
                 Message::Locked { ticket, account, refused }
             }
             Message::Commit { ticket, start, account, at } => {
-                let done = self.commit(account, start, at, context);
+                let done = self.try_commit(account, start, at, context);
                 context.rule("record", || match done {
                     true => format!("has a write record at timestamp {at} on account “{account}” in place of the lock from timestamp {start}"),
                     false => format!("refuses to commit account “{account}”, because the lock from timestamp {start} is gone"),
@@ -69,7 +69,7 @@ impl Shard {
             }
             Message::Settle { account, what, of, fate } => {
                 return match fate {
-                    Committed(at) => drop(self.commit(account, of, at, context)),
+                    Committed(at) => drop(self.try_commit(account, of, at, context)),
                     RolledBack => self.roll_back(account, of, &what, context),
                     StillRunning => {}
                 };
@@ -82,13 +82,13 @@ impl Shard {
 
     /// Reads the snapshot at `start`. A lock from that timestamp or earlier blocks the read, because its
     /// write may belong in the snapshot.
-    fn read(&self, ticket: u64, start: Timestamp, account: Account, context: &mut Context<'_>) -> Message {
+    fn read_at_snapshot(&self, attempt_id: u64, start: Timestamp, account: Account, context: &mut Context<'_>) -> Message {
         let row = self.store.row(account);
         let lock = row.and_then(|row| row.lock.as_ref()).filter(|lock| lock.start <= start);
         if let Some(Lock { what, start: by, primary, .. }) = lock.cloned() {
             if !context.settings().potholes.ignore_locks {
                 context.rule("read", || format!("blocks the read of account “{account}” at timestamp {start}, because transaction “{what}” has locked it at timestamp {by}"));
-                return Message::Busy { ticket, account, what, by, primary };
+                return Message::Busy { ticket: attempt_id, account, what, by, primary };
             }
             context.rule("read", || format!("ignores the lock on account “{account}”, although its timestamp {by} is not after the snapshot at {start}"));
             context.report_fact(Fact::PassesBy { account, holder: what });
@@ -100,7 +100,7 @@ impl Shard {
             format!("returns {found} of account “{account}” (balance {balance}) for the snapshot at timestamp {start}")
         });
         let cell = version.map_or_else(LedgerEntries::default, |version| Arc::clone(&version.cell));
-        Message::Found { ticket, account, cell }
+        Message::Found { ticket: attempt_id, account, cell }
     }
 
     /// Prewrites an account. Returns the reason if the prewrite is rejected.
@@ -124,20 +124,20 @@ impl Shard {
 
     /// Replaces the transaction's lock with a write record, and returns whether the account is now committed.
     /// On the primary, this is the commit point of the whole transaction.
-    fn commit(
+    fn try_commit(
         &mut self,
         account: Account,
         start: Timestamp,
-        at: Timestamp,
+        commit_timestamp: Timestamp,
         context: &mut Context<'_>,
     ) -> bool {
         let row = self.store.row(account);
         let Some(lock) = row.and_then(|row| row.lock_held_by(start)) else {
             return row.is_some_and(|row| row.commit_timestamp_of(start).is_some());
         };
-        context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at });
+        context.report_fact(Fact::Commits { account, what: Arc::clone(&lock.what), start, at: commit_timestamp });
         self.lock_time_by_account.remove(&account);
-        self.persist(DiskRecord::Commit(account, start, at), context);
+        self.persist(DiskRecord::Commit(account, start, commit_timestamp), context);
         true
     }
 

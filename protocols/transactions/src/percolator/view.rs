@@ -64,9 +64,9 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
     view.add_field("open", "open transactions", worker.open_transactions().len(), "begins");
 }
 
-/// Adds a shard's locks and accounts to the inspector `view`. Each account shows its balance, computed from the initial balance
-/// `opening`. For a shard that is down, `opening` is `None` and the ledger entries on disk are shown instead.
-fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorView) {
+/// Adds a shard's locks and accounts to the inspector `view`. Each account shows its balance, computed from
+/// `initial_balance`. For a shard that is down, `initial_balance` is `None` and the ledger entries on disk are shown instead.
+fn describe_rows(store: &DurableState, initial_balance: Option<Coins>, view: &mut ActorView) {
     let rows = || store.rows().rev().take(MAX_SHOWN_ACCOUNTS);
     let locks = rows().filter_map(|(account, row)| Some((account, row.lock.as_ref()?)));
     let locked: Vec<_> =
@@ -78,7 +78,7 @@ fn describe_rows(store: &DurableState, opening: Option<Coins>, view: &mut ActorV
     view.add_field("locked", "locked accounts", locked.len(), "locks");
     for (account, row) in rows() {
         let cell = row.versions.last().map_or(&[][..], |version| &version.cell);
-        let holds = opening.map_or_else(|| format_entries(cell), |it| balance(cell, it).to_string());
+        let holds = initial_balance.map_or_else(|| format_entries(cell), |it| balance(cell, it).to_string());
         view.add_field(account.name_without_suffix(), account.name_without_suffix(), holds, "commits");
     }
 }

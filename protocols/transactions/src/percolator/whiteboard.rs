@@ -17,7 +17,7 @@ const MAX_TIMESTAMP_GRID_COLUMNS: usize = 24;
 /// that do not fit.
 const MAX_SCROLLABLE_COLUMNS: usize = 7;
 
-type Facts<'a> = [(Time, ActorId, &'a Fact)];
+type TimestampedFacts<'a> = [(Time, ActorId, &'a Fact)];
 
 /// A row of the whiteboard's timestamp grid, for one account or one transaction. Each cell goes in the column of its timestamp,
 /// and timestamp 0 is the "earlier" column, which precedes the transactions shown.
@@ -71,12 +71,12 @@ fn account_row<'a>(cluster: &'a Cluster<'_, Percolator>, account: Account) -> Op
 }
 
 /// Builds an account's row in the timestamp grid: its versions and rollback records between `from` and `to`, and its lock. If
-/// `split` is a partial commit that was rolled back on this account, that rollback is highlighted as a violation.
+/// `partial_commit` is a partial commit that was rolled back on this account, that rollback is highlighted as a violation.
 fn versions_row(
     cluster: &Cluster<'_, Percolator>,
     account: Account,
     (from, to): (Timestamp, Timestamp),
-    split: Option<&PartialCommit>,
+    partial_commit: Option<&PartialCommit>,
 ) -> TimestampRow {
     let (opening, shard) = (cluster.settings.opening, cluster.settings.node_layout().shard_of(account));
     let style = if cluster.actor_state(shard).is_some() { Plain } else { Down };
@@ -100,8 +100,8 @@ fn versions_row(
     }
     let rolled_back = row.rolled_back.iter().filter(|start| (from..=to).contains(start));
     cells.extend(rolled_back.map(|start| (*start, DiagramItem::new("rolled back", Faint))));
-    let split = split.filter(|split| split.rolled_back_account == account);
-    cells.extend(split.map(|split| (split.start, DiagramItem::new("rolled back", Violation))));
+    let partial_commit = partial_commit.filter(|it| it.rolled_back_account == account);
+    cells.extend(partial_commit.map(|it| (it.start, DiagramItem::new("rolled back", Violation))));
     if let Some(lock) = row.lock.as_ref().filter(|lock| lock.start <= to) {
         let kind = if lock.primary == account { "primary lock" } else { "secondary lock" };
         let text = format!("{kind}\n{} by “{}”", self::balance(&lock.cell, opening), lock.what);
@@ -111,8 +111,8 @@ fn versions_row(
 }
 
 /// Builds a transaction's row in the timestamp grid, with a cell at each attempt's start timestamp and one at the commit
-/// timestamp. `opening` is each account's initial balance.
-fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: Coins) -> TimestampRow {
+/// timestamp. `initial_balance` is each account's initial balance.
+fn transaction_row(transaction: &ClientTransaction, facts: &TimestampedFacts<'_>, initial_balance: Coins) -> TimestampRow {
     let operation = &transaction.operation;
     let (mut name, mut asked) = (transaction.purchase_name(), None);
     let mut line = TimestampRow::default();
@@ -139,7 +139,7 @@ fn transaction_row(transaction: &ClientTransaction, facts: &Facts<'_>, opening: 
             _ => {}
         }
     }
-    let balances = transaction.format_balances_read(opening);
+    let balances = transaction.format_balances_read(initial_balance);
     if let (Some((_, attempt)), [first, rest @ ..]) = (line.cells.last_mut(), &balances[..]) {
         let rest = if rest.is_empty() { String::new() } else { format!("\nand {}", rest.join(", ")) };
         let style = if transaction.is_part_of_anomaly { Violation } else { Plain };
@@ -192,7 +192,7 @@ struct PartialCommit {
 }
 
 /// Finds out whether the transaction that began at `start` committed on one account and was rolled back on another.
-fn find_partial_commit(facts: &Facts<'_>, start: Timestamp, name: &str) -> Option<PartialCommit> {
+fn find_partial_commit(facts: &TimestampedFacts<'_>, start: Timestamp, transaction_name: &str) -> Option<PartialCommit> {
     let (mut committed, mut rolled_back) = (None, None);
     for (.., fact) in facts {
         match fact {
@@ -203,13 +203,13 @@ fn find_partial_commit(facts: &Facts<'_>, start: Timestamp, name: &str) -> Optio
     }
     let (committed, rolled_back) = (committed?, *rolled_back?);
     let description =
-        format!("Partial commit: “{name}” committed on {committed} but was rolled back on {rolled_back}.");
+        format!("Partial commit: “{transaction_name}” committed on {committed} but was rolled back on {rolled_back}.");
     Some(PartialCommit { start, rolled_back_account: rolled_back, description })
 }
 
 /// Returns a sentence that reports the problem if `facts` show that the oracle restarted at or below a timestamp that it had
 /// already issued.
-fn describe_reissued_timestamps(facts: &Facts<'_>) -> Option<String> {
+fn describe_reissued_timestamps(facts: &TimestampedFacts<'_>) -> Option<String> {
     let mut highest = Timestamp(0);
     for (.., fact) in facts {
         match fact {

@@ -74,10 +74,10 @@ impl OpenTransaction {
     }
 
     /// Describes what the worker does after the read phase (prewrite, decline or finish), as a phrase without a subject.
-    /// `reports_reads` is whether a transaction that writes nothing still reports its reads to the oracle.
-    fn describe_next_step(&self, reports_reads: bool) -> String {
+    /// `reports_reads_to_oracle` is whether a transaction that writes nothing still reports its reads to the oracle.
+    fn describe_next_step(&self, reports_reads_to_oracle: bool) -> String {
         let what = &self.what;
-        let oracle = if reports_reads { "and reports" } else { "without reporting" };
+        let oracle = if reports_reads_to_oracle { "and reports" } else { "without reporting" };
         match (self.primary_account(), self.lacks) {
             (Some(primary), _) => {
                 format!("prewrites transaction “{what}”, with the primary lock on account “{primary}”")
@@ -237,13 +237,13 @@ impl Worker {
         }
     }
 
-    /// The open transaction whose current attempt has the ID `ticket`, or `None` if there is none or it is not in `phase`.
-    fn attempt_in_phase(&mut self, ticket: u64, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
-        self.open_transactions.get_mut(&ticket).filter(|open| open.phase == phase)
+    /// The open transaction whose current attempt has the ID `attempt_id`, or `None` if there is none or it is not in `phase`.
+    fn attempt_in_phase(&mut self, attempt_id: u64, phase: TransactionPhase) -> Option<&mut OpenTransaction> {
+        self.open_transactions.get_mut(&attempt_id).filter(|open| open.phase == phase)
     }
 
-    fn phase_of(&self, ticket: u64) -> Option<TransactionPhase> {
-        self.open_transactions.get(&ticket).map(|open| open.phase)
+    fn phase_of(&self, attempt_id: u64) -> Option<TransactionPhase> {
+        self.open_transactions.get(&attempt_id).map(|open| open.phase)
     }
 
     fn update_latest_timestamp(&mut self, at: Timestamp, context: &Context<'_>) {
@@ -260,10 +260,10 @@ impl Worker {
         request_number: u64,
         target_incarnation: u32,
         name: Arc<str>,
-        order: TransactionRequest,
+        request: TransactionRequest,
         context: &mut Context<'_>,
     ) {
-        if target_incarnation != self.incarnation && !order.is_read_only() {
+        if target_incarnation != self.incarnation && !request.is_read_only() {
             // An earlier incarnation may have committed it, so running it now could apply it twice.
             context.rule("begin", || format!("refuses transaction “{name}”, which was sent to incarnation {target_incarnation} rather than incarnation {}", self.incarnation));
             let answer = WorkerResponse::New { life: self.incarnation };
@@ -286,7 +286,7 @@ impl Worker {
             client,
             request_number,
             what: name,
-            order,
+            order: request,
             attempt_count: 0,
             start: Timestamp(0),
             values_read: SortedMap::new(),
@@ -309,8 +309,8 @@ impl Worker {
         }
     }
 
-    fn reply_to_client(&mut self, ticket: u64, answer: WorkerResponse, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get(&ticket) else { return };
+    fn reply_to_client(&mut self, attempt_id: u64, answer: WorkerResponse, context: &mut Context<'_>) {
+        let Some(open) = self.open_transactions.get(&attempt_id) else { return };
         let (client, number) = (open.client, open.request_number);
         let session = self.client_sessions.get_mut(&client).filter(|it| it.request_number == number);
         if let Some(session) = session {
@@ -321,24 +321,24 @@ impl Worker {
 
     // --- the phases of an attempt ---
 
-    /// Starts the transaction attempt with ID `ticket` by asking the oracle for a start timestamp. In stale read mode, a
+    /// Starts the transaction attempt with ID `attempt_id` by asking the oracle for a start timestamp. In stale read mode, a
     /// read-only transaction's first attempt may reuse a recent timestamp instead.
-    fn begin_attempt(&mut self, ticket: u64, context: &mut Context<'_>) {
+    fn begin_attempt(&mut self, attempt_id: u64, context: &mut Context<'_>) {
         let (now, stale_for) = (context.monotonic_time(), context.settings().stale_for);
         let known = self.cached_timestamp.filter(|(_, since)| now.since(*since) < stale_for);
-        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         open.attempt_count += 1;
         open.phase = AwaitingStartTimestamp;
         let may_be_stale = context.settings().looks == ReadMode::Stale && open.order.is_read_only();
         let Some((at, _)) = known.filter(|_| may_be_stale && open.attempt_count == 1) else {
-            return self.send_phase_requests(ticket, context);
+            return self.send_phase_requests(attempt_id, context);
         };
         open.start = at;
-        self.start_reading(ticket, context);
+        self.start_reading(attempt_id, context);
     }
 
-    fn start_reading(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
+    fn start_reading(&mut self, attempt_id: u64, context: &mut Context<'_>) {
+        let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         let (what, start, text) = (&open.what, open.start, open.order.to_string().into());
         context.report_fact(Fact::Begins { what: Arc::clone(what), start, text });
         context.rule("begin", || match open.values_read.is_empty() {
@@ -351,27 +351,27 @@ impl Worker {
         open.awaited_accounts =
             open.order.looks.iter().copied().filter(|it| !open.values_read.contains_key(it)).collect();
         match open.awaited_accounts.is_empty() {
-            true => self.advance_phase(ticket, context),
-            false => self.send_phase_requests(ticket, context),
+            true => self.advance_phase(attempt_id, context),
+            false => self.send_phase_requests(attempt_id, context),
         }
     }
 
     /// Records an account's response in the current phase, and advances if it was the last one.
-    fn on_account_response(&mut self, ticket: u64, account: Account, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
+    fn on_account_response(&mut self, attempt_id: u64, account: Account, context: &mut Context<'_>) {
+        let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         let before = open.awaited_accounts.len();
         open.awaited_accounts.retain(|left| *left != account);
         if open.awaited_accounts.is_empty() {
-            self.advance_phase(ticket, context);
+            self.advance_phase(attempt_id, context);
         } else if open.awaited_accounts.len() < before && context.settings().pace == CommitMode::Sequential {
-            self.send_phase_requests(ticket, context);
+            self.send_phase_requests(attempt_id, context);
         }
     }
 
     /// Moves to the next phase, once every account has responded in the current one.
-    fn advance_phase(&mut self, ticket: u64, context: &mut Context<'_>) {
+    fn advance_phase(&mut self, attempt_id: u64, context: &mut Context<'_>) {
         let (pace, opening) = (context.settings().pace, context.settings().opening);
-        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         match open.phase {
             Reading => {
                 open.lacks = open.order.overdrawn_balance(&open.values_read, opening);
@@ -387,7 +387,7 @@ impl Worker {
                 open.phase = match open.primary_account() {
                     Some(_) => Prewriting,
                     None if is_counted => AwaitingCommitTimestamp,
-                    None => return self.finish_read_only(ticket, None, context),
+                    None => return self.finish_read_only(attempt_id, None, context),
                 };
             }
             Prewriting => open.phase = AwaitingCommitTimestamp,
@@ -396,67 +396,67 @@ impl Worker {
                 context.rule("commit", || format!("learns that the primary of transaction “{}” has committed, which commits the whole transaction", open.what));
                 (open.phase, open.awaited_accounts) = (Spreads(at), open.write_set().skip(1).collect());
                 let is_last = open.awaited_accounts.is_empty();
-                self.record_finished_transaction(ticket, Some(at));
+                self.record_finished_transaction(attempt_id, Some(at));
                 if pace == CommitMode::Parallel {
-                    self.send_final_response(ticket, context);
+                    self.send_final_response(attempt_id, context);
                 }
                 if is_last {
-                    return self.advance_phase(ticket, context);
+                    return self.advance_phase(attempt_id, context);
                 }
             }
             Spreads(_) => {
                 // The commit mode may have changed since the primary committed.
-                if pace == CommitMode::Sequential || self.is_client_awaiting_response(ticket) {
-                    self.send_final_response(ticket, context);
+                if pace == CommitMode::Sequential || self.is_client_awaiting_response(attempt_id) {
+                    self.send_final_response(attempt_id, context);
                 }
-                self.open_transactions.remove(&ticket);
+                self.open_transactions.remove(&attempt_id);
                 return;
             }
             BackingOff | AwaitingStartTimestamp | AwaitingCommitTimestamp => return,
         }
-        self.send_phase_requests(ticket, context);
+        self.send_phase_requests(attempt_id, context);
     }
 
-    fn is_client_awaiting_response(&self, ticket: u64) -> bool {
-        let Some(open) = self.open_transactions.get(&ticket) else { return false };
+    fn is_client_awaiting_response(&self, attempt_id: u64) -> bool {
+        let Some(open) = self.open_transactions.get(&attempt_id) else { return false };
         let session = self.client_sessions.get(&open.client);
         session.is_some_and(|it| it.request_number == open.request_number && it.cached_response.is_none())
     }
 
-    fn send_final_response(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get(&ticket) else { return };
-        self.reply_to_client(ticket, open.client_response(), context);
+    fn send_final_response(&mut self, attempt_id: u64, context: &mut Context<'_>) {
+        let Some(open) = self.open_transactions.get(&attempt_id) else { return };
+        self.reply_to_client(attempt_id, open.client_response(), context);
     }
 
-    fn finish_read_only(&mut self, ticket: u64, at: Option<Timestamp>, context: &mut Context<'_>) {
-        self.record_finished_transaction(ticket, at);
-        self.send_final_response(ticket, context);
-        self.open_transactions.remove(&ticket);
+    fn finish_read_only(&mut self, attempt_id: u64, commit_timestamp: Option<Timestamp>, context: &mut Context<'_>) {
+        self.record_finished_transaction(attempt_id, commit_timestamp);
+        self.send_final_response(attempt_id, context);
+        self.open_transactions.remove(&attempt_id);
     }
 
-    fn record_finished_transaction(&mut self, ticket: u64, at: Option<Timestamp>) {
-        let Some(open) = self.open_transactions.get(&ticket) else { return };
+    fn record_finished_transaction(&mut self, attempt_id: u64, commit_timestamp: Option<Timestamp>) {
+        let Some(open) = self.open_transactions.get(&attempt_id) else { return };
         let (what, order) = (Arc::clone(&open.what), open.order.clone());
         let (refused, seen) = (open.lacks.is_some(), open.values_read.clone());
-        let finished = FinishedTransaction { what, order, refused, start: open.start, at, seen };
+        let finished = FinishedTransaction { what, order, refused, start: open.start, at: commit_timestamp, seen };
         push_bounded(&mut self.finished_transactions, finished, MAX_FINISHED_TRANSACTIONS);
     }
 
     /// Sends or resends the outstanding requests of the current phase.
-    fn send_phase_requests(&mut self, ticket: u64, context: &mut Context<'_>) {
+    fn send_phase_requests(&mut self, attempt_id: u64, context: &mut Context<'_>) {
         let Settings { pace, isolation, .. } = *context.settings();
         let nodes = context.settings().node_layout();
-        let Some(open) = self.open_transactions.get_mut(&ticket) else { return };
+        let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         open.resend_or_retry_at = context.monotonic_time() + context.settings().resend;
         let OpenTransaction { start, phase, ref order, ref what, .. } = *open;
         match phase {
-            AwaitingStartTimestamp => return context.send(nodes.oracle(), Message::Begin { ticket }),
+            AwaitingStartTimestamp => return context.send(nodes.oracle(), Message::Begin { ticket: attempt_id }),
             AwaitingCommitTimestamp => {
                 let (looks, wrote) = match isolation {
                     Isolation::Serializable => (Arc::clone(&order.looks), open.write_set().collect()),
                     Isolation::Snapshot => Default::default(),
                 };
-                let end = Message::End { ticket, what: Arc::clone(what), start, looks, wrote };
+                let end = Message::End { ticket: attempt_id, what: Arc::clone(what), start, looks, wrote };
                 return context.send(nodes.oracle(), end);
             }
             _ => {}
@@ -465,13 +465,13 @@ impl Worker {
         let at_once = if pace == CommitMode::Sequential && phase != Reading { 1 } else { usize::MAX };
         for account in open.awaited_accounts.iter().copied().take(at_once) {
             let message = match phase {
-                Reading => Message::Read { ticket, start, account },
+                Reading => Message::Read { ticket: attempt_id, start, account },
                 Prewriting => {
                     let before = open.values_read.get(&account).map_or(&[][..], |cell| &cell[..]);
                     let cell = before.iter().cloned().chain(order.entry_appended_to(account, what)).collect();
-                    Message::Lock { ticket, start, primary, account, cell }
+                    Message::Lock { ticket: attempt_id, start, primary, account, cell }
                 }
-                Commits(at) | Spreads(at) => Message::Commit { ticket, start, account, at },
+                Commits(at) | Spreads(at) => Message::Commit { ticket: attempt_id, start, account, at },
                 BackingOff | AwaitingStartTimestamp | AwaitingCommitTimestamp => return,
             };
             context.send(nodes.shard_of(account), message);
@@ -480,40 +480,40 @@ impl Worker {
 
     // --- conflicts ---
 
-    /// Handles the reported status (`fate`) of transaction `holder`, whose lock on `account` blocks a read by the attempt with ID
-    /// `ticket`. If `holder` has committed or rolled back, resolves its lock and repeats the read.
+    /// Handles the reported `holder_status` of transaction `holder`, whose lock on `account` blocks a read by the attempt with ID
+    /// `attempt_id`. If `holder` has committed or rolled back, resolves its lock and repeats the read.
     fn on_lock_holder_status(
         &mut self,
-        ticket: u64,
+        attempt_id: u64,
         account: Account,
         holder: Arc<str>,
         holder_start: Timestamp,
-        fate: TransactionStatus,
+        holder_status: TransactionStatus,
         context: &mut Context<'_>,
     ) {
-        let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
+        let Some(open) = self.attempt_in_phase(attempt_id, Reading) else { return };
         let start = open.start;
-        context.rule("resolve", || match fate {
+        context.rule("resolve", || match holder_status {
             StillRunning => {
                 format!("waits to read account “{account}”, because transaction “{holder}” is still running")
             }
             _ => {
-                format!("resolves the lock on account “{account}”, because transaction “{holder}” is {fate}")
+                format!("resolves the lock on account “{account}”, because transaction “{holder}” is {holder_status}")
             }
         });
-        match fate {
+        match holder_status {
             StillRunning => return,
             Committed(_) => context.report_fact(Fact::Finishes { account, holder: Arc::clone(&holder) }),
             RolledBack => context.report_fact(Fact::Clears { account, holder: Arc::clone(&holder) }),
         }
         let shard = context.settings().node_layout().shard_of(account);
-        context.send(shard, Message::Settle { account, what: holder, of: holder_start, fate });
-        context.send(shard, Message::Read { ticket, start, account });
+        context.send(shard, Message::Settle { account, what: holder, of: holder_start, fate: holder_status });
+        context.send(shard, Message::Read { ticket: attempt_id, start, account });
     }
 
     /// Rolls back the locks of an attempt that will never commit.
-    fn roll_back_locks(&mut self, ticket: u64, context: &mut Context<'_>) {
-        let Some(open) = self.open_transactions.get(&ticket) else { return };
+    fn roll_back_locks(&mut self, attempt_id: u64, context: &mut Context<'_>) {
+        let Some(open) = self.open_transactions.get(&attempt_id) else { return };
         if !matches!(open.phase, Prewriting | AwaitingCommitTimestamp | Commits(_)) {
             return;
         }
@@ -526,9 +526,9 @@ impl Worker {
 
     /// Aborts an attempt and schedules a retry from a new snapshot after a random backoff. Reports a conflict
     /// if no attempts are left.
-    fn abort_and_retry(&mut self, ticket: u64, why: AbortReason, context: &mut Context<'_>) {
-        self.roll_back_locks(ticket, context);
-        let Some(mut open) = self.open_transactions.remove(&ticket) else { return };
+    fn abort_and_retry(&mut self, attempt_id: u64, why: AbortReason, context: &mut Context<'_>) {
+        self.roll_back_locks(attempt_id, context);
+        let Some(mut open) = self.open_transactions.remove(&attempt_id) else { return };
         context.report_fact(Fact::Anew { what: Arc::clone(&open.what), why });
         self.last_attempt_id += 1;
         let is_last_attempt = open.attempt_count >= context.settings().tries;
