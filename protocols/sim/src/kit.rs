@@ -284,9 +284,9 @@ impl ResponseStats {
 }
 
 /// Returns a percentile of sorted nanosecond durations, in milliseconds, or NaN if there are none. For the 99th
-/// percentile, pass 990 `thousandths`.
-pub fn percentile_ms(sorted_nanos: &[u64], thousandths: usize) -> f64 {
-    let place = (sorted_nanos.len() * thousandths).div_ceil(1_000).saturating_sub(1);
+/// percentile, pass 990 `per_mille`.
+pub fn percentile_ms(sorted_nanos: &[u64], per_mille: usize) -> f64 {
+    let place = (sorted_nanos.len() * per_mille).div_ceil(1_000).saturating_sub(1);
     sorted_nanos.get(place).map_or(f64::NAN, |nanos| *nanos as f64 / 1e6)
 }
 

@@ -216,9 +216,9 @@ pub trait Lab: Sync + Send {
     fn write_quorums(&self, _parameters: &Parameters) -> Vec<Quorum> {
         Vec::new()
     }
-    /// The origin of the data in the reference curve named `curve`, in the figure whose ID is `figure`. `None` if the lab does
+    /// The origin of the data in the reference curve named `curve_name`, in the figure whose ID is `figure_id`. `None` if the lab does
     /// not declare it.
-    fn provenance(&self, _figure: &str, _curve: &str) -> Option<CurveDataSource> {
+    fn provenance(&self, _figure_id: &str, _curve_name: &str) -> Option<CurveDataSource> {
         None
     }
     /// The name of the data model, such as `kv` or `register`, that the clients' history is checked against with these
@@ -264,13 +264,13 @@ pub trait Lab: Sync + Send {
     fn quick(&self) -> &'static [&'static str];
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     fn quiet(&self) -> &'static [&'static str];
-    /// Returns the reason why the request `verb` with the arguments `words` is unsupported with these parameters, or `None` if it
+    /// Returns the reason why the request `verb` with the arguments `args` is unsupported with these parameters, or `None` if it
     /// is supported; see [`Protocol::unsupported_request`].
     fn unsupported_request(
         &self,
         _parameters: &Parameters,
         _verb: &str,
-        _words: &[Arc<str>],
+        _args: &[Arc<str>],
     ) -> Option<String> {
         None
     }

@@ -8,14 +8,14 @@ use crate::trace::{HistoryStep, TraceRecorder};
 use smallvec::SmallVec;
 
 impl Kernel {
-    pub(crate) fn history_process_id(&self, slot: ActorIndex) -> u64 {
-        self.actor(slot).history_process_id
+    pub(crate) fn history_process_id(&self, actor_index: ActorIndex) -> u64 {
+        self.actor(actor_index).history_process_id
     }
 
-    pub(crate) fn record_invocation(&mut self, slot: ActorIndex, function: &str) -> OperationId {
+    pub(crate) fn record_invocation(&mut self, actor_index: ActorIndex, function: &str) -> OperationId {
         let id = OperationId(self.operation_count);
         self.operation_count += 1;
-        let who = u64::from(self.actor_id(slot).raw());
+        let who = u64::from(self.actor_id(actor_index).raw());
         self.trace_hash = mix_word(mix_word(self.trace_hash, who << 16 | 0xa), function.len() as u64);
         id
     }
@@ -26,7 +26,7 @@ impl Kernel {
     )]
     pub(crate) fn record_completion(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         operation: OperationId,
         outcome: OperationOutcome,
         output: &SmallVec<[Value; 1]>,
@@ -37,7 +37,7 @@ impl Kernel {
         self.trace_hash = mix_word(self.trace_hash, (outcome as u64) << 8 | 0xb);
         crate::digest::mix_into_hash(&mut self.trace_hash, output);
         if outcome == OperationOutcome::Unknown {
-            self.actor_mut(slot).history_process_id = self.next_process_id;
+            self.actor_mut(actor_index).history_process_id = self.next_process_id;
             self.next_process_id += 1;
         }
         let now = self.now;
@@ -57,37 +57,37 @@ impl Kernel {
     /// Records a fact that the kernel itself reports about an actor, such as a crash.
     pub(crate) fn record_kernel_fact(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         event: EventId,
         name: &'static str,
-        sentence: String,
+        description: String,
         trace: &mut TraceRecorder<'_>,
     ) {
         if let Some(trace) = trace.trace.as_deref_mut() {
-            trace.facts.push_kernel_fact(self.now, event, self.actor_id(slot), name, sentence.into());
+            trace.facts.push_kernel_fact(self.now, event, self.actor_id(actor_index), name, description.into());
         }
     }
 
     pub(crate) fn record_role_change(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         role: Role,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {
-        self.actor_mut(slot).role = Some(role);
-        self.start_timeline_band(slot, TimelineState::Role(role), event, trace);
+        self.actor_mut(actor_index).role = Some(role);
+        self.start_timeline_band(actor_index, TimelineState::Role(role), event, trace);
     }
 
     pub(crate) fn start_timeline_band(
         &self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         state: TimelineState,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {
         let trace = trace.trace.as_deref_mut();
-        if let Some(lane) = trace.and_then(|trace| trace.story.lanes.get_mut(usize::from(slot))) {
+        if let Some(lane) = trace.and_then(|trace| trace.story.lanes.get_mut(usize::from(actor_index))) {
             lane.bands.push(ActorStatePeriod { from: self.now, event, state });
         }
     }

@@ -302,36 +302,36 @@ impl Kernel {
     #[inline]
     pub(crate) fn queue_input_unless_idle(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         input: QueuedActorInput,
     ) -> ActorInputAdmission {
-        if self.is_idle(slot) { ActorInputAdmission::HandleNow } else { self.enqueue_input(slot, input) }
+        if self.is_idle(actor_index) { ActorInputAdmission::HandleNow } else { self.enqueue_input(actor_index, input) }
     }
 
     #[inline]
-    pub(super) fn is_idle(&self, slot: ActorIndex) -> bool {
-        let actor = self.actor(slot);
+    pub(super) fn is_idle(&self, actor_index: ActorIndex) -> bool {
+        let actor = self.actor(actor_index);
         actor.status == ActorStatus::Up && actor.queued_inputs.is_empty() && actor.busy_until <= self.now
     }
 
-    fn enqueue_input(&mut self, slot: ActorIndex, input: QueuedActorInput) -> ActorInputAdmission {
+    fn enqueue_input(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> ActorInputAdmission {
         if let QueuedActorInput::Message(flight) = input {
-            if self.actor(slot).queued_inputs.len() >= self.max_actor_queue_len as usize {
+            if self.actor(actor_index).queued_inputs.len() >= self.max_actor_queue_len as usize {
                 return ActorInputAdmission::ActorQueueFull;
             }
             self.in_flight_messages.get_mut(flight).stage = DeliveryStage::QueuedAtReceiver;
         }
-        self.actor_mut(slot).queued_inputs.push_back(input);
-        self.schedule_wakeup_if_needed(slot);
+        self.actor_mut(actor_index).queued_inputs.push_back(input);
+        self.schedule_wakeup_if_needed(actor_index);
         ActorInputAdmission::Queued
     }
 
     /// Returns the step that handles `input` if the actor is idle, and otherwise queues it. Only for inputs other than messages,
     /// which are exempt from the limit on queue length.
     #[inline]
-    fn dispatch_or_queue(&mut self, slot: ActorIndex, input: QueuedActorInput) -> KernelStep {
-        match self.queue_input_unless_idle(slot, input) {
-            ActorInputAdmission::HandleNow => self.step_for_input(slot, input),
+    fn dispatch_or_queue(&mut self, actor_index: ActorIndex, input: QueuedActorInput) -> KernelStep {
+        match self.queue_input_unless_idle(actor_index, input) {
+            ActorInputAdmission::HandleNow => self.step_for_input(actor_index, input),
             ActorInputAdmission::Queued | ActorInputAdmission::ActorQueueFull => KernelStep::HandledByKernel,
         }
     }
@@ -350,30 +350,30 @@ impl Kernel {
     }
 
     /// Dispatches the next queued event of an actor that has become idle, unless that event was cancelled.
-    fn dispatch_next_queued_input(&mut self, slot: ActorIndex) -> KernelStep {
+    fn dispatch_next_queued_input(&mut self, actor_index: ActorIndex) -> KernelStep {
         let now = self.now;
-        let actor = self.actor_mut(slot);
+        let actor = self.actor_mut(actor_index);
         actor.is_wakeup_scheduled = false;
         if actor.status != ActorStatus::Up || actor.busy_until > now {
-            self.schedule_wakeup_if_needed(slot);
+            self.schedule_wakeup_if_needed(actor_index);
             return KernelStep::HandledByKernel;
         }
         let Some(input) = actor.queued_inputs.pop_front() else { return KernelStep::HandledByKernel };
         if let QueuedActorInput::TimerFired { packed_timer_id, generation } = input
             && actor.timers.get(packed_timer_id).is_none_or(|timer| timer.generation != generation)
         {
-            self.schedule_wakeup_if_needed(slot);
+            self.schedule_wakeup_if_needed(actor_index);
             return KernelStep::HandledByKernel;
         }
-        self.step_for_input(slot, input)
+        self.step_for_input(actor_index, input)
     }
 
     /// Schedules a wake-up for when the actor becomes idle, if it has queued events.
     #[inline]
-    pub(crate) fn schedule_wakeup_if_needed(&mut self, slot: ActorIndex) {
-        let actor = self.actor(slot);
+    pub(crate) fn schedule_wakeup_if_needed(&mut self, actor_index: ActorIndex) {
+        let actor = self.actor(actor_index);
         if !actor.queued_inputs.is_empty() && actor.status == ActorStatus::Up && !actor.is_wakeup_scheduled {
-            self.schedule_wakeup(slot);
+            self.schedule_wakeup(actor_index);
         }
     }
 
@@ -392,17 +392,17 @@ impl Kernel {
 
     /// Marks an actor as busy for the processing time of the handler that just returned.
     #[inline]
-    pub(crate) fn finish_handler(&mut self, slot: ActorIndex, processing_time: Span) {
+    pub(crate) fn finish_handler(&mut self, actor_index: ActorIndex, processing_time: Span) {
         if processing_time > Span::ZERO {
             let until = self.now + processing_time;
-            let actor = self.actor_mut(slot);
+            let actor = self.actor_mut(actor_index);
             actor.busy_until = actor.busy_until.max(until);
         }
-        self.schedule_wakeup_if_needed(slot);
+        self.schedule_wakeup_if_needed(actor_index);
     }
 
     #[inline]
-    pub(crate) fn scale_by_slowdown(&self, slot: ActorIndex, span: Span) -> Span {
-        span * u64::from(self.actor(slot).slowdown_factor.max(1))
+    pub(crate) fn scale_by_slowdown(&self, actor_index: ActorIndex, span: Span) -> Span {
+        span * u64::from(self.actor(actor_index).slowdown_factor.max(1))
     }
 }

@@ -12,7 +12,7 @@ use crate::trace::{EventKind, TraceRecorder};
 impl Kernel {
     pub(crate) fn set_timer(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         packed_id: u64,
         is_shown_in_ui: bool,
         after: Span,
@@ -20,9 +20,9 @@ impl Kernel {
         set_by_event: EventId,
     ) {
         let from = self.now + processing_time;
-        let (generation, ordinal) = (self.next_schedule_generation(), self.next_sequence_in_instant(slot));
-        let raw = self.actor_id(slot).raw();
-        let (now, actor) = (self.now, self.actor_mut(slot));
+        let (generation, ordinal) = (self.next_schedule_generation(), self.next_sequence_in_instant(actor_index));
+        let raw = self.actor_id(actor_index).raw();
+        let (now, actor) = (self.now, self.actor_mut(actor_index));
         let deadline = actor.clock.monotonic_time(from) + after;
         let time = actor.clock.true_time_at_reading(deadline).max(now);
         let event_queue_key = EventQueueKey::new(time, raw, raw, ordinal, now);
@@ -35,7 +35,7 @@ impl Kernel {
             event_queue_key,
             set_by_event,
         });
-        self.ensure_timer_queued(slot, at);
+        self.ensure_timer_queued(actor_index, at);
     }
 
     /// Ensures that the event queue has an entry for a timer. Timers are usually postponed rather than fired (every heartbeat
@@ -53,15 +53,15 @@ impl Kernel {
     }
 
     /// Reschedules all of an actor's timers after its clock rate has changed.
-    pub(crate) fn reschedule_timers_after_drift(&mut self, slot: ActorIndex) {
-        for at in 0..self.actor(slot).timers.len() {
+    pub(crate) fn reschedule_timers_after_drift(&mut self, actor_index: ActorIndex) {
+        for at in 0..self.actor(actor_index).timers.len() {
             let (now, generation) = (self.now, self.next_schedule_generation());
-            let actor = self.actor_mut(slot);
+            let actor = self.actor_mut(actor_index);
             let (timer, _) = actor.timers.timer_and_queue_entry_at(at);
             timer.generation = generation;
             timer.event_queue_key =
                 timer.event_queue_key.with_time(actor.clock.true_time_at_reading(timer.deadline).max(now));
-            self.ensure_timer_queued(slot, at);
+            self.ensure_timer_queued(actor_index, at);
         }
     }
 
@@ -92,47 +92,47 @@ impl Kernel {
         })
     }
 
-    pub(crate) fn cancel_timer(&mut self, slot: ActorIndex, packed_id: u64) {
-        self.actor_mut(slot).timers.remove(packed_id);
+    pub(crate) fn cancel_timer(&mut self, actor_index: ActorIndex, packed_id: u64) {
+        self.actor_mut(actor_index).timers.remove(packed_id);
     }
 
     /// Whether the event queue entry with this generation belongs to one of the actor's pending timers and matches that timer's
     /// current due time.
-    pub(super) fn is_timer_entry_still_valid(&self, slot: ActorIndex, generation: u32) -> bool {
-        self.actor(slot).timers.is_queue_entry_current(generation)
+    pub(super) fn is_timer_entry_still_valid(&self, actor_index: ActorIndex, generation: u32) -> bool {
+        self.actor(actor_index).timers.is_queue_entry_current(generation)
     }
 
-    pub(crate) fn is_timer_set(&self, slot: ActorIndex, packed_id: u64) -> bool {
-        self.actor(slot).timers.get(packed_id).is_some()
+    pub(crate) fn is_timer_set(&self, actor_index: ActorIndex, packed_id: u64) -> bool {
+        self.actor(actor_index).timers.get(packed_id).is_some()
     }
 
     /// Removes the expired timer `packed_id`, records its firing as an event, and returns that event's ID.
     pub(crate) fn fire_timer(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         packed_id: u64,
         trace: &mut TraceRecorder<'_>,
     ) -> EventId {
-        let trigger = self.actor_mut(slot).timers.remove(packed_id).map(|timer| timer.set_by_event);
-        self.begin_event_inlined(Some(slot), EventKind::Timer(packed_id), trigger, packed_id, trace)
+        let trigger = self.actor_mut(actor_index).timers.remove(packed_id).map(|timer| timer.set_by_event);
+        self.begin_event_inlined(Some(actor_index), EventKind::Timer(packed_id), trigger, packed_id, trace)
     }
 
     // --- disks ---
 
     /// Returns whether the disk accepts a write, and schedules a failure notification if not. All writes are rejected until
     /// the node is notified, so that a later write cannot survive without an earlier one.
-    pub(crate) fn try_accept_disk_write(&mut self, slot: ActorIndex) -> bool {
-        let disk = &self.actor(slot).disk;
+    pub(crate) fn try_accept_disk_write(&mut self, actor_index: ActorIndex) -> bool {
+        let disk = &self.actor(actor_index).disk;
         if !disk.is_failing && !disk.is_full {
             return !disk.has_unreported_failure;
         }
-        self.queue_disk_failure(slot);
+        self.queue_disk_failure(actor_index);
         false
     }
 
     /// Records that the node has been notified of its disk failure.
-    pub(crate) fn mark_disk_failure_reported(&mut self, slot: ActorIndex) {
-        self.actor_mut(slot).disk.has_unreported_failure = false;
+    pub(crate) fn mark_disk_failure_reported(&mut self, actor_index: ActorIndex) {
+        self.actor_mut(actor_index).disk.has_unreported_failure = false;
     }
 
     fn queue_disk_failure(&mut self, actor_index: ActorIndex) {
@@ -180,11 +180,11 @@ impl Kernel {
     }
 
     /// Completes the oldest sync. If the disk is failing, schedules a failure notification and returns `None`.
-    pub(crate) fn finish_sync(&mut self, slot: ActorIndex) -> Option<PendingSync> {
-        let disk = &mut self.actor_mut(slot).disk;
+    pub(crate) fn finish_sync(&mut self, actor_index: ActorIndex) -> Option<PendingSync> {
+        let disk = &mut self.actor_mut(actor_index).disk;
         let sync = disk.pending_syncs.pop_front();
         if disk.is_failing {
-            self.queue_disk_failure(slot);
+            self.queue_disk_failure(actor_index);
             return None;
         }
         sync

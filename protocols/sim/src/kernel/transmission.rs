@@ -82,21 +82,21 @@ impl Kernel {
     /// duplicate)` pair of handles for each message that its link duplicated.
     pub(crate) fn send_messages_awaiting_sync(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         completed_sync_count: u64,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) -> SmallVec<[(u32, u32); 2]> {
         let mut copies = SmallVec::new();
-        self.actor_mut(slot).disk.completed_sync_count = completed_sync_count;
-        while let Some((sync, handle)) = self.actor(slot).disk.messages_awaiting_sync.front().copied() {
+        self.actor_mut(actor_index).disk.completed_sync_count = completed_sync_count;
+        while let Some((sync, handle)) = self.actor(actor_index).disk.messages_awaiting_sync.front().copied() {
             if sync.0 >= completed_sync_count {
                 break;
             }
-            self.actor_mut(slot).disk.messages_awaiting_sync.pop_front();
+            self.actor_mut(actor_index).disk.messages_awaiting_sync.pop_front();
             let mut flight = *self.in_flight_messages.get(handle);
             (flight.sent_at, flight.send_event, flight.send_order_within_instant) =
-                (self.now(), event, self.next_sequence_in_instant(slot));
+                (self.now(), event, self.next_sequence_in_instant(actor_index));
             let ends = self.sender_and_receiver(&flight);
             let second = self.transmit(&mut flight, ends, Span::ZERO, trace);
             *self.in_flight_messages.get_mut(handle) = flight;
@@ -114,16 +114,16 @@ impl Kernel {
     fn transmit(
         &mut self,
         flight: &mut InFlightMessage,
-        ends: SenderAndReceiver,
+        endpoints: SenderAndReceiver,
         processing_time: Span,
         trace: &mut TraceRecorder<'_>,
     ) -> Option<Time> {
         let SampledTransmission { arrives_at, outcome, duplicate_arrives_at } =
-            self.sample_transmission(flight, ends, processing_time);
+            self.sample_transmission(flight, endpoints, processing_time);
         (flight.arrives_at, flight.outcome, flight.stage) = (arrives_at, outcome, DeliveryStage::InFlight);
         flight.arrival_generation = self.next_schedule_generation();
         flight.id = self.allocate_message_id();
-        self.record_message_send(flight, ends, trace);
+        self.record_message_send(flight, endpoints, trace);
         duplicate_arrives_at
     }
 
@@ -167,7 +167,7 @@ impl Kernel {
     }
 
     /// Samples a message's arrival time and outcome on a link with loss, duplication, reordering, extra delay, limited bandwidth
-    /// or in-order delivery (the slow path). The message leaves at `depart`, `latency` is its base latency, and `link_key`
+    /// or in-order delivery (the slow path). The message leaves at `departs_at`, `latency` is its base latency, and `link_key`
     /// identifies the link in random draws.
     #[inline(never)]
     fn sample_impaired_transmission(
@@ -175,7 +175,7 @@ impl Kernel {
         flight: InFlightMessage,
         link_key: u64,
         latency: Span,
-        mut depart: Time,
+        mut departs_at: Time,
     ) -> SampledTransmission {
         let (sender, receiver) = (flight.from, flight.to);
         let (keys, now, ordinal) =
@@ -204,8 +204,8 @@ impl Kernel {
         if let Some(bandwidth) = self.link_bytes_per_second(sender, receiver) {
             let wire = Span(u64::from(flight.size_bytes).saturating_mul(1_000_000_000) / bandwidth);
             let ends = self.links.queue_state(sender, receiver);
-            depart = depart.max(ends.busy_until) + wire;
-            ends.busy_until = depart;
+            departs_at = departs_at.max(ends.busy_until) + wire;
+            ends.busy_until = departs_at;
         }
         let outcome = self.decide_delivery_outcome(&flight, lost && !stream);
         let arrives_at = match (stream, outcome) {
@@ -213,17 +213,17 @@ impl Kernel {
                 let latency = if lost { latency * 3 } else { latency };
                 let ends = self.links.queue_state(sender, receiver);
                 ends.latest_scheduled_arrival =
-                    (depart + latency).max(ends.latest_scheduled_arrival + Span(1));
+                    (departs_at + latency).max(ends.latest_scheduled_arrival + Span(1));
                 ends.latest_scheduled_arrival
             }
-            (false, PlannedDeliveryOutcome::Deliver) => depart + latency,
+            (false, PlannedDeliveryOutcome::Deliver) => departs_at + latency,
             // A lost message ends halfway, which is where the timeline draws its cross.
-            (false, _) => depart + Span(latency.0 / 2),
+            (false, _) => departs_at + Span(latency.0 / 2),
         };
         SampledTransmission {
             arrives_at,
             outcome,
-            duplicate_arrives_at: twice.then_some(depart + second + latency),
+            duplicate_arrives_at: twice.then_some(departs_at + second + latency),
         }
     }
 
@@ -281,11 +281,11 @@ impl Kernel {
     }
 
     /// Sets a message's arrival time and fate, replacing any earlier schedule.
-    pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, fate: PlannedDeliveryOutcome) {
+    pub(crate) fn reschedule_arrival(&mut self, handle: u32, arrives: Time, outcome: PlannedDeliveryOutcome) {
         let stamp = self.next_schedule_generation();
         let flight = self.in_flight_messages.get_mut(handle);
         (flight.arrives_at, flight.outcome, flight.stage, flight.arrival_generation) =
-            (arrives, fate, DeliveryStage::InFlight, stamp);
+            (arrives, outcome, DeliveryStage::InFlight, stamp);
         let flight = *flight;
         self.enqueue_arrival(handle, &flight, self.sender_and_receiver(&flight));
     }
@@ -341,14 +341,14 @@ impl Kernel {
     pub(crate) fn record_message_end(
         &self,
         id: MessageId,
-        end: MessageOutcome,
+        outcome: MessageOutcome,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
     ) {
         let Some(trace) = trace.trace.as_deref_mut() else { return };
         let now = self.now();
         let story = &mut trace.story;
-        if let Some(sent) = story.arrows.record_outcome(id, end, now, event) {
+        if let Some(sent) = story.arrows.record_outcome(id, outcome, now, event) {
             story.longest_flight = story.longest_flight.max(now.since(sent).0);
         }
     }
@@ -357,46 +357,46 @@ impl Kernel {
 
     /// Handles a message at its arrival time: delivers, queues, holds or loses it.
     #[inline]
-    pub(crate) fn on_arrival(&mut self, handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
-        let flight = self.in_flight_messages.get(handle);
+    pub(crate) fn on_arrival(&mut self, message_handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
+        let flight = self.in_flight_messages.get(message_handle);
         let (sender, receiver) = (flight.from, flight.to);
         let open =
             flight.outcome == PlannedDeliveryOutcome::Deliver && self.links.get(sender, receiver).is_open();
         if open && self.is_idle(receiver) {
-            return KernelStep::DeliverMessage { actor_index: receiver, message_handle: handle };
+            return KernelStep::DeliverMessage { actor_index: receiver, message_handle };
         }
-        self.on_arrival_slow_path(handle, trace)
+        self.on_arrival_slow_path(message_handle, trace)
     }
 
-    fn on_arrival_slow_path(&mut self, handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
-        let flight = *self.in_flight_messages.get(handle);
+    fn on_arrival_slow_path(&mut self, message_handle: u32, trace: &mut TraceRecorder<'_>) -> KernelStep {
+        let flight = *self.in_flight_messages.get(message_handle);
         match flight.outcome {
             PlannedDeliveryOutcome::LostOnLink => {
-                return self.lose_message(handle, MessageOutcome::LostOnLink, trace);
+                return self.lose_message(message_handle, MessageOutcome::LostOnLink, trace);
             }
             PlannedDeliveryOutcome::Dropped => {
-                return self.lose_message(handle, MessageOutcome::DroppedByCommand, trace);
+                return self.lose_message(message_handle, MessageOutcome::DroppedByCommand, trace);
             }
             PlannedDeliveryOutcome::Deliver => {}
         }
         let link = self.links.get(flight.from, flight.to);
         if link.is_holding_messages && !flight.is_exempt_from_hold {
-            self.in_flight_messages.get_mut(handle).stage = DeliveryStage::HeldOnLink;
+            self.in_flight_messages.get_mut(message_handle).stage = DeliveryStage::HeldOnLink;
             return KernelStep::HandledByKernel;
         }
         if link.blocking_partition_count > 0 {
-            return self.lose_message(handle, MessageOutcome::LostToPartition, trace);
+            return self.lose_message(message_handle, MessageOutcome::LostToPartition, trace);
         }
         if !self.is_running(flight.to) {
-            return self.lose_message(handle, MessageOutcome::ReceiverDown, trace);
+            return self.lose_message(message_handle, MessageOutcome::ReceiverDown, trace);
         }
-        match self.queue_input_unless_idle(flight.to, QueuedActorInput::Message(handle)) {
+        match self.queue_input_unless_idle(flight.to, QueuedActorInput::Message(message_handle)) {
             ActorInputAdmission::HandleNow => {
-                KernelStep::DeliverMessage { actor_index: flight.to, message_handle: handle }
+                KernelStep::DeliverMessage { actor_index: flight.to, message_handle }
             }
             ActorInputAdmission::Queued => KernelStep::HandledByKernel,
             ActorInputAdmission::ActorQueueFull => {
-                self.lose_message(handle, MessageOutcome::QueueFull, trace)
+                self.lose_message(message_handle, MessageOutcome::QueueFull, trace)
             }
         }
     }
@@ -413,31 +413,31 @@ impl Kernel {
     /// Records the delivery of message `id`, which the event `sent_by` sent, and returns the ID of the delivery event.
     pub(crate) fn record_delivery(
         &mut self,
-        slot: ActorIndex,
+        actor_index: ActorIndex,
         (id, sent_by): (MessageId, EventId),
         content_hash: u64,
         trace: &mut TraceRecorder<'_>,
     ) -> EventId {
         let event =
-            self.begin_event_inlined(Some(slot), EventKind::Deliver(id), Some(sent_by), content_hash, trace);
+            self.begin_event_inlined(Some(actor_index), EventKind::Deliver(id), Some(sent_by), content_hash, trace);
         self.record_message_end(id, MessageOutcome::Delivered, event, trace);
         event
     }
 
-    /// Records the loss of a message as an event, with `end` as the reason, and frees its handle. Always returns
+    /// Records the loss of a message as an event, with `outcome` as the reason, and frees its handle. Always returns
     /// [`KernelStep::HandledByKernel`].
     #[cold]
     pub(crate) fn lose_message(
         &mut self,
         handle: u32,
-        end: MessageOutcome,
+        outcome: MessageOutcome,
         trace: &mut TraceRecorder<'_>,
     ) -> KernelStep {
         let flight = *self.in_flight_messages.get(handle);
-        let content = mix_word(u64::from(flight.from) << 32 | u64::from(flight.to), end as u64);
+        let content = mix_word(u64::from(flight.from) << 32 | u64::from(flight.to), outcome as u64);
         let event =
             self.begin_event(None, EventKind::Lost(flight.id), Some(flight.send_event), content, trace);
-        self.record_message_end(flight.id, end, event, trace);
+        self.record_message_end(flight.id, outcome, event, trace);
         self.in_flight_messages.remove(handle);
         KernelStep::HandledByKernel
     }

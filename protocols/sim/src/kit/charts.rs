@@ -136,14 +136,14 @@ impl Axis {
 }
 
 impl PlottedQuantity {
-    /// Plots one curve per actor: value number `index` in the actor's latest fact named `fact`.
-    pub const fn fact_value_per_actor(fact: &'static str, index: u8) -> Self {
-        Self::Fact { name: fact, value: index, sum: false }
+    /// Plots one curve per actor: value number `value_index` in the actor's latest fact named `fact`.
+    pub const fn fact_value_per_actor(fact: &'static str, value_index: u8) -> Self {
+        Self::Fact { name: fact, value: value_index, sum: false }
     }
 
-    /// Plots a single curve: the sum, over all actors, of value number `index` in each actor's latest fact named `fact`.
-    pub const fn fact_value_total(fact: &'static str, index: u8) -> Self {
-        Self::Fact { name: fact, value: index, sum: true }
+    /// Plots a single curve: the sum, over all actors, of value number `value_index` in each actor's latest fact named `fact`.
+    pub const fn fact_value_total(fact: &'static str, value_index: u8) -> Self {
+        Self::Fact { name: fact, value: value_index, sum: true }
     }
 }
 

@@ -68,8 +68,8 @@ impl Experiment {
     }
 
     /// Simulates the run and returns its trace.
-    pub fn run(self, length: Span) -> Trace {
-        Self::record_trace(&mut *self.lab.start(self.into_setup(length)))
+    pub fn run(self, duration: Span) -> Trace {
+        Self::record_trace(&mut *self.lab.start(self.into_setup(duration)))
     }
 
     /// Simulates the run for `length`, and returns the result of calling `measure` with its trace and end time.
@@ -77,9 +77,9 @@ impl Experiment {
         measure(&self.run(length), Time::ZERO + length)
     }
 
-    /// Returns the setup for a run that lasts `length`, without running it. Use this to inspect the cluster: start a cluster from
+    /// Returns the setup for a run that lasts `duration`, without running it. Use this to inspect the cluster: start a cluster from
     /// the setup, and pass it to [`Experiment::record_trace`].
-    pub fn into_setup(self, length: Span) -> RunSetup {
+    pub fn into_setup(self, duration: Span) -> RunSetup {
         let Self { lab, parameters, seed, commands } = self;
         for timed in &commands {
             debug_assert!(lab.check(&timed.command, &parameters).is_ok(), "the lab rejects {timed:?}");
@@ -88,7 +88,7 @@ impl Experiment {
             parameters,
             seed,
             chaos: ChaosLevel::None,
-            end: Time::ZERO + length,
+            end: Time::ZERO + duration,
             commands: commands.into(),
         }
     }

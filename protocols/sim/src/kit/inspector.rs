@@ -58,14 +58,14 @@ impl TableRow {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// Iterates over all nodes as `(ID, volatile state, durable state)`. `kind` selects one variant of the volatile state, as in
+    /// Iterates over all nodes as `(ID, volatile state, durable state)`. `select_variant` selects one variant of the volatile state, as in
     /// `cluster.nodes_with_disks(Actor::server)`. That state is `None` for a node that is down or of another variant.
     pub fn nodes_with_disks<T: 'a>(
         &self,
-        kind: fn(&P::Actor) -> Option<&T>,
+        select_variant: fn(&P::Actor) -> Option<&T>,
     ) -> impl Iterator<Item = (ActorId, Option<&'a T>, &'a P::Durable)> + Clone {
         let nodes = self.actors.iter().filter(|(id, ..)| id.is_node());
-        nodes.map(move |(id, state, durable)| (*id, state.and_then(kind), *durable))
+        nodes.map(move |(id, state, durable)| (*id, state.and_then(select_variant), *durable))
     }
 }
 

@@ -124,10 +124,10 @@ impl Trace {
         self.events.iter().filter(|event| event.kind == EventKind::DiskSynced).count() as f64
     }
 
-    /// The longest period before `end` with no successful operation. Only operations for which `test` returns true are
+    /// The longest period before `end` with no successful operation. Only operations for which `is_relevant` returns true are
     /// considered.
-    pub fn longest_outage(&self, end: Time, test: fn(&OperationRecord) -> bool) -> Span {
-        let successes = self.story.operations.iter().filter(|operation| operation.is_ok() && test(operation));
+    pub fn longest_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Span {
+        let successes = self.story.operations.iter().filter(|operation| operation.is_ok() && is_relevant(operation));
         let mut times: Vec<Time> = successes.filter_map(|operation| operation.completed).collect();
         times.extend([Time::ZERO, end]);
         times.sort_unstable();

@@ -6,10 +6,10 @@ use crate::time::{Span, Time};
 use crate::whiteboard::{DiagramItem, Grid, GridRow, ItemStyle, Panel, TraceSoFar, Violation};
 
 impl Grid {
-    /// A grid without rows. `corner` is the heading above the row headings.
-    pub fn with_columns(corner: &str, column_headings: impl IntoIterator<Item = impl ToString>) -> Self {
+    /// A grid without rows. `corner_label` is the heading above the row headings.
+    pub fn with_columns(corner_label: &str, column_headings: impl IntoIterator<Item = impl ToString>) -> Self {
         let column_headings = column_headings.into_iter().map(|column| column.to_string()).collect();
-        Self { corner_label: corner.to_owned(), column_headings, ..Self::default() }
+        Self { corner_label: corner_label.to_owned(), column_headings, ..Self::default() }
     }
 
     /// Appends a row. A cell that is `None` stays empty.

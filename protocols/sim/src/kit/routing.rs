@@ -9,13 +9,13 @@ use serde::Serialize;
 const MAX_REDIRECTS: u8 = 3;
 
 /// Picks one of the first `node_count` nodes uniformly at random.
-pub fn random_node(node_count: u16, mut draw: KeyedRng) -> ActorId {
-    ActorId::node(1 + u16::try_from(draw.random_below(node_count.into())).unwrap_or_default())
+pub fn random_node(node_count: u16, mut rng: KeyedRng) -> ActorId {
+    ActorId::node(1 + u16::try_from(rng.random_below(node_count.into())).unwrap_or_default())
 }
 
 /// Picks one of `candidates` uniformly at random, or n1 if there are none.
-pub fn random_among(candidates: &[ActorId], mut draw: KeyedRng) -> ActorId {
-    let index = usize::try_from(draw.random_below(candidates.len() as u64)).unwrap_or_default();
+pub fn random_among(candidates: &[ActorId], mut rng: KeyedRng) -> ActorId {
+    let index = usize::try_from(rng.random_below(candidates.len() as u64)).unwrap_or_default();
     candidates.get(index).copied().unwrap_or(ActorId::node(1))
 }
 

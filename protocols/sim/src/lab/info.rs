@@ -257,14 +257,14 @@ impl GuaranteeClaim {
         Self { within: Some(time_bound), ..Self::always(guarantee, tolerated_faults) }
     }
 
-    /// Creates the guarantee that clients get responses within `recovery_time` after all faults heal. With `partial_heal`,
+    /// Creates the guarantee that clients get responses within `recovery_time` after all faults heal. With `holds_with_majority_healed`,
     /// healing a majority of the nodes is enough.
-    pub fn liveness(recovery_time: Span, partial_heal: bool, tolerated_faults: &[FaultClass]) -> Self {
+    pub fn liveness(recovery_time: Span, holds_with_majority_healed: bool, tolerated_faults: &[FaultClass]) -> Self {
         Self {
             guarantee: "progress",
             stands: tolerated_faults.to_vec(),
             within: Some(recovery_time),
-            partial_heal,
+            partial_heal: holds_with_majority_healed,
         }
     }
 }

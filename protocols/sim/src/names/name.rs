@@ -170,10 +170,10 @@ impl Name {
     }
 
     /// Maps a text's wording in an earlier release to its current wording. Use it when the old wording must keep working, because
-    /// it is hashed or because lesson goals can match it; goals then accept both. Each `{}` in `released` captures any text,
-    /// which `current` inserts with `{}` in the same order, or by position with `{1}`, `{2}`.
-    pub const fn reworded(released: &'static str, current: &'static str) -> Self {
-        Self::new(NameKind::RewordedText, released, current)
+    /// it is hashed or because lesson goals can match it; goals then accept both. Each `{}` in `old_wording` captures any text,
+    /// which `new_wording` inserts with `{}` in the same order, or by position with `{1}`, `{2}`.
+    pub const fn reworded(old_wording: &'static str, new_wording: &'static str) -> Self {
+        Self::new(NameKind::RewordedText, old_wording, new_wording)
     }
 
     /// Adds an alias that users see and may type, for an ID that is not the standard term.
