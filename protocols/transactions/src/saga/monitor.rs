@@ -32,11 +32,11 @@ impl TrackedOrder {
         Self { purchase, accepted_at, outcome: None, times_applied_by_step: SortedMap::new() }
     }
 
-    /// Records that a step or compensation has been applied `times` times, and checks that this is allowed.
-    fn record_step(&mut self, key: IdempotencyKey, times: u32, report: &mut MonitorReport) {
-        self.times_applied_by_step.insert((key.step, key.undo), times);
-        report.violation_if(times > 1, StepAppliedAtMostOnce, || {
-            format!("{} was applied {}", key.describe(), format_repeat_count(times))
+    /// Records that a step or compensation has been applied `apply_count` times, and checks that this is allowed.
+    fn record_step(&mut self, key: IdempotencyKey, apply_count: u32, report: &mut MonitorReport) {
+        self.times_applied_by_step.insert((key.step, key.undo), apply_count);
+        report.violation_if(apply_count > 1, StepAppliedAtMostOnce, || {
+            format!("{} was applied {}", key.describe(), format_repeat_count(apply_count))
         });
         report.violation_if(!self.matches_outcome(), Atomicity, || {
             format!("{} was applied after the order had finished", key.describe())

@@ -30,8 +30,8 @@ impl TheatreShow {
     }
 
     /// The shard that sells this show's seats. Show `n` is placed on the same shard as account `n + 1`.
-    pub fn selling_shard(self, branches: &AccountPlacement) -> ActorId {
-        branches.shard_of(Account(self.0 + 1))
+    pub fn selling_shard(self, placement: &AccountPlacement) -> ActorId {
+        placement.shard_of(Account(self.0 + 1))
     }
 }
 
@@ -87,11 +87,11 @@ pub const SAGA_STEPS: [SagaStep; 3] = [ChargeBuyer, BookSeat, PaySeller];
 impl SagaStep {
     /// The participant that runs this step of the purchase `item`: the shard that stores the account or the seats that the step
     /// changes.
-    pub fn executing_shard(self, item: &Purchase, branches: &AccountPlacement) -> ActorId {
+    pub fn executing_shard(self, item: &Purchase, placement: &AccountPlacement) -> ActorId {
         match self {
-            ChargeBuyer => branches.shard_of(item.account),
-            BookSeat => item.show.selling_shard(branches),
-            PaySeller => branches.shard_of(Account::SELLER),
+            ChargeBuyer => placement.shard_of(item.account),
+            BookSeat => item.show.selling_shard(placement),
+            PaySeller => placement.shard_of(Account::SELLER),
         }
     }
 }

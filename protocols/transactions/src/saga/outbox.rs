@@ -124,8 +124,8 @@ impl Outbox {
         self.arm_resend_timer(context);
     }
 
-    fn build_message(&self, key: IdempotencyKey, parcel: OutboxMessage) -> Message {
-        match parcel.what {
+    fn build_message(&self, key: IdempotencyKey, queued: OutboxMessage) -> Message {
+        match queued.what {
             Do(item) => Message::Do { key, item, settled: orchestrator_low_water_mark(self.log()) },
             Came(outcome) => Message::Came { key, outcome },
         }

@@ -172,24 +172,24 @@ fn describe_result(key: IdempotencyKey, outcome: StepOutcome, change: Option<Par
 /// The balance of each of a participant's accounts, according to its log.
 pub(super) fn balances<'a>(
     shard: ActorId,
-    branches: &AccountPlacement,
+    placement: &AccountPlacement,
     log: &'a SagaLog,
 ) -> impl Iterator<Item = (Account, Coins)> + use<'a> {
-    let opening = branches.opening;
-    let till = (branches.shard_of(Account::SELLER) == shard).then_some(Account::SELLER);
-    branches.accounts_on(shard).chain(till).map(move |account| (account, log.balance(account, opening)))
+    let opening = placement.opening;
+    let till = (placement.shard_of(Account::SELLER) == shard).then_some(Account::SELLER);
+    placement.accounts_on(shard).chain(till).map(move |account| (account, log.balance(account, opening)))
 }
 
 /// The number of free seats for each show that `shard` sells, according to its `log`. There are `shows` shows in all, and each
 /// starts with `initial_seats` seats.
 pub(super) fn free_seats<'a>(
     shard: ActorId,
-    branches: &AccountPlacement,
+    placement: &AccountPlacement,
     (shows, initial_seats): (u8, u64),
     log: &'a SagaLog,
 ) -> impl Iterator<Item = (TheatreShow, u64)> + use<'a> {
-    let branches = *branches;
-    let here = (0..shows).map(TheatreShow).filter(move |show| show.selling_shard(&branches) == shard);
+    let placement = *placement;
+    let here = (0..shows).map(TheatreShow).filter(move |show| show.selling_shard(&placement) == shard);
     here.map(move |show| (show, log.free_seats(show, initial_seats)))
 }
 

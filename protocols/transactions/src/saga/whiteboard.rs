@@ -110,10 +110,10 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let is_stuck = past.shown_violation().is_some_and(|it| liveness.contains(&it.id));
     let diagnose = |it: &ShownOrder| it.find_anomaly().or_else(|| it.describe_stall().filter(|_| is_stuck));
     let anomaly = order.as_ref().filter(|_| violation.is_some()).and_then(diagnose);
-    let culprit = anomaly.as_ref().map(|(key, _)| *key);
-    let mut messages = sequence_panel(cluster, past, &facts, order.as_ref(), culprit);
+    let violating_step = anomaly.as_ref().map(|(key, _)| *key);
+    let mut messages = sequence_panel(cluster, past, &facts, order.as_ref(), violating_step);
     whiteboard_helpers::add_violation_note(&mut messages, anomaly.as_ref().map(|(_, text)| &**text), past);
-    Whiteboard { panels: vec![messages, steps_panel(cluster.settings, &logs, order.as_ref(), culprit)] }
+    Whiteboard { panels: vec![messages, steps_panel(cluster.settings, &logs, order.as_ref(), violating_step)] }
 }
 
 /// The order that a fact is about.
@@ -127,14 +127,14 @@ fn order_of_fact(fact: &Fact) -> Option<OrderId> {
     }
 }
 
-/// Builds the panel with a sequence diagram of the messages and steps of `order`. `culprit` is the step or compensation blamed
-/// for a violation, if any.
+/// Builds the panel with a sequence diagram of the messages and steps of `order`. `violating_step` is the step or compensation
+/// blamed for a violation, if any.
 fn sequence_panel(
     cluster: &Cluster<'_, Saga>,
     past: &TraceSoFar<'_>,
     facts: &RecordedFacts<'_>,
     order: Option<&ShownOrder>,
-    culprit: Option<IdempotencyKey>,
+    violating_step: Option<IdempotencyKey>,
 ) -> Panel {
     let (branches, id) = (cluster.settings.account_placement(), order.map(|order| order.id));
     let own = || facts.iter().filter(|(.., fact)| id.is_some() && order_of_fact(fact) == id);
@@ -166,7 +166,7 @@ fn sequence_panel(
         };
         sequence.add_point(at, node, DiagramItem::new(text, style));
     }
-    let is_open = culprit.is_none() && order.is_some_and(|order| order.outcome.is_none());
+    let is_open = violating_step.is_none() && order.is_some_and(|order| order.outcome.is_none());
     let title = order.map_or("Saga for an order".to_owned(), |ShownOrder { id, purchase, .. }| {
         format!("Saga for order {id}: one “{}” seat for {} coins", purchase.show, purchase.price)
     });
@@ -185,12 +185,12 @@ fn arrow_label(kind: &'static str) -> Option<&'static str> {
 }
 
 /// Builds the panel that shows the state of the three steps of `order` from top to bottom, with the compensations of the first
-/// two beside them. `culprit` is the step or compensation to highlight as the cause of a violation.
+/// two beside them. `violating_step` is the step or compensation to highlight as the cause of a violation.
 fn steps_panel(
     settings: &Settings,
     logs: &LogsByNode<'_>,
     order: Option<&ShownOrder>,
-    culprit: Option<IdempotencyKey>,
+    violating_step: Option<IdempotencyKey>,
 ) -> Panel {
     const STEP_AND_COMPENSATION_CARDS: [(SagaStep, bool, &str); 5] = [
         (ChargeBuyer, false, "1. Charge account"),
@@ -211,7 +211,7 @@ fn steps_panel(
                 1 => ("applied".to_owned(), if undo { InTransition } else { Leader }),
                 times => (format!("applied {times} times"), Violation),
             };
-            let style = if culprit == Some(key) { Violation } else { style };
+            let style = if violating_step == Some(key) { Violation } else { style };
             card.heading = DiagramItem::new(&format!("{name}\n{state} at {node}"), style).selecting(node);
             let log = logs.iter().find(|(of, _)| *of == node).filter(|_| !undo);
             let value = log.map(|(_, log)| describe_balance_or_seats(settings, log, step, order.purchase));

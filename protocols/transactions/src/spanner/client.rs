@@ -2,7 +2,7 @@
 //! transaction reads under locks at the leaders, and then asks all groups to commit. A read-only transaction
 //! takes no locks and may use any replica.
 
-use self::AttemptPhase::{Committing, Declining, Locking, SnapshotRead};
+use self::AttemptPhase::{Committing, DecliningOverdraft, Locking, SnapshotRead};
 use super::groups::{GroupLayout, LeaderCache};
 use super::message::CommitRequest;
 use super::{AttemptResponse, Ballot, Context, Fact, LockSet, Message, ReadMode, Settings, Spanner, Timer};
@@ -14,7 +14,7 @@ use sim::client::split_target_node;
 use sim::prelude::*;
 use std::sync::Arc;
 
-type Request = bank::AddressedRequest<TransactionRequest>;
+type AddressedTransaction = bank::AddressedRequest<TransactionRequest>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 enum AttemptPhase {
@@ -24,7 +24,7 @@ enum AttemptPhase {
     Locking,
     /// The transaction is being declined for insufficient funds, and the field is the household's combined balance. The client
     /// releases its locks and checks that it held them throughout, since otherwise its reads may be inconsistent.
-    Declining(Coins),
+    DecliningOverdraft(Coins),
     Committing,
 }
 
@@ -55,26 +55,26 @@ pub struct HouseholdClient {
 
 impl Requests for HouseholdClient {
     type Protocol = Spanner;
-    type Request = Request;
+    type Request = AddressedTransaction;
 
     sim::default_pacing!(Timer, Settings);
 
     /// Parses `ann 60` or `ann→bob 20`, or `ann` with an optional `to n2`.
-    fn read(verb: &str, args: &[Arc<str>]) -> Result<Request, String> {
+    fn read(verb: &str, args: &[Arc<str>]) -> Result<AddressedTransaction, String> {
         let (args, node) = split_target_node(args)?;
         let ask = TransactionRequest::parse(verb, args)?;
         if node.is_some() && !ask.is_read_only() {
             return Err("only a read can be sent to a specific replica. Remove “to” and the node".to_owned());
         }
-        Ok(Request { ask, node })
+        Ok(AddressedTransaction { ask, node })
     }
 
-    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<Request> {
+    fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<AddressedTransaction> {
         let (mix, draw) = (context.settings().workload_mix(), context.new_rng());
-        Some(Request { ask: client.memory.workload.random_transaction(mix, draw), node: None })
+        Some(AddressedTransaction { ask: client.memory.workload.random_transaction(mix, draw), node: None })
     }
 
-    fn begin(&mut self, request: &Request, context: &mut Context<'_>) -> (OperationId, ActorId) {
+    fn begin(&mut self, request: &AddressedTransaction, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (settings, order) = (context.settings(), &request.ask);
         let groups = settings.group_layout();
         self.workload.assign_next_request_name(context.me(), settings.workload_mix());
@@ -114,7 +114,7 @@ impl Requests for HouseholdClient {
     /// Starts a new attempt or, if `is_retry` is set, resends the current one to the next replica.
     fn send(
         &mut self,
-        open: &mut OpenRequest<Request>,
+        open: &mut OpenRequest<AddressedTransaction>,
         is_retry: bool,
         context: &mut Context<'_>,
     ) -> Option<Span> {
@@ -142,11 +142,11 @@ impl Requests for HouseholdClient {
         Some(context.settings().timeout)
     }
 
-    fn gave_up(&mut self, open: &OpenRequest<Request>, context: &mut Context<'_>) {
+    fn gave_up(&mut self, open: &OpenRequest<AddressedTransaction>, context: &mut Context<'_>) {
         let order = &open.request.ask;
         context.report_fact(Fact::Client(ClientFact::GaveUp { text: order.to_string().into() }));
         let Some(current) = self.current_attempt.as_mut().filter(|it| it.phase == Locking) else { return };
-        current.phase = Declining(Coins(0));
+        current.phase = DecliningOverdraft(Coins(0));
         current.awaited_groups = participant_groups(order, context.settings().group_layout());
         self.send_requests(order, context);
     }
@@ -168,9 +168,9 @@ impl Requests for HouseholdClient {
                 attempt.values_read.extend(cells.iter().cloned());
                 attempt.lock_ballot_by_group.insert(group, held);
             }
-            (LocksReleased, Declining(_)) => {}
+            (LocksReleased, DecliningOverdraft(_)) => {}
             (Committed { .. }, Committing) => attempt.awaited_groups.clear(),
-            (Wounded, Locking) | (Aborted, Declining(_) | Committing) => {
+            (Wounded, Locking) | (Aborted, DecliningOverdraft(_) | Committing) => {
                 context.rule("transact", || {
                     let txn = &attempt.txn;
                     format!("retries transaction “{txn}” with its original age, because {from} aborted it")
@@ -190,7 +190,7 @@ impl Requests for HouseholdClient {
         let (outcome, (output, response)) = match attempt.phase {
             Locking => {
                 let lacks = order.overdrawn_balance(&attempt.values_read, mix.opening);
-                attempt.phase = lacks.map_or(Committing, Declining);
+                attempt.phase = lacks.map_or(Committing, DecliningOverdraft);
                 let txn = &attempt.txn;
                 context.rule("transact", || match lacks {
                     None => format!(
@@ -204,7 +204,7 @@ impl Requests for HouseholdClient {
                 attempt.awaited_groups = participant_groups(&order, groups);
                 return client.memory.send_requests(&order, context);
             }
-            Declining(left) => {
+            DecliningOverdraft(left) => {
                 (OperationOutcome::Failed, workload.record_insufficient_funds(&order, left, &seen, mix))
             }
             SnapshotRead(_) | Committing => {
@@ -220,33 +220,33 @@ impl Requests for HouseholdClient {
 }
 
 /// The coordinator group: the one that stores the first account written.
-fn coordinator_group(order: &TransactionRequest, groups: GroupLayout) -> u16 {
-    order.books.first().map_or(0, |(account, _)| groups.group_storing(*account))
+fn coordinator_group(request: &TransactionRequest, groups: GroupLayout) -> u16 {
+    request.books.first().map_or(0, |(account, _)| groups.group_storing(*account))
 }
 
 /// The groups that store the transaction's read set.
-fn participant_groups(order: &TransactionRequest, groups: GroupLayout) -> SortedSet<u16> {
-    order.looks.iter().map(|account| groups.group_storing(*account)).collect()
+fn participant_groups(request: &TransactionRequest, groups: GroupLayout) -> SortedSet<u16> {
+    request.looks.iter().map(|account| groups.group_storing(*account)).collect()
 }
 
 impl HouseholdClient {
     /// Sends each group its request for the current phase.
-    fn send_requests(&self, order: &TransactionRequest, context: &mut Context<'_>) {
+    fn send_requests(&self, request: &TransactionRequest, context: &mut Context<'_>) {
         let Some(attempt) = &self.current_attempt else { return };
         let ClientAttempt { txn, phase, read_replica_index, awaited_groups, .. } = attempt;
         let groups = context.settings().group_layout();
-        let (first, all) = (coordinator_group(order, groups), participant_groups(order, groups));
+        let (first, all) = (coordinator_group(request, groups), participant_groups(request, groups));
         let others = all.iter().copied().filter(|group| *group != first);
         let part: Arc<[u16]> = [first].into_iter().chain(others).collect();
         // While it holds locks, the client contacts every group, which keeps the locks from timing out.
         let holds = matches!(phase, Locking | Committing);
         for group in all.into_iter().filter(|group| holds || awaited_groups.contains(group)) {
             let here = |account: &Account| groups.group_storing(*account) == group;
-            let accounts = order.looks.iter().copied().filter(here).collect();
-            let books = order.books.iter().filter(|(account, _)| here(account));
+            let accounts = request.looks.iter().copied().filter(here).collect();
+            let books = request.books.iter().filter(|(account, _)| here(account));
             let held = attempt.lock_ballot_by_group.get(&group).copied().unwrap_or_default();
             let txn = txn.clone();
-            let message = match (phase, order.books.first()) {
+            let message = match (phase, request.books.first()) {
                 (SnapshotRead(at), _) => {
                     let look = Message::Look { number: txn.number, at: *at, accounts };
                     context.send(groups.member_at_index(group, *read_replica_index), look);
@@ -256,7 +256,7 @@ impl HouseholdClient {
                     let (books, to) = (books.copied().collect(), self.leader_cache.leader(first, groups));
                     Message::Commit(CommitRequest { txn, held, books, primary, groups: part.clone(), to })
                 }
-                (Declining(_), _) => Message::Release { txn, held },
+                (DecliningOverdraft(_), _) => Message::Release { txn, held },
                 _ => {
                     let books = books.map(|(account, _)| *account).collect();
                     Message::Read { txn, claim: LockSet { looks: accounts, books } }

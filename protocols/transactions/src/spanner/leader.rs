@@ -44,8 +44,8 @@ impl Leader {
     /// Creates the leader state for a replica that has won a majority of votes and made its log durable. Other leaders' leases
     /// have expired, so the timestamps that they assigned are in the past. If this replica merely moved to a higher ballot, its
     /// own may not be, so it waits for them to pass before serving.
-    pub fn from_election_win(base: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
-        let (groups, me, disk) = (context.settings().group_layout(), context.me(), &base.disk);
+    pub fn from_election_win(core: &mut ReplicaCore, context: &mut Context<'_>) -> Self {
+        let (groups, me, disk) = (context.settings().group_layout(), context.me(), &core.disk);
         let (log_len_at_election, ballot, group) = (disk.log.len(), disk.accepted, groups.group_of_node(me));
         let progress = |node| ReplicaProgress {
             durable_log_len: if node == me { log_len_at_election } else { 0 },
@@ -55,14 +55,14 @@ impl Leader {
         };
         let replica_progress = groups.members(group).map(|node| (node, progress(node))).collect();
         let waits = !context.settings().potholes.old_lease_ignored;
-        let max_inherited_timestamp = if waits { base.last } else { Time::ZERO };
-        base.last = base.last.max(truetime_now(context).latest);
-        context.report_fact(Fact::Leads { group, ballot, after: base.last });
+        let max_inherited_timestamp = if waits { core.last } else { Time::ZERO };
+        core.last = core.last.max(truetime_now(context).latest);
+        context.report_fact(Fact::Leads { group, ballot, after: core.last });
         Self {
             replica_progress,
             log_len_at_election,
             max_inherited_timestamp,
-            transaction_manager: TransactionManager::new(base.last),
+            transaction_manager: TransactionManager::new(core.last),
             ..Self::default()
         }
     }
@@ -92,11 +92,11 @@ impl Leader {
         }
     }
 
-    pub fn on_append_ack(&mut self, from: ActorId, length: u64, sent_at: Time, context: &Context<'_>) {
+    pub fn on_append_ack(&mut self, from: ActorId, acked_log_len: u64, sent_at: Time, context: &Context<'_>) {
         let Some(peer) = self.replica_progress.get_mut(&from) else { return };
-        peer.durable_log_len = peer.durable_log_len.max(length);
-        peer.matched_log_len = peer.matched_log_len.max(length);
-        peer.next_index = peer.next_index.max(length);
+        peer.durable_log_len = peer.durable_log_len.max(acked_log_len);
+        peer.matched_log_len = peer.matched_log_len.max(acked_log_len);
+        peer.next_index = peer.next_index.max(acked_log_len);
         peer.lease_vote_expiry = peer.lease_vote_expiry.max(sent_at + context.settings().lease);
     }
 
@@ -106,26 +106,26 @@ impl Leader {
     }
 
     /// Sends a heartbeat, which renews the lease and resends unacknowledged records.
-    pub fn send_heartbeat(&mut self, base: &ReplicaCore, context: &mut Context<'_>) {
+    pub fn send_heartbeat(&mut self, core: &ReplicaCore, context: &mut Context<'_>) {
         let (me, lease) = (context.me(), context.settings().lease);
         let own_vote = truetime_now(context).earliest + lease;
         for (node, peer) in self.replica_progress.iter_mut() {
             if *node == me {
                 peer.lease_vote_expiry = peer.lease_vote_expiry.max(own_vote);
             } else {
-                let length = base.disk.log.len();
+                let length = core.disk.log.len();
                 let is_close = length.saturating_sub(peer.matched_log_len) <= MAX_RESENT_RECORDS;
                 peer.next_index = if is_close { peer.matched_log_len } else { length };
             }
         }
-        self.send_appends(true, base, context);
+        self.send_appends(true, core, context);
     }
 
     /// Sends each follower the records that it has not been sent yet. A heartbeat goes to every follower,
     /// even if it is empty.
-    fn send_appends(&mut self, is_heartbeat: bool, base: &ReplicaCore, context: &mut Context<'_>) {
-        let (me, disk, sent) = (context.me(), &base.disk, truetime_now(context).earliest);
-        let (ballot, chosen, safe) = (disk.accepted, disk.applied, base.safe);
+    fn send_appends(&mut self, is_heartbeat: bool, core: &ReplicaCore, context: &mut Context<'_>) {
+        let (me, disk, sent) = (context.me(), &core.disk, truetime_now(context).earliest);
+        let (ballot, chosen, safe) = (disk.accepted, disk.applied, core.safe);
         for (node, peer) in self.replica_progress.iter_mut().filter(|(node, _)| **node != me) {
             if is_heartbeat || peer.next_index < disk.log.len() {
                 let (from, records) = (peer.next_index, disk.records_from(peer.next_index));
@@ -139,16 +139,16 @@ impl Leader {
 
     /// The leader's ballot and lease expiry time if it may serve requests now. Returns `None` if it holds no valid lease or has
     /// not yet caught up with the log that it inherited.
-    fn lease_if_serving(&self, base: &ReplicaCore, context: &Context<'_>) -> Option<BallotAndLease> {
+    fn lease_if_serving(&self, core: &ReplicaCore, context: &Context<'_>) -> Option<BallotAndLease> {
         let lease = self.lease_expiry();
         let leads = self.is_serving && truetime_now(context).latest <= lease;
-        leads.then_some(BallotAndLease { ballot: base.disk.accepted, lease })
+        leads.then_some(BallotAndLease { ballot: core.disk.accepted, lease })
     }
 
     /// Handles a request for the leader. A leader that cannot serve yet ignores it, and the sender retries.
-    pub fn on_leader_request(&mut self, request: Message, base: &mut ReplicaCore, context: &mut Context<'_>) {
-        match self.lease_if_serving(base, context) {
-            Some(term) => self.transaction_manager.on_message(request, term, base, context),
+    pub fn on_leader_request(&mut self, request: Message, core: &mut ReplicaCore, context: &mut Context<'_>) {
+        match self.lease_if_serving(core, context) {
+            Some(term) => self.transaction_manager.on_message(request, term, core, context),
             None => context.rule("lead", || {
                 "ignores the request because it has no valid lease or has not caught up with the log"
                     .to_owned()
@@ -162,11 +162,11 @@ impl Leader {
 
     /// Makes all possible progress: applies chosen records, advances transactions, serves reads and
     /// replicates. Runs after every event.
-    pub fn make_progress(&mut self, base: &mut ReplicaCore, context: &mut Context<'_>) {
+    pub fn make_progress(&mut self, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let chosen = self.quorum_value(|peer| peer.durable_log_len);
-        base.apply_chosen_records(chosen, true, context);
+        core.apply_chosen_records(chosen, true, context);
         if !self.is_serving
-            && base.disk.applied >= self.log_len_at_election
+            && core.disk.applied >= self.log_len_at_election
             && truetime_now(context).is_definitely_after(self.max_inherited_timestamp)
         {
             self.is_serving = true;
@@ -174,22 +174,22 @@ impl Leader {
                 let records = pluralize(self.log_len_at_election, "record");
                 format!("starts serving, because a majority has stored the log that it inherited ({records})")
             });
-            for txn in base.disk.store.prepared.keys() {
+            for txn in core.disk.store.prepared.keys() {
                 context.report_fact(Fact::Inherits { txn: txn.clone() });
             }
         }
         let mut due = None;
-        if let Some(term) = self.lease_if_serving(base, context) {
-            due = self.transaction_manager.advance_all(term, base, context);
-            base.serve_safe_reads(context);
+        if let Some(term) = self.lease_if_serving(core, context) {
+            due = self.transaction_manager.advance_all(term, core, context);
+            core.serve_safe_reads(context);
         }
         // The number of records that are durable here or covered by a sync in progress.
         let requested_len = self.pending_log_syncs.back().map_or(self.log_len_at_election, |(_, len)| *len);
-        if let Some(sync) = base.unsynced.pending_sync().filter(|_| requested_len < base.disk.log.len()) {
-            self.pending_log_syncs.push_back((sync, base.disk.log.len()));
+        if let Some(sync) = core.unsynced.pending_sync().filter(|_| requested_len < core.disk.log.len()) {
+            self.pending_log_syncs.push_back((sync, core.disk.log.len()));
         }
-        self.send_appends(false, base, context);
-        let due = due.into_iter().chain(base.time_until_read_servable(context)).min();
+        self.send_appends(false, core, context);
+        let due = due.into_iter().chain(core.time_until_read_servable(context)).min();
         let deadline = due.map(|left| context.monotonic_time() + left);
         self.wake_timer.set(Timer::CommitWaitOrReadDue, deadline, context);
     }

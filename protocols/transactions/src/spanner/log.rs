@@ -114,9 +114,9 @@ impl DurableState {
         open.any(|record| matches!(record, LogRecord::Settle { txn: settled, .. } if settled == txn))
     }
 
-    /// The transaction's commit timestamp, if it has committed a write to the account `primary`.
-    pub fn commit_timestamp_of(&self, primary: Account, txn: &TransactionAttempt) -> Option<Time> {
-        self.store.versions(primary).iter().rfind(|version| version.txn == *txn).map(|version| version.at)
+    /// The transaction's commit timestamp, if it has committed a write to `account`.
+    pub fn commit_timestamp_of(&self, account: Account, txn: &TransactionAttempt) -> Option<Time> {
+        self.store.versions(account).iter().rfind(|version| version.txn == *txn).map(|version| version.at)
     }
 }
 

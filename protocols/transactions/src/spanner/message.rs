@@ -133,15 +133,15 @@ pub enum Message {
     Lacks { ballot: Ballot, from: u64 },
 }
 
-fn describe_prepare_vote(txn: &TransactionAttempt, at: Option<Time>) -> String {
-    match at {
+fn describe_prepare_vote(txn: &TransactionAttempt, prepare_timestamp: Option<Time>) -> String {
+    match prepare_timestamp {
         Some(at) => format!("prepared transaction “{txn}” with prepare timestamp {at}"),
         None => format!("cannot prepare transaction “{txn}” because its locks are not held"),
     }
 }
 
-fn describe_decision(txn: &TransactionAttempt, at: Option<Time>) -> String {
-    match at {
+fn describe_decision(txn: &TransactionAttempt, commit_timestamp: Option<Time>) -> String {
+    match commit_timestamp {
         Some(at) => format!("commit transaction “{txn}” at timestamp {at}"),
         None => format!("abort transaction “{txn}”"),
     }
@@ -158,8 +158,8 @@ pub(super) fn format_accounts(accounts: &[Account]) -> String {
     if accounts.is_empty() { "no accounts".to_owned() } else { sim::kit::join_and(accounts) }
 }
 
-fn describe_lock_modes(claim: &LockSet) -> String {
-    match &*claim.books {
+fn describe_lock_modes(locks: &LockSet) -> String {
+    match &*locks.books {
         [] => "shared locks only".to_owned(),
         books => format!("exclusive locks on {}", format_accounts(books)),
     }
@@ -170,8 +170,8 @@ fn format_values(values: &AccountValues) -> String {
 }
 
 /// Formats writes as a comma-separated list of accounts and signed amounts, such as `ann -60, bob +60`.
-fn format_writes(books: &BalanceChanges) -> String {
-    let writes = books.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
+fn format_writes(changes: &BalanceChanges) -> String {
+    let writes = changes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
     join_or(writes, ", ", "no writes in this group")
 }
 

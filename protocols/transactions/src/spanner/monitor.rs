@@ -81,14 +81,14 @@ impl Monitor {
         history.write_timestamps.push(at);
     }
 
-    fn record_outcome(&mut self, txn: &TransactionAttempt, at: Option<Time>, report: &mut MonitorReport) {
+    fn record_outcome(&mut self, txn: &TransactionAttempt, commit_timestamp: Option<Time>, report: &mut MonitorReport) {
         let outcomes = Arc::make_mut(&mut self.commit_timestamp_by_attempt);
         keep_highest_keys(outcomes, MAX_TRACKED_ENTRIES);
-        let before = *outcomes.entry(txn.clone()).or_insert(at);
-        if before != at {
+        let before = *outcomes.entry(txn.clone()).or_insert(commit_timestamp);
+        if before != commit_timestamp {
             let describe =
                 |at: Option<_>| at.map_or("aborted".into(), |at| format!("committed at timestamp {at}"));
-            let (first, second) = (describe(before), describe(at));
+            let (first, second) = (describe(before), describe(commit_timestamp));
             let sentence = format!("transaction “{txn}” was {first} in one group but {second} in another");
             report.violation(Invariant::Atomicity, sentence);
         }

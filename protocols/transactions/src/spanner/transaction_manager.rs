@@ -100,18 +100,18 @@ impl TransactionManager {
         &mut self,
         message: Message,
         term: BallotAndLease,
-        base: &mut ReplicaCore,
+        core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
         match message {
-            Message::Read { txn, claim } => self.on_locking_read(txn, claim, term, base, context),
+            Message::Read { txn, claim } => self.on_locking_read(txn, claim, term, core, context),
             Message::Commit(request) => {
                 let groups = context.settings().group_layout();
                 if groups.group_storing(request.primary) == groups.group_of_node(context.me()) {
-                    self.on_commit_as_coordinator(request, term, base, context);
+                    self.on_commit_as_coordinator(request, term, core, context);
                 } else {
                     self.leader_cache.record_leader(request.to, groups);
-                    self.on_commit_as_participant(request, term, base, context);
+                    self.on_commit_as_participant(request, term, core, context);
                 }
             }
             Message::Release { txn, held } => {
@@ -128,21 +128,21 @@ impl TransactionManager {
                     // An unknown transaction has either committed or never will, because it cannot commit without its
                     // locks.
                     (None, Some(_)) => {
-                        let at = base.disk.commit_timestamp_of(primary, &txn);
+                        let at = core.disk.commit_timestamp_of(primary, &txn);
                         context.send(by, Message::Settled { txn, at });
                     }
                     _ => {}
                 }
             }
             Message::Settled { txn, at }
-                if base.disk.store.prepared.contains_key(&txn) && !base.disk.has_unapplied_decision(&txn) =>
+                if core.disk.store.prepared.contains_key(&txn) && !core.disk.has_unapplied_decision(&txn) =>
             {
                 context.rule("outcome", || match at {
                     Some(at) => format!("logs that transaction “{txn}” committed at timestamp {at}"),
                     None => format!("logs that transaction “{txn}” aborted"),
                 });
-                base.last = base.last.max(at.unwrap_or_default());
-                base.append_record(LogRecord::Settle { txn, at }, context);
+                core.last = core.last.max(at.unwrap_or_default());
+                core.append_record(LogRecord::Settle { txn, at }, context);
             }
             _ => {}
         }
@@ -155,21 +155,21 @@ impl TransactionManager {
         txn: TransactionAttempt,
         lock_set: LockSet,
         term: BallotAndLease,
-        base: &ReplicaCore,
+        core: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
         if self.last_attempt_by_client.get(&txn.client).is_some_and(|finished| txn.number <= *finished) {
             return reply_to_client(&txn, Wounded, context);
         }
         // A very late request may belong to a transaction that committed under an earlier leader.
-        if lock_set.books.iter().any(|account| base.disk.commit_timestamp_of(*account, &txn).is_some()) {
+        if lock_set.books.iter().any(|account| core.disk.commit_timestamp_of(*account, &txn).is_some()) {
             return;
         }
         let last_heard_at = context.monotonic_time();
         if let Some(open) = self.open_transactions.get_mut(&txn) {
             open.last_heard_at = last_heard_at;
             if open.phase == HoldingLocks {
-                reply_to_client(&txn, lock_granted_response(&open.lock_set, term, base), context);
+                reply_to_client(&txn, lock_granted_response(&open.lock_set, term, core), context);
             }
             return;
         }
@@ -180,7 +180,7 @@ impl TransactionManager {
         let (phase, votes_by_group) = (WaitingForLocks, SortedMap::new());
         let open = OpenTransaction { lock_set, phase, last_heard_at, votes_by_group };
         self.open_transactions.insert(txn.clone(), open);
-        if let Some(holder) = self.try_grant_locks(&txn, term, base, context) {
+        if let Some(holder) = self.try_grant_locks(&txn, term, core, context) {
             context.rule("lock", || format!("makes transaction “{txn}” wait, because transaction “{holder}” is older or already committing"));
             context.report_fact(Fact::Waits { txn, holder });
         }
@@ -193,11 +193,11 @@ impl TransactionManager {
         &mut self,
         txn: &TransactionAttempt,
         term: BallotAndLease,
-        base: &ReplicaCore,
+        core: &ReplicaCore,
         context: &mut Context<'_>,
     ) -> Option<TransactionAttempt> {
         let claim = self.open_transactions.get(txn)?.lock_set.clone();
-        let mut prepared = base.disk.store.prepared.iter();
+        let mut prepared = core.disk.store.prepared.iter();
         let mut holder = prepared.find(|(_, it)| it.claim.conflicts_with(&claim)).map(|(id, _)| id.clone());
         let others = self.open_transactions.iter().filter(|(other, _)| *other != txn);
         let ahead = others.filter(|(other, open)| open.phase != WaitingForLocks || *other < txn);
@@ -217,7 +217,7 @@ impl TransactionManager {
             context.rule("lock", || {
                 format!("grants transaction “{txn}” its locks on {}", join_and(claim.looks.iter()))
             });
-            reply_to_client(txn, lock_granted_response(&claim, term, base), context);
+            reply_to_client(txn, lock_granted_response(&claim, term, core), context);
         }
         holder
     }
@@ -252,13 +252,13 @@ impl TransactionManager {
         &mut self,
         request: CommitRequest,
         term: BallotAndLease,
-        base: &ReplicaCore,
+        core: &ReplicaCore,
         context: &mut Context<'_>,
     ) {
         let (heard, after) = (context.monotonic_time(), truetime_now(context).latest);
         let holds = self.holds_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, groups, .. } = request;
-        match (self.open_transactions.get_mut(&txn), base.disk.commit_timestamp_of(primary, &txn)) {
+        match (self.open_transactions.get_mut(&txn), core.disk.commit_timestamp_of(primary, &txn)) {
             (None, Some(at)) => reply_to_client(&txn, Committed { at }, context),
             (Some(it), _) if holds => {
                 (it.phase, it.last_heard_at) = (Decides { books, groups, after }, heard)
@@ -277,13 +277,13 @@ impl TransactionManager {
         &mut self,
         request: CommitRequest,
         term: BallotAndLease,
-        base: &mut ReplicaCore,
+        core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
         let holds = self.holds_locks(&request.txn, request.held, term);
         let CommitRequest { txn, books, primary, to, .. } = request;
         let phase = self.open_transactions.get(&txn).map(|open| &open.phase);
-        if matches!(phase, Some(Prepares { .. })) || base.disk.store.prepared.contains_key(&txn) {
+        if matches!(phase, Some(Prepares { .. })) || core.disk.store.prepared.contains_key(&txn) {
             return;
         }
         if !holds {
@@ -293,12 +293,12 @@ impl TransactionManager {
             self.end_attempt(&txn);
             return context.send(to, Message::Prepared { txn, primary, by: context.me(), at: None });
         }
-        let Some(at) = assign_timestamp(Time::ZERO, term, base) else { return };
+        let Some(at) = assign_timestamp(Time::ZERO, term, core) else { return };
         let Some(open) = self.open_transactions.get_mut(&txn) else { return };
         open.phase = Prepares { at };
         context.rule("prepare", || format!("logs transaction “{txn}” as prepared at timestamp {at}, which is later than any that it has assigned"));
         let part = PreparedParticipantState { claim: open.lock_set.clone(), books, primary, at };
-        base.append_record(LogRecord::Prepare { txn, part }, context);
+        core.append_record(LogRecord::Prepare { txn, part }, context);
     }
 
     // --- after each event ---
@@ -308,18 +308,18 @@ impl TransactionManager {
     pub fn advance_all(
         &mut self,
         term: BallotAndLease,
-        base: &mut ReplicaCore,
+        core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) -> Option<Span> {
         for txn in self.open_transactions.keys().cloned().collect::<Vec<_>>() {
-            self.advance_transaction(&txn, term, base, context);
+            self.advance_transaction(&txn, term, core, context);
         }
         // Grant locks to the oldest waiters first.
         for txn in keys_where(&self.open_transactions, |open| open.phase == WaitingForLocks) {
-            self.try_grant_locks(&txn, term, base, context);
+            self.try_grant_locks(&txn, term, core, context);
         }
-        self.send_votes(base, context);
-        self.advance_safe_time(term, base, context);
+        self.send_votes(core, context);
+        self.advance_safe_time(term, core, context);
         let now = truetime_now(context);
         let left = |open: &OpenTransaction| match open.phase {
             Commits { at, .. } => TrueTime::remaining_commit_wait(now, at, 0),
@@ -332,7 +332,7 @@ impl TransactionManager {
         &mut self,
         txn: &TransactionAttempt,
         term: BallotAndLease,
-        base: &mut ReplicaCore,
+        core: &mut ReplicaCore,
         context: &mut Context<'_>,
     ) {
         let Some(open) = self.open_transactions.get_mut(txn) else { return };
@@ -343,7 +343,7 @@ impl TransactionManager {
             {
                 let min_timestamp = open.votes_by_group.values().map(|(at, _)| *at).max().unwrap_or_default();
                 let earliest = min_timestamp.max(Time(after.0 + 1));
-                let Some(at) = assign_timestamp(earliest, term, base) else { return };
+                let Some(at) = assign_timestamp(earliest, term, core) else { return };
                 let (txn, books, since) = (txn.clone(), Arc::clone(books), context.monotonic_time());
                 let Some((primary, _)) = books.first().copied() else { return };
                 context.rule("timestamp", || {
@@ -352,7 +352,7 @@ impl TransactionManager {
                 });
                 open.phase = Commits { primary, at, since };
                 context.report_fact(Fact::Stamps { txn: txn.clone(), at });
-                base.append_record(LogRecord::Commit { txn, books, at }, context);
+                core.append_record(LogRecord::Commit { txn, books, at }, context);
             }
             WaitingForLocks | HoldingLocks | Decides { .. } if silent => {
                 context.report_fact(Fact::Silent { txn: txn.clone() });
@@ -364,11 +364,11 @@ impl TransactionManager {
                 });
                 self.abort(txn, context);
             }
-            Prepares { .. } if base.disk.store.prepared.contains_key(txn) => _ = self.end_attempt(txn),
+            Prepares { .. } if core.disk.store.prepared.contains_key(txn) => _ = self.end_attempt(txn),
             Commits { primary, at, since } => {
                 let has_passed = context.settings().potholes.no_commit_wait
                     || truetime_now(context).is_definitely_after(*at);
-                if has_passed && base.disk.commit_timestamp_of(*primary, txn).is_some() {
+                if has_passed && core.disk.commit_timestamp_of(*primary, txn).is_some() {
                     let (at, waited) = (*at, context.monotonic_time().since(*since));
                     let earliest = truetime_now(context).earliest;
                     context.rule("wait", || match earliest > at {
@@ -384,19 +384,19 @@ impl TransactionManager {
 
     /// Ends commit wait: acknowledges the commit to the client, tells the participants and releases the
     /// locks.
-    fn finish_commit(&mut self, txn: &TransactionAttempt, at: Time, waited: Span, context: &mut Context<'_>) {
+    fn finish_commit(&mut self, txn: &TransactionAttempt, commit_timestamp: Time, waited: Span, context: &mut Context<'_>) {
         context.report_fact(Fact::Released { txn: txn.clone(), waited });
-        reply_to_client(txn, Committed { at }, context);
+        reply_to_client(txn, Committed { at: commit_timestamp }, context);
         let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
-        let settled = Message::Settled { txn: txn.clone(), at: Some(at) };
+        let settled = Message::Settled { txn: txn.clone(), at: Some(commit_timestamp) };
         context.broadcast(voters.map(|(_, voter)| voter), &settled);
     }
 
     /// Sends the vote for each prepared transaction to its coordinator, and repeats it until the decision
     /// arrives.
-    fn send_votes(&mut self, base: &ReplicaCore, context: &mut Context<'_>) {
+    fn send_votes(&mut self, core: &ReplicaCore, context: &mut Context<'_>) {
         let (clock, groups, by) = (context.monotonic_time(), context.settings().group_layout(), context.me());
-        let prepared = &base.disk.store.prepared;
+        let prepared = &core.disk.store.prepared;
         self.vote_resend_time_by_attempt.retain(|txn, _| prepared.contains_key(txn));
         for (txn, part) in prepared {
             let due = self.vote_resend_time_by_attempt.get(txn).copied();
@@ -416,19 +416,19 @@ impl TransactionManager {
     /// Advances the safe time (section 4.1.3 of the Spanner paper), staying within the lease and below the earliest timestamp at
     /// which a pending transaction may commit. The safe time advances even when the group is idle, and every timestamp assigned
     /// afterwards is higher (section 4.2.4).
-    fn advance_safe_time(&self, term: BallotAndLease, base: &mut ReplicaCore, context: &mut Context<'_>) {
+    fn advance_safe_time(&self, term: BallotAndLease, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
-        let prepared = base.disk.store.prepared.values().map(|part| part.at);
+        let prepared = core.disk.store.prepared.values().map(|part| part.at);
         let prepared = prepared.filter(|at| !potholes.lease_start_is_safe || *at > self.term_started_at);
         let open = self.open_transactions.values().filter_map(|open| match open.phase {
             Prepares { at } | Commits { at, .. } => Some(at),
             _ => None,
         });
         let first = prepared.chain(open).min().map_or(Time::MAX, |at| Time(at.0.saturating_sub(1)));
-        let passed = if potholes.idle_says_nothing { base.last } else { truetime_now(context).latest };
+        let passed = if potholes.idle_says_nothing { core.last } else { truetime_now(context).latest };
         let safe = passed.min(first).min(term.lease);
         // Safe time moves in almost every event, so it is explained only while a read is waiting for it.
-        if base.pending_read_count() > 0 {
+        if core.pending_read_count() > 0 {
             context.rule("safe", || {
                 let limit = match safe {
                     _ if safe == first => "a transaction that has not finished committing",
@@ -436,27 +436,27 @@ impl TransactionManager {
                     _ if potholes.idle_says_nothing => "the last timestamp that it assigned",
                     _ => "TT.now().latest",
                 };
-                format!("has a safe time of {}, limited by {limit}", safe.max(base.safe))
+                format!("has a safe time of {}, limited by {limit}", safe.max(core.safe))
             });
         }
-        base.last = base.last.max(safe);
-        base.safe = base.safe.max(safe);
+        core.last = core.last.max(safe);
+        core.safe = core.safe.max(safe);
     }
 }
 
 /// Assigns a timestamp that is at least `min_timestamp` and later than all earlier ones. Returns `None` if it would
 /// exceed the lease.
-fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, base: &mut ReplicaCore) -> Option<Time> {
-    let at = min_timestamp.max(Time(base.last.0 + 1));
+fn assign_timestamp(min_timestamp: Time, term: BallotAndLease, core: &mut ReplicaCore) -> Option<Time> {
+    let at = min_timestamp.max(Time(core.last.0 + 1));
     (at <= term.lease).then(|| {
-        base.last = at;
+        core.last = at;
         at
     })
 }
 
 /// The response that grants these locks, with the latest values of the accounts.
-fn lock_granted_response(locks: &LockSet, term: BallotAndLease, base: &ReplicaCore) -> AttemptResponse {
-    Locked { held: term.ballot, cells: base.disk.store.snapshot_at(Time::MAX, &locks.looks) }
+fn lock_granted_response(locks: &LockSet, term: BallotAndLease, core: &ReplicaCore) -> AttemptResponse {
+    Locked { held: term.ballot, cells: core.disk.store.snapshot_at(Time::MAX, &locks.looks) }
 }
 
 fn reply_to_client(txn: &TransactionAttempt, answer: AttemptResponse, context: &mut Context<'_>) {

@@ -210,19 +210,19 @@ impl Coordinator {
             let answer = BankResponse::Refused(RejectionReason::NoAccount(account));
             return self.reply(from, number, answer, context);
         }
-        self.begin(from, number, order, context);
+        self.begin_transaction(from, number, order, context);
     }
 
     /// Starts a transaction for request `number` from `client`: assigns its ID and sends each participant the operation to
     /// execute. Nothing is logged, because a transaction that is forgotten in a crash is presumed aborted.
-    fn begin(&mut self, client: ActorId, number: u64, order: BankRequest, context: &mut Context<'_>) {
+    fn begin_transaction(&mut self, client: ActorId, number: u64, request: BankRequest, context: &mut Context<'_>) {
         self.begun_transaction_count += 1;
         let (coordinator, life) = (self.id, self.incarnation());
         let id = TransactionId { coordinator, life, number: self.begun_transaction_count };
         let age = WaitDiePriority { began: context.wall_time(), id };
-        let parts = split_by_shard(order, &context.settings().account_placement());
-        let text = order.label().into();
-        context.report_fact(Fact::Begun { id, client, text, reads: order == BankRequest::AuditBalances });
+        let parts = split_by_shard(request, &context.settings().account_placement());
+        let text = request.label().into();
+        context.report_fact(Fact::Begun { id, client, text, reads: request == BankRequest::AuditBalances });
         context.rule("begin", || {
             format!("starts transaction {id} and sends its work to {}", join_and(parts.keys()))
         });
@@ -258,7 +258,7 @@ impl Coordinator {
         &mut self,
         from: ActorId,
         id: TransactionId,
-        ticket: u64,
+        execution_id: u64,
         balances: &[(Account, Coins)],
         context: &mut Context<'_>,
     ) {
@@ -266,7 +266,7 @@ impl Coordinator {
         // A participant that lost its work and executed it again reports a new ticket. Keep the first ticket,
         // so that the participant votes no.
         let Some(share) = open.shares.get_mut(&from).filter(|share| share.ticket.is_none()) else { return };
-        share.ticket = Some(ticket);
+        share.ticket = Some(execution_id);
         open.balances_read.extend(balances.iter().copied());
         if open.shares.values().any(|share| share.ticket.is_none()) {
             return;

@@ -135,11 +135,11 @@ fn describe_coordinator_start(incarnation: u32, unacknowledged_commits: u64) -> 
     }
 }
 
-fn describe_participant_start(records: u64, in_doubt: u64) -> String {
-    match (records, in_doubt) {
+fn describe_participant_start(record_count: u64, in_doubt_count: u64) -> String {
+    match (record_count, in_doubt_count) {
         (0, _) => "starts with an empty log".to_owned(),
         (_, 0) => "recovers from its log".to_owned(),
-        _ => format!("recovers from its log with {} in doubt", pluralize(in_doubt, "transaction")),
+        _ => format!("recovers from its log with {} in doubt", pluralize(in_doubt_count, "transaction")),
     }
 }
 
