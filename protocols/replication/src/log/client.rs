@@ -92,10 +92,10 @@ pub struct ClientState {
 }
 
 impl ClientState {
-    /// Makes `ask` the pending request, with a new ID, and returns the broker to send it to.
-    fn begin_request(&mut self, partition: u16, ask: BrokerRequest, settings: &Settings) -> ActorId {
+    /// Makes `request` the pending request, with a new ID, and returns the broker to send it to.
+    fn begin_request(&mut self, partition: u16, request: BrokerRequest, settings: &Settings) -> ActorId {
         self.pending_id_and_partition = (self.pending_id_and_partition.0 + 1, partition);
-        (self.pending_request, self.retry_target) = (Some(ask), None);
+        (self.pending_request, self.retry_target) = (Some(request), None);
         let known = self.known_leader_by_partition.get(&partition).copied();
         known.unwrap_or_else(|| preferred_leader(partition, settings.brokers))
     }
@@ -361,10 +361,10 @@ fn on_transaction_response(
 fn send_transaction_request(
     client: &mut LogClient,
     partition: u16,
-    ask: BrokerRequest,
+    request: BrokerRequest,
     context: &mut Context<'_>,
 ) {
-    let node = client.memory.begin_request(partition, ask, context.settings());
+    let node = client.memory.begin_request(partition, request, context.settings());
     client.redirect(node, context);
 }
 

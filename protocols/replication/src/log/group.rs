@@ -28,16 +28,16 @@ impl ConsumerGroup {
 
 impl Broker {
     /// Handles a consumer's JoinGroup request, heartbeat or offset commit.
-    pub(super) fn on_group_request(&mut self, by: Caller, ask: &BrokerRequest, context: &mut Context<'_>) {
+    pub(super) fn on_group_request(&mut self, caller: Caller, request: &BrokerRequest, context: &mut Context<'_>) {
         use BrokerRequest::{Alive, Commit, JoinGroup};
-        let Caller { client: from, request_id } = by;
+        let Caller { client: from, request_id } = caller;
         let (now, state) = (context.monotonic_time(), self.coordinator_state());
         let group = &state.group;
         let sessions = &mut self.volatile_coordinator.members;
         sessions.last_heard_time_by_member.insert(from, now);
         let is_stable = sessions.rebalance_started_at.is_none();
         let is_current = |generation| generation == group.generation && group.members.contains_key(&from);
-        let answer = match *ask {
+        let answer = match *request {
             JoinGroup if group.members.get(&from) == Some(&request_id) => {
                 group.assignment_response(from, context.settings().partitions)
             }
@@ -69,7 +69,7 @@ impl Broker {
             Alive { generation } => BrokerResponse::Over { generation },
             _ => return,
         };
-        self.reply_on_commit(by, answer, context);
+        self.reply_on_commit(caller, answer, context);
     }
 
     /// Completes a rebalance by starting the consumer group's next generation, if every live member has rejoined. If the

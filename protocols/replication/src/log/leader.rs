@@ -24,11 +24,11 @@ impl LeaderState {
         Self { epoch_start_offset, others: followers, ..Self::default() }
     }
 
-    /// Queues `caller`'s request until its response can be sent. `wants` says what the request waits for, and `upto` is the log
+    /// Queues `caller`'s request until its response can be sent. `condition` says what the request waits for, and `awaited_offset` is the log
     /// offset that this depends on. It replaces any request already queued for that client, such as an earlier attempt.
-    fn defer_response(&mut self, caller: Caller, upto: u64, wants: DeferredKind) {
+    fn defer_response(&mut self, caller: Caller, awaited_offset: u64, condition: DeferredKind) {
         self.waiting.retain(|waiting| waiting.client != caller.client);
-        self.waiting.push(DeferredRequest { client: caller.client, number: caller.request_id, upto, wants });
+        self.waiting.push(DeferredRequest { client: caller.client, number: caller.request_id, upto: awaited_offset, wants: condition });
     }
 
     /// Returns the last stable offset, where consumers must stop: the start of the earliest open transaction, or else the high
@@ -56,7 +56,7 @@ impl Broker {
         &mut self,
         caller: Caller,
         partition: u16,
-        ask: BrokerRequest,
+        request: BrokerRequest,
         context: &mut Context<'_>,
     ) {
         use BrokerRequest::*;
@@ -67,19 +67,19 @@ impl Broker {
             let answer = if is_here { NotLeader { leader } } else { NoSuch { partition } };
             return reply_to_caller(caller, answer, context);
         }
-        match ask {
-            Send { .. } => self.on_produce(caller, partition, ask, context),
-            Poll { .. } => self.on_poll(caller, partition, &ask, context),
-            BeginTransaction | End { .. } => self.on_transaction_request(caller, &ask, context),
-            JoinGroup | Alive { .. } | Commit { .. } => self.on_group_request(caller, &ask, context),
+        match request {
+            Send { .. } => self.on_produce(caller, partition, request, context),
+            Poll { .. } => self.on_poll(caller, partition, &request, context),
+            BeginTransaction | End { .. } => self.on_transaction_request(caller, &request, context),
+            JoinGroup | Alive { .. } | Commit { .. } => self.on_group_request(caller, &request, context),
             Mark(marker) => self.on_write_marker(caller.client, partition, marker, context),
         }
     }
 
     /// Serves a poll from the committed records only, because later ones may still be truncated. If no record is available and
-    /// `ask` is a long poll, defers the response until one is.
-    fn on_poll(&mut self, caller: Caller, partition: u16, ask: &BrokerRequest, context: &mut Context<'_>) {
-        let &BrokerRequest::Poll { offset, waits: is_long_poll } = ask else { return };
+    /// `request` is a long poll, defers the response until one is.
+    fn on_poll(&mut self, caller: Caller, partition: u16, request: &BrokerRequest, context: &mut Context<'_>) {
+        let &BrokerRequest::Poll { offset, waits: is_long_poll } = request else { return };
         let client = caller.client;
         let (records, watermark) = (self.partition_log(partition), self.high_watermark(partition));
         let Some(leader) = self.leader_state_mut(partition) else { return };
@@ -100,8 +100,8 @@ impl Broker {
         reply_to_caller(caller, answer, context);
     }
 
-    fn on_produce(&mut self, caller: Caller, partition: u16, ask: BrokerRequest, context: &mut Context<'_>) {
-        let BrokerRequest::Send { value, sequence, acks } = ask else { return };
+    fn on_produce(&mut self, caller: Caller, partition: u16, request: BrokerRequest, context: &mut Context<'_>) {
+        let BrokerRequest::Send { value, sequence, acks } = request else { return };
         let client = caller.client;
         if acks == Acks::All && self.is_below_min_insync(partition, context) {
             let in_sync = self.partition_metadata(partition).map_or(0, |it| it.in_sync.len() as u64);

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, Default)]
 struct ReconstructedReplica {
     /// The epoch in which the broker currently leads or follows.
-    epoch: u64,
+    current_epoch: u64,
     /// The latest epoch in which this replica led or copied records from the leader. Its log is a prefix of the log of that
     /// epoch's leader.
     matching_leader_epoch: u64,
@@ -58,13 +58,13 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
         match fact {
             Leads { epoch, end, .. } => {
                 partition.initial_log_by_epoch.insert(*epoch, (replica.matching_leader_epoch, *end));
-                *replica = ReconstructedReplica { epoch: *epoch, matching_leader_epoch: *epoch };
+                *replica = ReconstructedReplica { current_epoch: *epoch, matching_leader_epoch: *epoch };
             }
-            Follows { epoch, .. } => replica.epoch = *epoch,
+            Follows { epoch, .. } => replica.current_epoch = *epoch,
             Appended { value, offset, .. } => {
-                partition.appended_records.push((replica.epoch, *offset, Value::Text(value.clone())))
+                partition.appended_records.push((replica.current_epoch, *offset, Value::Text(value.clone())))
             }
-            Copied { .. } => replica.matching_leader_epoch = replica.epoch,
+            Copied { .. } => replica.matching_leader_epoch = replica.current_epoch,
             _ => {}
         }
     }

@@ -229,8 +229,8 @@ pub(super) fn format_assignment(assignment: &[(u16, u64)]) -> String {
     join_or(partitions, ", ", "no partition is free")
 }
 
-fn describe_metadata(map: &ClusterMetadata) -> String {
-    let partitions = map.partitions.iter().map(|(number, it)| {
+fn describe_metadata(metadata: &ClusterMetadata) -> String {
+    let partitions = metadata.partitions.iter().map(|(number, it)| {
         let (epoch, in_sync) = (it.epoch, pluralize(it.in_sync.len() as u64, "in-sync replica"));
         let leader = it.leader.map_or_else(|| "no leader".to_owned(), |leader| format!("leader {leader}"));
         format!("p{number} has {leader} in epoch {epoch} and {in_sync} ({})", join_node_ids(&it.in_sync))

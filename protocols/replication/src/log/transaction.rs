@@ -27,14 +27,14 @@ impl Broker {
     /// Handles a producer's request to begin or end a transaction.
     pub(super) fn on_transaction_request(
         &mut self,
-        by: Caller,
-        ask: &BrokerRequest,
+        caller: Caller,
+        request: &BrokerRequest,
         context: &mut Context<'_>,
     ) {
         use BrokerRequest::{BeginTransaction, End};
-        let Caller { client: from, request_id: begin_request_id } = by;
+        let Caller { client: from, request_id: begin_request_id } = caller;
         let state = self.coordinator_state();
-        let answer = match (ask, state.transactions.get(&from).copied()) {
+        let answer = match (request, state.transactions.get(&from).copied()) {
             (BeginTransaction, Some(last)) if last.begin_request_id == begin_request_id => match last.end {
                 None => BrokerResponse::Begun { epoch: last.epoch },
                 Some(committed) => BrokerResponse::Ended { committed },
@@ -71,7 +71,7 @@ impl Broker {
                 });
             }
         };
-        self.reply_on_commit(by, answer, context);
+        self.reply_on_commit(caller, answer, context);
     }
 
     /// Appends a snapshot to the coordinator's log in which `latest` is `producer`'s latest transaction. Returns false, without

@@ -46,25 +46,25 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
     }
 }
 
-fn describe_cluster_metadata(map: &ClusterMetadata, view: &mut ActorView) {
-    let fenced = join_and(map.brokers.keys().filter(|broker| !map.is_live(**broker)));
+fn describe_cluster_metadata(metadata: &ClusterMetadata, view: &mut ActorView) {
+    let fenced = join_and(metadata.brokers.keys().filter(|broker| !metadata.is_live(**broker)));
     if !fenced.is_empty() {
         view.subline = format!("Fenced brokers: {fenced}");
     }
-    for (number, partition) in map.topic_partitions() {
+    for (number, partition) in metadata.topic_partitions() {
         let leader = partition.leader.map_or_else(|| "none".to_owned(), |leader| leader.to_string());
-        let shown = |value: &dyn Display| with_partition_prefix(number, map, value);
+        let shown = |value: &dyn Display| with_partition_prefix(number, metadata, value);
         view.add_field("leader", "leader", shown(&leader), "elected");
         view.add_field("epoch", "leader epoch", shown(&partition.epoch), "elected");
         view.add_field("in-sync", "in-sync replicas", shown(&join_node_ids(&partition.in_sync)), "in-sync");
     }
-    let coordinator = map.partitions.get(&COORDINATOR_PARTITION).and_then(|log| log.leader);
+    let coordinator = metadata.partitions.get(&COORDINATOR_PARTITION).and_then(|log| log.leader);
     view.add_field_if_some("coordinator", "coordinator", coordinator, "elected");
 }
 
 /// Formats a per-partition value, prefixed with the partition's name if there are several.
-fn with_partition_prefix(partition: u16, map: &ClusterMetadata, value: impl Display) -> String {
-    if map.topic_partitions().count() == 1 { value.to_string() } else { format!("p{partition}: {value}") }
+fn with_partition_prefix(partition: u16, metadata: &ClusterMetadata, value: impl Display) -> String {
+    if metadata.topic_partitions().count() == 1 { value.to_string() } else { format!("p{partition}: {value}") }
 }
 
 fn describe_broker(broker: &Broker, view: &mut ActorView) {
@@ -237,7 +237,7 @@ fn replica_status_panel(cluster: &Cluster<'_, KafkaLogLab>) -> StatePanel {
     StatePanel::table("Copies", legend, map.topic_partitions().map(|(it, _)| format!("p{it}")), rows)
 }
 
-fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Option<&Broker>) -> TableEntry {
+fn replica_cell(id: ActorId, partition: u16, state: &PartitionMetadata, broker: Option<&Broker>) -> TableEntry {
     let (what, tone) = match (state.leader == Some(id), state.in_sync.contains(&id)) {
         (true, _) => ("leader", Emphasis::Leader),
         (false, true) => ("in sync", Emphasis::Plain),
@@ -246,7 +246,7 @@ fn replica_cell(id: ActorId, number: u16, state: &PartitionMetadata, broker: Opt
     let Some(broker) = broker else {
         return TableEntry::new(what).emphasised(tone).with_tooltip(format!("{id} is down"));
     };
-    let (end, watermark) = (broker.log_end_offset(number), broker.high_watermark(number));
+    let (end, watermark) = (broker.log_end_offset(partition), broker.high_watermark(partition));
     let detail = format!("{id} has {}, and its high watermark is {watermark}", pluralize(end, "record"));
     let text = format!("{what} ({watermark} of {end})");
     let entry = TableEntry::new(text).emphasised(tone).with_tooltip(detail);

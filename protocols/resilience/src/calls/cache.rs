@@ -47,12 +47,12 @@ impl Cache {
         u32::try_from(self.waiters_by_key.values().map(Vec::len).sum::<usize>()).unwrap_or(u32::MAX)
     }
 
-    /// Makes `job` wait for its key to be read. Returns true if another request was already waiting for that key.
-    pub fn join_waiters(&mut self, job: ReceivedRequest) -> bool {
-        let waiters = self.waiters_by_key.entry(job.key).or_default();
-        waiters.push(job);
+    /// Makes `request` wait for its key to be read. Returns true if another request was already waiting for that key.
+    pub fn join_waiters(&mut self, request: ReceivedRequest) -> bool {
+        let waiters = self.waiters_by_key.entry(request.key).or_default();
+        waiters.push(request);
         if waiters.len() == 1 {
-            self.keys_awaiting_store_read.push_back(job.key);
+            self.keys_awaiting_store_read.push_back(request.key);
         }
         waiters.len() > 1
     }

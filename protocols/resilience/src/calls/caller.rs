@@ -115,7 +115,7 @@ impl OutboundCallManager {
     /// every callee, the call fails at once and its result is returned.
     pub fn start_call(
         &mut self,
-        origin: CallPurpose,
+        purpose: CallPurpose,
         key: ItemKey,
         time_limit: Span,
         context: &mut Context<'_>,
@@ -124,7 +124,7 @@ impl OutboundCallManager {
         self.next_call_id += 1;
         self.retry_budget.earn_credit_for_call(context.settings());
         let call = OutboundCall {
-            purpose: origin,
+            purpose,
             key,
             started_at: now,
             deadline: now + time_limit,
@@ -136,7 +136,7 @@ impl OutboundCallManager {
         self.open_calls.insert(call_id, call);
         context.set_timer(Timer::Due(call_id), time_limit);
         if !self.try_send_attempt(call_id, context) {
-            return self.finish(call_id, ResponseStatus::DownstreamFailed, context);
+            return self.finish_call(call_id, ResponseStatus::DownstreamFailed, context);
         }
         let (_, callee_count) = context.settings().callee_id_start_and_len(context.me());
         if callee_count > 1 && context.settings().hedge > Span::ZERO {
@@ -215,7 +215,7 @@ impl OutboundCallManager {
                 context.report_fact(Fact::Helped { attempt, hedged: !call.attempts_in_flight.is_empty() });
             }
             self.update_guard(from, generation, true, context);
-            return self.finish(call_id, ResponseStatus::Ok, context);
+            return self.finish_call(call_id, ResponseStatus::Ok, context);
         }
         call.last_error = answer;
         generation.as_ref()?;
@@ -234,7 +234,7 @@ impl OutboundCallManager {
             self.update_guard(late.target, Some(late.breaker_generation), false, context);
         }
         let keeps_waiting = self.schedule_retry(call_id, context) || !for_cache;
-        if keeps_waiting { None } else { self.finish(call_id, ResponseStatus::DeadlineExceeded, context) }
+        if keeps_waiting { None } else { self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context) }
     }
 
     /// Sends the retry whose backoff has elapsed. Returns the call's result if the retry is blocked and that ends the call.
@@ -269,7 +269,7 @@ impl OutboundCallManager {
 
     /// Fails the call at its deadline, and returns its result unless it had already ended.
     pub fn on_deadline(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
-        let done = self.finish(call_id, ResponseStatus::DeadlineExceeded, context)?;
+        let done = self.finish_call(call_id, ResponseStatus::DeadlineExceeded, context)?;
         context.rule("deadline", || {
             format!("abandons the call for {} at its deadline, after {}", done.key, done.took.rounded())
         });
@@ -323,10 +323,10 @@ impl OutboundCallManager {
     fn fail_if_exhausted(&mut self, call_id: u64, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.get(&call_id)?;
         let is_exhausted = call.attempts_in_flight.is_empty() && !call.is_backing_off;
-        if is_exhausted { self.finish(call_id, call.last_error, context) } else { None }
+        if is_exhausted { self.finish_call(call_id, call.last_error, context) } else { None }
     }
 
-    fn finish(&mut self, id: u64, answer: ResponseStatus, context: &mut Context<'_>) -> Option<FinishedCall> {
+    fn finish_call(&mut self, id: u64, answer: ResponseStatus, context: &mut Context<'_>) -> Option<FinishedCall> {
         let call = self.open_calls.remove(&id)?;
         for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Due(id)] {
             context.cancel_timer(timer);

@@ -31,8 +31,8 @@ impl WhiteboardScene<'_> {
     /// Finds the skipped, duplicated, lost or reprocessed record behind the violation that the whiteboard is showing. If the
     /// violation is too old to be shown, finds any recent lost or reprocessed record.
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
-        let is_past = self.past.violation()?.at != self.past.focus_time();
-        let is = |invariant: Invariant| is_violation_focused(self.past, invariant.name());
+        let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.focus_time();
+        let is = |invariant: Invariant| is_violation_focused(self.trace_so_far, invariant.name());
         if is(Invariant::NoRecordSkipped) {
             self.find_skipped_record()
         } else if is(Invariant::RecordsAppendedOnce) {
@@ -51,7 +51,7 @@ impl WhiteboardScene<'_> {
             let end = ends.get_mut(usize::from(*partition))?;
             let is_same = |other: &Fact| matches!(other, Fact::Done { value: v, partition: p, offset: o, .. } if (v, p, o) == (value, partition, offset));
             if *offset < *end
-                && *at <= self.past.focus_time()
+                && *at <= self.trace_so_far.focus_time()
                 && let Some((_, first, _)) =
                     self.recent_facts[..index].iter().rfind(|(.., other)| is_same(other))
             {

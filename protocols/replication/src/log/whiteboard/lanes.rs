@@ -31,16 +31,16 @@ fn group_generation_bar(number: u64, members: &str) -> Option<DiagramItem> {
 impl WhiteboardScene<'_> {
     fn timeline_period(&self) -> (Time, Time) {
         let seconds = if self.cluster.settings.consumers == 0 { 3 } else { 2 };
-        let (from, to) = self.past.time_window(Span::secs(seconds));
+        let (from, to) = self.trace_so_far.time_window(Span::secs(seconds));
         // What directly follows a violation helps to explain it.
-        (from, to.max(self.past.now().min(to + Span::millis(400))))
+        (from, to.max(self.trace_so_far.now().min(to + Span::millis(400))))
     }
 
     pub(super) fn draw_group_timeline(&self) -> Panel {
         let mut lanes = Swimlanes::new(self.timeline_period());
         lanes.lanes.push(self.coordinator_lane());
         lanes.lanes.extend(self.cluster.settings.consumer_ids().map(|id| self.consumer_lane(id)));
-        self.past.add_partition_bars(&mut lanes);
+        self.trace_so_far.add_partition_bars(&mut lanes);
         let note = "A consumer's dots are the records that it finishes processing.";
         Panel::new("Consumer group over time", Diagram::Lanes(lanes)).with_note(note, Faint)
     }
@@ -72,13 +72,13 @@ impl WhiteboardScene<'_> {
             let bar = group_generation_bar(group.generation, &join_and(group.members.keys()));
             builder.replace_bar(period.0, bar);
         }
-        builder.replace_bar(self.past.now(), None);
+        builder.replace_bar(self.trace_so_far.now(), None);
         builder.lane
     }
 
     fn consumer_lane(&self, id: ActorId) -> Lane {
         let period = self.timeline_period();
-        let lane = self.past.lane_with_downtime(&format!("consumer {id}"), id, period);
+        let lane = self.trace_so_far.lane_with_downtime(&format!("consumer {id}"), id, period);
         let mut builder = LaneBuilder { lane, open_bar: None };
         for (at, actor, fact) in &self.recent_facts {
             match fact {
@@ -120,7 +120,7 @@ impl WhiteboardScene<'_> {
             let partitions = join_and(consumer.tasks.keys().map(|partition| format!("p{partition}")));
             builder.open_bar = Some((period.0, DiagramItem::new(&format!("reads {partitions}"), Leader)));
         }
-        builder.replace_bar(self.past.now(), None);
+        builder.replace_bar(self.trace_so_far.now(), None);
         builder.lane
     }
 
@@ -147,34 +147,34 @@ impl WhiteboardScene<'_> {
         }
         lanes.lanes.push(producers);
         lanes.lanes.extend(self.cluster.settings.broker_ids().map(|id| self.broker_lane(id, partition)));
-        self.past.add_partition_bars(&mut lanes);
+        self.trace_so_far.add_partition_bars(&mut lanes);
         Panel::new("Leaders and in-sync replicas over time", Diagram::Lanes(lanes))
     }
 
-    fn broker_lane(&self, id: ActorId, shown: u16) -> Lane {
+    fn broker_lane(&self, id: ActorId, shown_partition: u16) -> Lane {
         let period = self.timeline_period();
-        let lane = draw_leadership_lane(self.past, &format!("broker {id}"), id, period, "epoch");
+        let lane = draw_leadership_lane(self.trace_so_far, &format!("broker {id}"), id, period, "epoch");
         let mut builder = LaneBuilder { lane, open_bar: None };
         for (at, actor, fact) in &self.recent_facts {
             let lags = builder.open_bar.is_some();
             match fact {
                 Fact::InSync { partition, in_sync }
-                    if *partition == shown && in_sync.contains(&id) == lags =>
+                    if *partition == shown_partition && in_sync.contains(&id) == lags =>
                 {
                     builder.replace_bar(*at, (!lags).then(|| DiagramItem::new("out of sync", InTransition)));
                 }
-                Fact::Cut { partition, .. } if (*partition, *actor) == (shown, id) => {
+                Fact::Cut { partition, .. } if (*partition, *actor) == (shown_partition, id) => {
                     builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
-                Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown, id) => {
-                    let Some(kind) = self.anomaly_at(shown, *offset) else { continue };
+                Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown_partition, id) => {
+                    let Some(kind) = self.anomaly_at(shown_partition, *offset) else { continue };
                     let style = if matches!(kind, DuplicateOfOffset(_)) { Violation } else { Plain };
                     builder.lane.points.push((*at, DiagramItem::new(&format!("appends {value}"), style)));
                 }
                 _ => {}
             }
         }
-        builder.replace_bar(self.past.now(), None);
+        builder.replace_bar(self.trace_so_far.now(), None);
         builder.lane
     }
 }

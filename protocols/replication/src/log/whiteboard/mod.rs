@@ -23,7 +23,7 @@ const SHOWN_OFFSET_COUNT: u64 = 12;
 /// The inputs that every part of the whiteboard shares.
 struct WhiteboardScene<'a> {
     cluster: &'a Cluster<'a, KafkaLogLab>,
-    past: &'a TraceSoFar<'a>,
+    trace_so_far: &'a TraceSoFar<'a>,
     metadata: ClusterMetadata,
     coordinator_state: Arc<CoordinatorSnapshot>,
     /// The facts that actors reported recently, oldest first, each with its time and reporter. Routine facts about requests,
@@ -38,7 +38,7 @@ pub(super) fn draw(cluster: &Cluster<'_, KafkaLogLab>, past: &TraceSoFar<'_>) ->
     let recent_facts = past.facts(lookback_period(past)).filter(|(.., it)| !is_routine(it)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
     let mut scene =
-        WhiteboardScene { cluster, past, metadata, coordinator_state, recent_facts, anomaly: None };
+        WhiteboardScene { cluster, trace_so_far: past, metadata, coordinator_state, recent_facts, anomaly: None };
     scene.anomaly = scene.find_anomaly();
 
     let first = scene.anomaly.as_ref().map_or(1, |anomaly| anomaly.partition);
@@ -158,7 +158,7 @@ impl WhiteboardScene<'_> {
     fn consumer_row(&self, id: ActorId, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let (status, style) = match self.cluster.actor_state(id) {
             None => (", down", Down),
-            _ if self.past.is_paused(id) => (", paused", Down),
+            _ if self.trace_so_far.is_paused(id) => (", paused", Down),
             _ => ("", Plain),
         };
         let head = DiagramItem::new(&format!("consumer {id}{status}"), style).selecting(id);
