@@ -169,7 +169,7 @@ impl Protocol for LearnerProtocol {
     }
 
     fn start(disk: &Storage, recovery: RecoveryInfo, context: &mut Context<'_>) -> Actor {
-        if let Some(service) = ServiceActor::start(context) {
+        if let Some(service) = ServiceActor::start_if_assigned(context) {
             Actor::Service(service)
         } else if context.me().is_client() {
             Actor::Client(Box::new(Client::start(WorkloadClient::start(context), context)))

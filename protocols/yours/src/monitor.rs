@@ -47,7 +47,7 @@ impl std::fmt::Display for SetElement {
 
 /// A successful client request: who sent it, which node served it, and when it was sent and answered.
 #[derive(Clone, Copy)]
-struct Exchange {
+struct CompletedRequest {
     client: ActorId,
     node: ActorId,
     sent_at: Time,
@@ -123,8 +123,8 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
             Fact::Answered { question, output, node, .. } => {
                 let Some((_, sent_at)) = self.pending_requests.remove(&actor) else { return };
                 self.consecutive_failures.remove(&question.function);
-                let exchange = Exchange { client: actor, node: *node, sent_at, answered_at: at };
-                self.on_success(exchange, question, output, report);
+                let completed = CompletedRequest { client: actor, node: *node, sent_at, answered_at: at };
+                self.on_success(completed, question, output, report);
                 if let Some(reply) = reply.filter(|_| self.workload == WorkloadKind::Kafka) {
                     let response = SuccessfulResponse {
                         client: &actor.to_string(),
@@ -160,15 +160,15 @@ impl sim::Monitor<LearnerProtocol> for Monitor {
     }
 }
 
-/// Whether a read sent at `sent_at` must see a write acknowledged at `acknowledged_at`. It must if `convergence_time` has passed
+/// Whether a read sent at `read_sent_at` must see a write acknowledged at `acknowledged_at`. It must if `convergence_time` has passed
 /// since both the acknowledgement and `healed_at`, when the last fault healed (`None` if a fault is still active).
 fn must_be_visible(
     healed_at: Option<Time>,
     convergence_time: Span,
     acknowledged_at: Time,
-    sent_at: Time,
+    read_sent_at: Time,
 ) -> bool {
-    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + convergence_time <= sent_at)
+    healed_at.is_some_and(|healed_at| healed_at.max(acknowledged_at) + convergence_time <= read_sent_at)
 }
 
 /// Serialises a JSON value to text, so that it can be used as a key in a map or a set.
@@ -246,21 +246,21 @@ impl Monitor {
 
     fn on_success(
         &mut self,
-        exchange: Exchange,
+        completed: CompletedRequest,
         request: &SharedRequest,
         output: &[Json],
         report: &mut MonitorReport,
     ) {
-        let client = exchange.client;
+        let client = completed.client;
         match (self.workload, request.function, output.first()) {
             (task, "add", _) if task.is_set_workload() || task.is_counter_workload() => {
-                self.record_add_outcome(client, request, AddOutcome::Acknowledged(exchange.answered_at));
+                self.record_add_outcome(client, request, AddOutcome::Acknowledged(completed.answered_at));
             }
             (task, "read", Some(Json::Array(seen))) if task.is_set_workload() => {
-                self.check_set_read(exchange, seen, report);
+                self.check_set_read(completed, seen, report);
             }
             (task, "read", Some(sum)) if task.is_counter_workload() => {
-                self.check_counter_read(exchange, sum.as_i64().unwrap_or_default(), report);
+                self.check_counter_read(completed, sum.as_i64().unwrap_or_default(), report);
             }
             (WorkloadKind::UniqueIds, "generate", Some(id)) => {
                 if let Some(other) = self.client_by_issued_id.insert(to_json_text(id), client) {
@@ -291,22 +291,22 @@ impl Monitor {
         }
     }
 
-    fn check_set_read(&self, exchange: Exchange, seen: &[Json], report: &mut MonitorReport) {
-        let Exchange { client, node, sent_at, .. } = exchange;
-        let mut seen: Vec<SetElement> = seen.iter().map(SetElement::from_json).collect();
-        seen.sort_unstable();
-        seen.dedup();
-        if seen.iter().eq(self.set_adds.keys()) {
+    fn check_set_read(&self, completed: CompletedRequest, returned_elements: &[Json], report: &mut MonitorReport) {
+        let CompletedRequest { client, node, sent_at, .. } = completed;
+        let mut returned_elements: Vec<SetElement> = returned_elements.iter().map(SetElement::from_json).collect();
+        returned_elements.sort_unstable();
+        returned_elements.dedup();
+        if returned_elements.iter().eq(self.set_adds.keys()) {
             return;
         }
-        if let Some(other) = seen.iter().find(|value| !self.set_adds.contains_key(*value)) {
+        if let Some(other) = returned_elements.iter().find(|value| !self.set_adds.contains_key(*value)) {
             let sentence =
                 format!("{node} returned the value {other} to {client}, but no client ever added that value");
             report.violation(Invariant::NoFabricatedValues, sentence);
         }
         let lost = self.set_adds.iter().find(|(value, added)| {
             matches!(added, AddOutcome::Acknowledged(at) if self.must_be_visible(*at, sent_at))
-                && seen.binary_search(value).is_err()
+                && returned_elements.binary_search(value).is_err()
         });
         if let Some((value, _)) = lost {
             let sentence = format!(
@@ -334,8 +334,8 @@ impl Monitor {
         }
     }
 
-    fn check_counter_read(&self, exchange: Exchange, sum: i64, report: &mut MonitorReport) {
-        let Exchange { client, node, sent_at, .. } = exchange;
+    fn check_counter_read(&self, completed: CompletedRequest, sum: i64, report: &mut MonitorReport) {
+        let CompletedRequest { client, node, sent_at, .. } = completed;
         if !self.must_be_visible(Time::ZERO, sent_at) {
             return;
         }

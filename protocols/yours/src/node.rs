@@ -55,8 +55,8 @@ struct UnsyncedWrites {
 /// The program and the resource limits under which one event's effects are applied.
 struct EffectContext<'a> {
     program: &'a Program,
-    budgets: RunBudgets,
-    limits: EventLimits,
+    run_budgets: RunBudgets,
+    event_limits: EventLimits,
 }
 
 impl Node {
@@ -150,14 +150,14 @@ impl Node {
         };
         let input_steps = argument.size().bytes / 256;
         let mut lines = context.is_replaying_for_explanation().then(SortedSet::new);
-        let handled = program.handle(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
+        let handled = program.call_handler(handler, argument, &mut self.state.0, &mut turn, limits, lines.as_mut());
         if let Some(lines) = lines {
             context.record_executed_lines(lines.iter().copied().collect());
         }
         let steps = OVERHEAD_STEPS_PER_EVENT + input_steps + handled.steps_used;
         context.report_cpu_cost(steps / STEPS_PER_SIM_EVENT);
         let within_budget = budgets.charge_steps(steps, context).map_err(in_handler);
-        let run = EffectContext { program, budgets, limits };
+        let run = EffectContext { program, run_budgets: budgets, event_limits: limits };
         for (line, effect) in handled.effects {
             let on_line = |text| ProgramError { line, column: 0, text };
             self.apply_effect(effect, line, &run, context).map_err(on_line)?;
@@ -169,15 +169,15 @@ impl Node {
         &mut self,
         effect: HostEffect,
         line: u32,
-        run: &EffectContext<'_>,
+        environment: &EffectContext<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         match effect {
             HostEffect::Send { to, body, size_bytes, cached_value } => {
-                let message = Message::from_body(body, run.program).with_cached_value(cached_value);
-                run.budgets.charge_message(size_bytes, context)?;
+                let message = Message::from_body(body, environment.program).with_cached_value(cached_value);
+                environment.run_budgets.charge_message(size_bytes, context)?;
                 if context.settings().is_workload_client(to) {
-                    run.budgets.charge_reply(message.heap_bytes().into(), context)?;
+                    environment.run_budgets.charge_reply(message.heap_bytes().into(), context)?;
                 }
                 let sync = self.latest_pending_sync;
                 context.rule("send", || {
@@ -191,7 +191,7 @@ impl Node {
                     format!("{name} is not running. A service starts only if the program contains its name as a string: \"{name}\"")
                 })?;
                 let send = HostEffect::Send { to, body, size_bytes, cached_value: None };
-                self.apply_effect(send, line, run, context)?;
+                self.apply_effect(send, line, environment, context)?;
             }
             HostEffect::SetTimer { name, delay } => {
                 let Some(timer) = self.intern_timer(&name) else {
@@ -206,7 +206,7 @@ impl Node {
                     context.cancel_timer(timer);
                 }
             }
-            HostEffect::Write(record) => self.write_to_disk(record, run, context)?,
+            HostEffect::Write(record) => self.write_to_disk(record, environment, context)?,
             HostEffect::Sync => {
                 if self.unsynced_writes.pending_syncs.len() >= MAX_PENDING_SYNCS {
                     return Err(format!(
@@ -221,11 +221,11 @@ impl Node {
                 self.latest_pending_sync = Some(sync);
             }
             HostEffect::Log(text) => {
-                run.budgets.charge_log_line(&text, context)?;
+                environment.run_budgets.charge_log_line(&text, context)?;
                 context.report_fact(Fact::Says { text: text.into(), line });
             }
             HostEffect::Print(text) => {
-                run.budgets.charge_log_line(&text, context)?;
+                environment.run_budgets.charge_log_line(&text, context)?;
                 // Standard output is reserved for results, which may be JSON.
                 let _ = writeln!(std::io::stderr(), "{text}");
             }
@@ -236,7 +236,7 @@ impl Node {
     fn write_to_disk(
         &mut self,
         mut record: WriteRecord,
-        run: &EffectContext<'_>,
+        environment: &EffectContext<'_>,
         context: &mut Context<'_>,
     ) -> Result<(), String> {
         let disk = context.disk_contents();
@@ -245,11 +245,11 @@ impl Node {
         }
         disk.check_target_is_array(&record)?;
         self.unsynced_writes.written_bytes += disk.share_with_stored_value(&mut record);
-        if disk.used_bytes_after(&record) > run.limits.max_value_bytes {
-            let capacity = format_bytes(run.limits.max_value_bytes);
+        if disk.used_bytes_after(&record) > environment.event_limits.max_value_bytes {
+            let capacity = format_bytes(environment.event_limits.max_value_bytes);
             return Err(format!("the disk is full: it holds at most {capacity} at this point in the run"));
         }
-        let limit = run.budgets.max_unsynced_bytes(&run.limits);
+        let limit = environment.run_budgets.max_unsynced_bytes(&environment.event_limits);
         if self.unsynced_writes.written_bytes - self.unsynced_writes.durable_bytes > limit {
             let limit = format_bytes(limit);
             return Err(format!("more than {limit} are written but not synced: call flush(), or write less"));

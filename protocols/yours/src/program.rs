@@ -83,16 +83,16 @@ impl Program {
 
     /// Calls the program's function `handler` with `argument`, and with the node's `state` as `this`. If `executed_lines` is
     /// given, the source lines that ran are added to it.
-    pub(crate) fn handle(
+    pub(crate) fn call_handler(
         &self,
         handler: &str,
         argument: Value,
         state: &mut Value,
-        turn: &mut HandlerContext,
+        handler_context: &mut HandlerContext,
         limits: EventLimits,
         executed_lines: Option<&mut SortedSet<u32>>,
     ) -> HandlerResult {
-        let (mut host, mut meter) = (NodeHost::new(Some(turn)), ResourceMeter::new(limits));
+        let (mut host, mut meter) = (NodeHost::new(Some(handler_context)), ResourceMeter::new(limits));
         let evaluator = Evaluator::new(&self.script, &self.globals, &mut host, &mut meter);
         let evaluator = evaluator.with_line_tracing(executed_lines);
         let outcome = match evaluator.run_handler(handler, argument, state) {
@@ -124,14 +124,14 @@ impl Program {
         handler: &'static str,
         argument: Dynamic,
         state: &mut Dynamic,
-        mut turn: HandlerContext,
+        mut handler_context: HandlerContext,
     ) -> (Vec<LocatedEffect>, Result<(), ProgramError>) {
         let (mut value, argument) = (lang::from_dynamic(state), lang::from_dynamic(&argument));
-        let handled = self.handle(handler, argument, &mut value, &mut turn, INITIAL_LIMITS, None);
+        let handled = self.call_handler(handler, argument, &mut value, &mut handler_context, INITIAL_LIMITS, None);
         *state = lang::to_dynamic(&value);
         self.last_run_steps.store(handled.steps_used, Ordering::Relaxed);
-        turn.done.extend(host_api::to_located_effects(handled.effects));
-        (turn.done, handled.outcome)
+        handler_context.done.extend(host_api::to_located_effects(handled.effects));
+        (handler_context.done, handled.outcome)
     }
 
     /// The steps that the last call of [`Program::run_standalone`] took.

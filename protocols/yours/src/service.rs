@@ -23,7 +23,7 @@ pub struct ServiceActor(pub(crate) Arc<MaelstromService>);
 impl ServiceActor {
     /// Starts the Maelstrom service, such as `lin-kv`, that is assigned to the current actor. Returns `None` if the actor is not
     /// a service.
-    pub(crate) fn start(context: &Context<'_>) -> Option<Self> {
+    pub(crate) fn start_if_assigned(context: &Context<'_>) -> Option<Self> {
         let name = context.settings().service_name_of(context.me())?;
         let service = MaelstromService::all_services().into_iter().find(|service| service.name() == name)?;
         Some(Self(Arc::new(service.with_capacity(SERVICE_CAPACITY_BYTES))))

@@ -142,8 +142,8 @@ const POTHOLE_SOURCE_EDITS: [PotholeSourceEdit; 3] = [
 /// settings have been fully built.
 #[derive(Clone, Debug, Default)]
 pub struct ParsedProgram {
-    script: Option<Arc<Result<Program, ProgramError>>>,
-    /// Set instead of `script` if the nodes run an external program.
+    parse_result: Option<Arc<Result<Program, ProgramError>>>,
+    /// Set instead of `parse_result` if the nodes run an external program.
     pub(crate) external: Option<Arc<ExternalProgram>>,
 }
 
@@ -154,7 +154,7 @@ impl ParsedProgram {
     /// If the program is invalid or missing.
     pub fn get(&self) -> Result<&Program, ProgramError> {
         let none = || ProgramError { line: 1, column: 0, text: "there is no program".to_owned() };
-        self.script.as_ref().ok_or_else(none)?.as_ref().as_ref().map_err(Clone::clone)
+        self.parse_result.as_ref().ok_or_else(none)?.as_ref().as_ref().map_err(Clone::clone)
     }
 }
 
@@ -224,7 +224,7 @@ impl Settings {
             return settings;
         }
         let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
-        settings.program.script = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
+        settings.program.parse_result = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
         settings.services = parameters.code().map(|code| services_named_in(code.text())).unwrap_or_default();
         settings
     }
@@ -292,18 +292,18 @@ impl Settings {
 }
 
 /// The services whose names are string literals in a program.
-fn services_named_in(program: &str) -> Vec<&'static str> {
+fn services_named_in(source: &str) -> Vec<&'static str> {
     // The substring search spares most programs the slower scan.
     let is_named = |name: &&str| {
-        program.contains(name) && sim::code::identifier_like_words(program).any(|word| word == *name)
+        source.contains(name) && sim::code::identifier_like_words(source).any(|word| word == *name)
     };
     workload::MaelstromService::NAMES.into_iter().filter(is_named).collect()
 }
 
 /// Returns a built-in program's source with the enabled potholes applied.
-pub fn with_potholes_applied(program: &str, potholes: &Potholes) -> String {
+pub fn with_potholes_applied(source: &str, potholes: &Potholes) -> String {
     let in_force = POTHOLE_SOURCE_EDITS.iter().filter(|(is_enabled, ..)| is_enabled(potholes));
-    in_force.fold(program.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))
+    in_force.fold(source.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))
 }
 
 crate::deprecated::aliases!(settings);

@@ -113,8 +113,8 @@ fn requests_panel(cluster: &Cluster<'_, LearnerProtocol>, past: &TraceSoFar<'_>)
     panel
 }
 
-fn workload_name(task: WorkloadKind) -> &'static str {
-    match task {
+fn workload_name(workload: WorkloadKind) -> &'static str {
+    match workload {
         WorkloadKind::PnCounter | WorkloadKind::GCounter => "replicated counter",
         WorkloadKind::Echo => "echo",
         WorkloadKind::UniqueIds => "unique IDs",

@@ -57,8 +57,8 @@ fn decompress_brotli(compressed: &[u8]) -> Option<Vec<u8>> {
 /// The content encodings that a client accepts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct AcceptedEncodings {
-    pub(crate) brotli: bool,
-    pub(crate) gzip: bool,
+    pub(crate) accepts_brotli: bool,
+    pub(crate) accepts_gzip: bool,
 }
 
 impl AcceptedEncodings {
@@ -71,7 +71,7 @@ impl AcceptedEncodings {
                 name.trim() == wanted && !refused
             })
         };
-        AcceptedEncodings { brotli: accepts("br"), gzip: accepts("gzip") }
+        AcceptedEncodings { accepts_brotli: accepts("br"), accepts_gzip: accepts("gzip") }
     }
 }
 
@@ -95,14 +95,14 @@ impl GzipCache {
         name: &str,
         accepted: AcceptedEncodings,
     ) -> Option<(Arc<[u8]>, Option<&'static str>)> {
-        if accepted.brotli
+        if accepted.accepts_brotli
             && let Some(compressed) = files.read_brotli_copy(name)
         {
             return Some((compressed.into(), Some("br")));
         }
         let compressible_extensions =
             [".js", ".wasm", ".html", ".svg", ".json", ".webmanifest", ".md", ".txt"];
-        if !accepted.gzip || !compressible_extensions.iter().any(|ending| name.ends_with(ending)) {
+        if !accepted.accepts_gzip || !compressible_extensions.iter().any(|ending| name.ends_with(ending)) {
             return Some((files.read(name)?.into(), None));
         }
         match files.read_from_disk(name) {
@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn a_browser_says_what_it_takes() {
         let takes = |value: &str| {
-            (AcceptedEncodings::parse_header(value).brotli, AcceptedEncodings::parse_header(value).gzip)
+            (AcceptedEncodings::parse_header(value).accepts_brotli, AcceptedEncodings::parse_header(value).accepts_gzip)
         };
         assert_eq!(takes("gzip, deflate, br"), (true, true));
         assert_eq!(takes("gzip;q=1.0, br;q=0"), (false, true));
@@ -176,8 +176,8 @@ mod tests {
         assert_eq!(files.read("b.txt").as_deref(), Some(&b"plain"[..]));
         assert_eq!(files.read("c.js"), None);
         let packed = GzipCache::default();
-        let form = |brotli, gzip| {
-            packed.smallest_encoding(&files, "index.html", AcceptedEncodings { brotli, gzip }).unwrap()
+        let form = |accepts_brotli, accepts_gzip| {
+            packed.smallest_encoding(&files, "index.html", AcceptedEncodings { accepts_brotli, accepts_gzip }).unwrap()
         };
         assert_eq!(form(true, true), (SMALL.into(), Some("br")));
         assert_eq!(form(false, false), ((*b"hello").into(), None));

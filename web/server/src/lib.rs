@@ -182,7 +182,7 @@ impl Drop for Server {
 struct Response {
     status: &'static str,
     /// Header lines, each ending in CRLF.
-    headers: String,
+    header_lines: String,
     /// The response body, or `None` for a status that never has one, such as 304.
     body: Option<Arc<[u8]>>,
 }
@@ -191,14 +191,14 @@ impl Response {
     /// A plain-text response that must not be cached.
     fn plain_text(status: &'static str, text: &str) -> Response {
         let headers = "Content-Type: text/plain; charset=utf-8\r\nCache-Control: no-store\r\n".to_owned();
-        Response { status, headers, body: Some(text.as_bytes().into()) }
+        Response { status, header_lines: headers, body: Some(text.as_bytes().into()) }
     }
 
-    fn rejection(status: ErrorStatus, site: &Website) -> Response {
+    fn from_error_status(status: ErrorStatus, site: &Website) -> Response {
         let mut response = Response::plain_text(status, &format!("{status}\n"));
         if status == METHOD_NOT_ALLOWED {
             let post = if site.taker.is_some() { ", POST" } else { "" };
-            response.headers.push_str(&format!("Allow: GET, HEAD{post}\r\n"));
+            response.header_lines.push_str(&format!("Allow: GET, HEAD{post}\r\n"));
         }
         response
     }
@@ -217,16 +217,16 @@ impl Response {
         let caching = format!("Cache-Control: {cache}\r\nETag: {tag}\r\nVary: Accept-Encoding\r\n");
         let matches = |known: &str| known == "*" || known.trim_start_matches("W/") == tag;
         if request.if_none_match.split(',').map(str::trim).any(matches) {
-            return Response { status: "304 Not Modified", headers: caching, body: None };
+            return Response { status: "304 Not Modified", header_lines: caching, body: None };
         }
         let encoding =
             encoding.map(|encoding| format!("Content-Encoding: {encoding}\r\n")).unwrap_or_default();
         let headers = format!("Content-Type: {}\r\n{encoding}{caching}", media_type(name));
-        Response { status: "200 OK", headers, body: Some(body) }
+        Response { status: "200 OK", header_lines: headers, body: Some(body) }
     }
 
     fn send(self, slot: &ConnectionSlot, head_only: bool) -> io::Result<()> {
-        let Response { status, headers, body } = self;
+        let Response { status, header_lines: headers, body } = self;
         let length =
             body.as_ref().map(|body| format!("Content-Length: {}\r\n", body.len())).unwrap_or_default();
         let date = UtcDateTime::from_system_time(SystemTime::now()).to_http_date();
@@ -249,7 +249,7 @@ fn serve_connection(slot: &ConnectionSlot, site: &Website, gzip_cache: &GzipCach
         slot.mark_request_received();
         build_response(&request, site, gzip_cache)
     });
-    response.unwrap_or_else(|status| Response::rejection(status, site)).send(slot, head_only)
+    response.unwrap_or_else(|status| Response::from_error_status(status, site)).send(slot, head_only)
 }
 
 fn build_response(

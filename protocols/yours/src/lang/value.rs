@@ -61,17 +61,17 @@ impl ValueSize {
         result
     }
 
-    pub(super) fn add(&mut self, item: ValueSize) {
-        self.bytes += item.bytes;
-        self.unserializable_count += item.unserializable_count;
-        self.char_value_count += item.char_value_count;
-        self.depth = self.depth.max(item.depth);
+    pub(super) fn add(&mut self, item_size: ValueSize) {
+        self.bytes += item_size.bytes;
+        self.unserializable_count += item_size.unserializable_count;
+        self.char_value_count += item_size.char_value_count;
+        self.depth = self.depth.max(item_size.depth);
     }
 
-    pub(super) fn remove(&mut self, item: ValueSize) {
-        self.bytes -= item.bytes;
-        self.unserializable_count -= item.unserializable_count;
-        self.char_value_count -= item.char_value_count;
+    pub(super) fn remove(&mut self, item_size: ValueSize) {
+        self.bytes -= item_size.bytes;
+        self.unserializable_count -= item_size.unserializable_count;
+        self.char_value_count -= item_size.char_value_count;
     }
 
     /// Given the total size of a container's items, returns the size of the container: `overhead` bytes larger and one level
