@@ -105,17 +105,17 @@ impl<'a> SequenceDiagram<'a> {
         lane.add_bar(at, Time::MAX, DiagramItem::new(text, style));
     }
 
-    /// Finishes the diagram: adds crashes and message arrows, and fits the time axis to them. If `is_open` is set, the
+    /// Finishes the diagram: adds crashes and message arrows, and fits the time axis to them. If `is_transaction_running` is set, the
     /// transaction is still running, so the axis extends to the present. `arrow_label` maps a message kind to its label, or to
     /// `None` to omit such messages.
     pub fn into_lane_diagram(
         mut self,
-        is_open: bool,
+        is_transaction_running: bool,
         arrow_label: fn(&'static str) -> Option<&'static str>,
     ) -> Swimlanes {
         let (past, now) = (self.trace_so_far, diagram_time_range(self.trace_so_far).1);
         let first = self.actor_activity_times.first().map_or(now, |(at, _)| *at);
-        let last = self.actor_activity_times.last().filter(|_| !is_open).map_or(now, |(at, _)| *at);
+        let last = self.actor_activity_times.last().filter(|_| !is_transaction_running).map_or(now, |(at, _)| *at);
         let (mut from, mut to) = (first, last);
         let period = (Time(first.0.saturating_sub(Span::millis(500).0)), last + Span::millis(200));
         for (message, kind) in past.messages(period) {

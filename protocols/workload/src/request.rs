@@ -135,8 +135,8 @@ impl WorkloadRequest {
         Self { function, key: String::new(), input, body }
     }
 
-    pub(crate) fn echo_request(words: Value) -> Self {
-        Self::new("echo", vec![words.clone()], json!({"type": "echo", "echo": words}))
+    pub(crate) fn echo_request(payload: Value) -> Self {
+        Self::new("echo", vec![payload.clone()], json!({"type": "echo", "echo": payload}))
     }
 
     pub(crate) fn acquire_lock() -> Self {

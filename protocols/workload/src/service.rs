@@ -62,7 +62,7 @@ impl MultiVersionStore {
     }
 
     /// Writes a new version. Returns the bytes freed by discarding values that no read can see any more.
-    fn put(&mut self, key: String, value: ValueWithRequestSize) -> u64 {
+    fn put_returning_freed_bytes(&mut self, key: String, value: ValueWithRequestSize) -> u64 {
         self.latest_version += 1;
         let oldest = self.latest_version.saturating_sub(SEQ_KV_VERSION_WINDOW - 1);
         let values = self.versions_by_key.entry(key).or_default();
@@ -83,7 +83,7 @@ struct LwwReplica {
 
 impl LwwReplica {
     /// Stores a value, and returns the change in size in bytes.
-    fn put(&mut self, key: String, timestamp: u64, value: ValueWithRequestSize) -> i64 {
+    fn put_returning_size_delta(&mut self, key: String, timestamp: u64, value: ValueWithRequestSize) -> i64 {
         let more = value.size_bytes as i64;
         let before = self.values_by_key.insert(key, (timestamp, value));
         more - before.map_or(0, |(_, before)| before.size_bytes as i64)
@@ -97,7 +97,7 @@ impl LwwReplica {
         for key in std::mem::take(&mut other.unmerged_keys) {
             let Some((timestamp, held)) = other.values_by_key.get(&key) else { continue };
             if self.values_by_key.get(&key).is_none_or(|(own, _)| own <= timestamp) {
-                grew += self.put(key, *timestamp, held.clone());
+                grew += self.put_returning_size_delta(key, *timestamp, held.clone());
             }
         }
         grew
@@ -165,15 +165,15 @@ impl MaelstromService {
         self.handle_request_with_size(caller, body, body.to_string().len() as u64, rng)
     }
 
-    /// Like [`MaelstromService::handle_request`], but a value that the request stores counts as `size` bytes.
+    /// Like [`MaelstromService::handle_request`], but a value that the request stores counts as `value_size_bytes` bytes.
     pub fn handle_request_with_size<R: Rng>(
         &mut self,
         caller: &str,
         body: &Value,
-        size: u64,
+        value_size_bytes: u64,
         rng: &mut R,
     ) -> Value {
-        if self.stored_bytes.saturating_add(size) > self.capacity_bytes && body["type"] != "read" {
+        if self.stored_bytes.saturating_add(value_size_bytes) > self.capacity_bytes && body["type"] != "read" {
             return error_body(
                 11,
                 format!("{} is full. Its capacity is {} MB", self.name, self.capacity_bytes >> 20),
@@ -181,7 +181,7 @@ impl MaelstromService {
         }
         let key = body["key"].to_string();
         let name = self.name;
-        let held = |value: Value| ValueWithRequestSize { value, size_bytes: size };
+        let held = |value: Value| ValueWithRequestSize { value, size_bytes: value_size_bytes };
         match &mut self.state {
             ServiceState::TimestampOracle(next) => {
                 if body["type"] != "ts" {
@@ -198,7 +198,7 @@ impl MaelstromService {
                 if let Some(new) = new {
                     let before = keys.insert(key, held(new));
                     self.stored_bytes =
-                        self.stored_bytes + size - before.map_or(0, |before| before.size_bytes);
+                        self.stored_bytes + value_size_bytes - before.map_or(0, |before| before.size_bytes);
                 }
                 reply
             }
@@ -218,7 +218,7 @@ impl MaelstromService {
                 if !is_stored_value_unchanged(new.as_ref(), current)
                     && let Some(new) = new
                 {
-                    self.stored_bytes = self.stored_bytes + size - states.put(key, held(new));
+                    self.stored_bytes = self.stored_bytes + value_size_bytes - states.put_returning_freed_bytes(key, held(new));
                 }
                 states.version_seen_by_caller.insert(caller.to_owned(), states.latest_version);
                 reply
@@ -239,7 +239,7 @@ impl MaelstromService {
                 );
                 if let Some(new) = new {
                     copy.unmerged_keys.insert(key.clone());
-                    grew += copy.put(key, copy.clock, held(new));
+                    grew += copy.put_returning_size_delta(key, copy.clock, held(new));
                     copy.clock += 1;
                 }
                 self.stored_bytes = self.stored_bytes.saturating_add_signed(grew);

@@ -55,10 +55,10 @@ impl Topology {
     }
 
     /// Returns the body of the `topology` message, without `msg_id`.
-    pub fn message_body(self, names: &[String]) -> Value {
-        let node_count = u16::try_from(names.len()).unwrap_or(u16::MAX);
-        let named = |others: Vec<u16>| others.iter().map(|other| json!(names[usize::from(*other)])).collect();
-        let pairs = names.iter().cloned().zip(self.neighbours(node_count).into_iter().map(named));
+    pub fn message_body(self, node_names: &[String]) -> Value {
+        let node_count = u16::try_from(node_names.len()).unwrap_or(u16::MAX);
+        let named = |others: Vec<u16>| others.iter().map(|other| json!(node_names[usize::from(*other)])).collect();
+        let pairs = node_names.iter().cloned().zip(self.neighbours(node_count).into_iter().map(named));
         json!({"type": "topology", "topology": pairs.collect::<Map<String, Value>>()})
     }
 }

@@ -50,8 +50,8 @@ fn last_map_in_array(value: &Value) -> Option<&Map> {
     array.get(array.len().checked_sub(1)?)?.as_map()
 }
 
-fn compare_values(first: &Value, second: &Value, budget: &mut u32) -> FieldComparison {
-    *budget = budget.saturating_sub(1);
+fn compare_values(first: &Value, second: &Value, comparisons_left: &mut u32) -> FieldComparison {
+    *comparisons_left = comparisons_left.saturating_sub(1);
     match (first, second) {
         (Value::Unit, Value::Unit) => FieldComparison::Equal,
         (Value::Unit, _) => FieldComparison::FirstBehind,
@@ -61,29 +61,29 @@ fn compare_values(first: &Value, second: &Value, budget: &mut u32) -> FieldCompa
         (Value::Str(first), Value::Str(second)) if first == second => FieldComparison::Equal,
         (Value::Array(first), Value::Array(second)) => {
             for index in (0..first.len().min(second.len())).rev() {
-                if *budget == 0 {
+                if *comparisons_left == 0 {
                     break;
                 }
-                if compare_values(&first[index], &second[index], budget) != FieldComparison::Equal {
+                if compare_values(&first[index], &second[index], comparisons_left) != FieldComparison::Equal {
                     return FieldComparison::Conflicting;
                 }
             }
             first.len().cmp(&second.len()).into()
         }
-        (Value::Map(first), Value::Map(second)) => compare_maps(first, second, budget),
+        (Value::Map(first), Value::Map(second)) => compare_maps(first, second, comparisons_left),
         _ => FieldComparison::Conflicting,
     }
 }
 
-fn compare_maps(first: &Map, second: &Map, budget: &mut u32) -> FieldComparison {
+fn compare_maps(first: &Map, second: &Map, comparisons_left: &mut u32) -> FieldComparison {
     let (mut relation, mut shared) = (FieldComparison::Equal, 0);
     for (key, value) in first.iter() {
-        if *budget == 0 {
+        if *comparisons_left == 0 {
             return relation;
         }
         let other = second.get(key);
         shared += usize::from(other.is_some());
-        relation = relation.combine(compare_values(value, other.unwrap_or(&Value::Unit), budget));
+        relation = relation.combine(compare_values(value, other.unwrap_or(&Value::Unit), comparisons_left));
     }
     if shared < second.keys().len() { relation.combine(FieldComparison::FirstBehind) } else { relation }
 }

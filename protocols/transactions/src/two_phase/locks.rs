@@ -98,8 +98,8 @@ impl LockTable {
 
     /// Grants a lock without checking for conflicts. Used during recovery, before any other request can
     /// arrive.
-    pub fn grant_unchecked(&mut self, account: Account, claim: LockRequest) {
-        self.locks.entry(account).or_default().holders.push(claim);
+    pub fn grant_unchecked(&mut self, account: Account, request: LockRequest) {
+        self.locks.entry(account).or_default().holders.push(request);
     }
 
     /// Releases all of a transaction's locks and removes it from every wait queue.

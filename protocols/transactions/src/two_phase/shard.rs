@@ -113,7 +113,7 @@ impl Shard {
         let mut shard = Self::from_log(context.me(), context.settings().account_placement(), log);
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         for (id, prepared) in &log.prepared {
-            shard.recover(*id, prepared, context);
+            shard.recover_prepared_transaction(*id, prepared, context);
         }
         let (records, in_doubt) = (log.records().len(), log.prepared.len() as u64);
         context.report_fact(Fact::Keeps { records, in_doubt });
@@ -138,7 +138,7 @@ impl Shard {
         }
     }
 
-    fn recover(&mut self, id: TransactionId, prepared: &PreparedTransaction, context: &mut Context<'_>) {
+    fn recover_prepared_transaction(&mut self, id: TransactionId, prepared: &PreparedTransaction, context: &mut Context<'_>) {
         let age = prepared.age;
         for change in prepared.changes.iter() {
             self.locks.grant_unchecked(change.account, LockRequest { age, mode: LockMode::Exclusive });
@@ -343,7 +343,7 @@ impl Shard {
 
     // --- the vote ---
 
-    fn on_prepare(&mut self, id: TransactionId, ticket: u64, writers: ShardIds, context: &mut Context<'_>) {
+    fn on_prepare(&mut self, id: TransactionId, echoed_execution_nonce: u64, writers: ShardIds, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else {
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", || format!("votes no because it has no record of transaction {id}"));
@@ -355,7 +355,7 @@ impl Shard {
             InDoubt => context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
             // The vote will be sent when the record is durable.
             Preparing(_) => {}
-            Executed if task.execution_id == ticket && !task.part.is_write() => {
+            Executed if task.execution_id == echoed_execution_nonce && !task.part.is_write() => {
                 context.report_fact(Fact::Voted { id, vote: Vote::ReadOnly });
                 context.rule("vote", || {
                     format!("votes read-only on transaction {id}, because it wrote nothing")
@@ -363,7 +363,7 @@ impl Shard {
                 context.send(id.coordinator, Message::Voted { id, vote: Vote::ReadOnly });
                 self.drop_transaction(id, context);
             }
-            Executed if task.execution_id == ticket => {
+            Executed if task.execution_id == echoed_execution_nonce => {
                 task.writer_shards = writers;
                 self.log_prepare_and_vote(id, context);
             }
@@ -469,11 +469,11 @@ impl Shard {
     // --- termination protocol ---
 
     /// Asks for the outcome of each in-doubt transaction whose next inquiry is due, or of every in-doubt transaction if
-    /// `ignores_due_time` is set. It asks the coordinator and, with cooperative termination, the other writing participants.
-    fn inquire_about_outcomes(&mut self, ignores_due_time: bool, context: &mut Context<'_>) {
+    /// `includes_not_yet_due` is set. It asks the coordinator and, with cooperative termination, the other writing participants.
+    fn inquire_about_outcomes(&mut self, includes_not_yet_due: bool, context: &mut Context<'_>) {
         let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
         let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
-        for id in due_keys(in_doubt, if ignores_due_time { Time::MAX } else { now }) {
+        for id in due_keys(in_doubt, if includes_not_yet_due { Time::MAX } else { now }) {
             if context.settings().potholes.abort_in_doubt {
                 context.rule("inquire", || {
                     format!("has no decision for transaction {id} and aborts it, although it voted yes")

@@ -134,8 +134,8 @@ fn accounts_panel(cluster: &Cluster<'_, TwoPhaseCommit>) -> StatePanel {
 
 /// An account's table cell: `100`, `100 → 80` while a writer is active, or `100 or 80?` while the writer is
 /// in doubt.
-fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, opening: Coins) -> TableEntry {
-    let balance = log.balance(account, opening);
+fn account_cell(account: Account, shard: Option<&Shard>, log: &TransactionLog, opening_balance: Coins) -> TableEntry {
+    let balance = log.balance(account, opening_balance);
     let Some(shard) = shard else { return crashed_account_cell(account, log, balance) };
     let Some(lock) = shard.locks().get(account) else { return TableEntry::new(balance.to_string()) };
     let writer = lock.holders.iter().find(|claim| claim.mode == LockMode::Exclusive);
