@@ -22,11 +22,11 @@ pub enum BuildProfile {
     Development,
 }
 
-/// Builds the web app into the `dist` folder of the workspace. `url` is its base URL, as in [`dist::assemble_dist_files`].
+/// Builds the web app into the `dist` folder of the workspace. `base_url` is its base URL, as in [`dist::assemble_dist_files`].
 ///
 /// # Errors
 /// When a step fails, or the page is too large.
-pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &str) -> Result<()> {
+pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, base_url: &str) -> Result<()> {
     let began = Instant::now();
     let toolchain = toolchain::choose_wasm_toolchain(&HostMachine)?;
     println!("{}", toolchain.build_log_line());
@@ -42,7 +42,7 @@ pub fn build_web_app(workspace: &Workspace, build_profile: BuildProfile, url: &s
         bytes: deferred_text::bundle_downloadable_texts(&workspace.root)?,
     }];
     texts.extend(sources::collect_lab_sources(&workspace.root)?);
-    let files = dist::assemble_dist_files(wasm, script, texts, url);
+    let files = dist::assemble_dist_files(wasm, script, texts, base_url);
     let small = |file: &DistFile| {
         with_disk_cache(workspace, "br", dist::BROTLI_SETTINGS_VERSION, &file.bytes, || {
             Ok(dist::compress_brotli(&file.bytes))
@@ -169,15 +169,15 @@ fn optimise_wasm(workspace: &Workspace, wasm: Vec<u8>) -> Result<Vec<u8>> {
 }
 
 /// Returns the result of `compute`, cached on disk so that an unchanged build takes seconds. The cache file is named after a hash
-/// of `cache_key` (the settings) and `bytes` (the input), and ends in `extension`.
+/// of `settings_key` (the settings) and `input` (the input), and ends in `extension`.
 fn with_disk_cache(
     workspace: &Workspace,
     extension: &str,
-    cache_key: &str,
-    bytes: &[u8],
+    settings_key: &str,
+    input: &[u8],
     compute: impl FnOnce() -> Result<Vec<u8>>,
 ) -> Result<Vec<u8>> {
-    let key = [DistFile { name: cache_key.to_owned(), bytes: bytes.to_vec() }];
+    let key = [DistFile { name: settings_key.to_owned(), bytes: input.to_vec() }];
     let folder = workspace.target_dir.join("kept");
     let path = folder.join(format!("{:016x}.{extension}", dist::content_hash(&key)));
     if let Ok(known) = fs::read(&path) {

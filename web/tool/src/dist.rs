@@ -45,13 +45,13 @@ pub struct DistFile {
 }
 
 /// Returns all the files of the web app, with the placeholders `{{hash}}`, `{{wasm_bytes}}`, `{{files}}` and `{{url}}` in its
-/// templates filled in. `script` is the module's JavaScript bindings, and `texts` are the files with the lesson texts and the
-/// labs' source code. `url` is the base URL with a trailing `/`, or empty if it is unknown.
-pub fn assemble_dist_files(wasm: Vec<u8>, script: Vec<u8>, texts: Vec<DistFile>, url: &str) -> Vec<DistFile> {
+/// templates filled in. `js_bindings` is the module's JavaScript bindings, and `text_files` are the files with the lesson texts and the
+/// labs' source code. `base_url` is the base URL with a trailing `/`, or empty if it is unknown.
+pub fn assemble_dist_files(wasm: Vec<u8>, js_bindings: Vec<u8>, text_files: Vec<DistFile>, base_url: &str) -> Vec<DistFile> {
     let wasm_bytes = wasm.len().to_string();
     let file = |name: &str, bytes: Vec<u8>| DistFile { name: name.to_owned(), bytes };
-    let mut files = vec![file(WASM_FILE, wasm), file(JS_BINDINGS_FILE_NAME, script)];
-    files.extend(texts);
+    let mut files = vec![file(WASM_FILE, wasm), file(JS_BINDINGS_FILE_NAME, js_bindings)];
+    files.extend(text_files);
     files.extend(PAGE_TEMPLATES.iter().map(|(name, text)| file(name, text.as_bytes().to_vec())));
     files.push(file(PREVIEW_IMAGE_FILE, include_bytes!("../../page/card.png").to_vec()));
     let hash = format!("{:016x}", content_hash(&files));
@@ -71,7 +71,7 @@ pub fn assemble_dist_files(wasm: Vec<u8>, script: Vec<u8>, texts: Vec<DistFile>,
             .replace("{{hash}}", &hash)
             .replace("{{wasm_bytes}}", &wasm_bytes)
             .replace("{{files}}", &cached_files.join(" "))
-            .replace("{{url}}", url);
+            .replace("{{url}}", base_url);
         file.bytes = text.into_bytes();
     }
     files

@@ -14,7 +14,7 @@ const MAX_FUNCTIONS_PER_BYTE_SEQUENCE: usize = 2_000;
 
 struct WasmFunction<'a> {
     /// The function's index in the module. Imported functions come first, so this is offset by their number.
-    index: usize,
+    index_in_module: usize,
     name: &'a str,
     body: &'a [u8],
 }
@@ -30,7 +30,7 @@ pub fn prefix_function_names_with_rank(module: &[u8]) -> Result<Vec<u8>, String>
     functions.sort_by_key(|it| (it.name.rsplit_once("::h").map_or(it.name, |(path, _)| path), it.body.len()));
     let bodies: Vec<&[u8]> = functions.iter().map(|function| function.body).collect();
     let ranked = order_by_similarity(&bodies).into_iter().map(|at| &functions[at]).enumerate();
-    let mut names: Vec<_> = ranked.map(|(rank, it)| (it.index, format!("{rank:07}_{}", it.name))).collect();
+    let mut names: Vec<_> = ranked.map(|(rank, it)| (it.index_in_module, format!("{rank:07}_{}", it.name))).collect();
     names.sort();
     Ok([crate::optimise::strip_name_section(module)?, encode_name_section(&names)].concat())
 }
@@ -47,7 +47,7 @@ fn defined_functions(module: &[u8]) -> Result<Vec<WasmFunction<'_>>, BinaryReade
             }
             Payload::CodeSectionEntry(body) => {
                 functions.push(WasmFunction {
-                    index: imported + functions.len(),
+                    index_in_module: imported + functions.len(),
                     name: "",
                     body: body.as_bytes(),
                 });

@@ -181,10 +181,10 @@ impl Drop for Browser {
     }
 }
 
-fn kill_and_remove_profile(child: &mut Child, profile: &Path) {
-    let _ = child.kill();
-    let _ = child.wait();
-    let _ = fs::remove_dir_all(profile);
+fn kill_and_remove_profile(chromium_process: &mut Child, profile_dir: &Path) {
+    let _ = chromium_process.kill();
+    let _ = chromium_process.wait();
+    let _ = fs::remove_dir_all(profile_dir);
 }
 
 /// A Chromium that has not yet reported its DevTools address. Dropping it kills the process.

@@ -127,8 +127,8 @@ impl Page {
     ///
     /// # Errors
     /// Fails if the browser rejects the command.
-    pub fn set_dark_theme(&self, dark: bool) -> Result<()> {
-        let value = if dark { "dark" } else { "light" };
+    pub fn set_dark_theme(&self, prefers_dark: bool) -> Result<()> {
+        let value = if prefers_dark { "dark" } else { "light" };
         let features = json!([{ "name": "prefers-color-scheme", "value": value }]);
         self.call_devtools("Emulation.setEmulatedMedia", json!({ "features": features })).map(drop)
     }
@@ -574,21 +574,21 @@ impl Page {
         .map(drop)
     }
 
-    fn dispatch_mouse_event(&self, kind: &str, x: f64, y: f64, button: &str, clicks: u32) -> Result<()> {
-        let held = match (kind, button) {
+    fn dispatch_mouse_event(&self, event_type: &str, x: f64, y: f64, button: &str, click_count: u32) -> Result<()> {
+        let held = match (event_type, button) {
             ("mouseReleased", _) | (_, "none") => 0,
             (_, "right") => 2,
             _ => 1,
         };
         let parameters =
-            json!({ "type": kind, "x": x, "y": y, "button": button, "buttons": held, "clickCount": clicks });
+            json!({ "type": event_type, "x": x, "y": y, "button": button, "buttons": held, "clickCount": click_count });
         self.call_devtools("Input.dispatchMouseEvent", parameters).map(drop)
     }
 
-    fn dispatch_touch_event(&self, kind: &str, points: &[(f64, f64)]) -> Result<()> {
+    fn dispatch_touch_event(&self, event_type: &str, points: &[(f64, f64)]) -> Result<()> {
         let points: Vec<Value> =
             points.iter().enumerate().map(|(id, (x, y))| json!({ "x": x, "y": y, "id": id })).collect();
-        self.call_devtools("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points }))
+        self.call_devtools("Input.dispatchTouchEvent", json!({ "type": event_type, "touchPoints": points }))
             .map(drop)
     }
 }
@@ -601,8 +601,8 @@ impl Drop for Page {
     }
 }
 
-fn script_to_locate_element(name: &str) -> String {
-    format!("window.potholes.locate({})", json!(name))
+fn script_to_locate_element(accessible_name: &str) -> String {
+    format!("window.potholes.locate({})", json!(accessible_name))
 }
 
 fn parse_rect(bounds: &Value) -> Option<Rect> {

@@ -338,7 +338,7 @@ fn presentation_embedding_and_assignments_work(env: &TestEnvironment<'_>) -> Res
     let given =
         page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
     let given = given.as_str().unwrap_or_default();
-    let hash = given.strip_prefix(&format!("{}#", env.url()));
+    let hash = given.strip_prefix(&format!("{}#", env.app_url()));
     ensure(hash.is_some_and(|hash| hash.contains("&")), || format!("the clipboard has {given:?}"))?;
     let pupil = env.open_app(EmulatedScreen::DESKTOP, hash.unwrap_or_default())?;
     pupil.find_element("Stop the second node")?;

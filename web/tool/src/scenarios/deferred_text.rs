@@ -67,7 +67,7 @@ enum TextDownloadBehaviour {
 /// empty service worker, because the real one would hide the failure.
 struct FaultyStaticHost {
     server: Rc<Server>,
-    behaviour: Arc<Mutex<TextDownloadBehaviour>>,
+    download_behaviour: Arc<Mutex<TextDownloadBehaviour>>,
 }
 
 impl FaultyStaticHost {
@@ -106,11 +106,11 @@ impl FaultyStaticHost {
         };
         let server = Server::start_on_address(site, Ipv4Addr::LOCALHOST, 0)
             .map_err(|error| Error::BrowserTestFailed(format!("cannot serve: {error}")))?;
-        Ok(FaultyStaticHost { server: env.retain_server_until_teardown(server), behaviour })
+        Ok(FaultyStaticHost { server: env.retain_server_until_teardown(server), download_behaviour: behaviour })
     }
 
     fn set_behaviour(&self, behaviour: TextDownloadBehaviour) {
-        *self.behaviour.lock().unwrap_or_else(PoisonError::into_inner) = behaviour;
+        *self.download_behaviour.lock().unwrap_or_else(PoisonError::into_inner) = behaviour;
     }
 
     fn open_app(&self, env: &TestEnvironment<'_>, url_fragment: &str) -> Result<ErrorCheckedPage> {
@@ -224,7 +224,7 @@ fn text_is_available_offline(env: &TestEnvironment<'_>) -> Result<()> {
     let cached = format!("caches.match('{LAZY_LOADED_TEXTS_FILE}', {{ ignoreSearch: true }}).then(Boolean)");
     page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the text")?;
     env.go_offline();
-    page.navigate_to(&format!("{}index.html#{LESSON_LINK}", env.url()))?;
+    page.navigate_to(&format!("{}index.html#{LESSON_LINK}", env.app_url()))?;
     page.wait_until_started()?;
     page.wait_until_app_state_satisfies(JS_IS_AT_LINKED_STEP)?;
     page.press_key("k", CTRL_MODIFIER)?;
@@ -265,7 +265,7 @@ fn downloads_source_on_demand(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Show the code")?;
     page.wait_until(&cached, ACTION_TIMEOUT, "the service worker to cache the source code")?;
     env.go_offline();
-    page.navigate_to(&format!("{}index.html#{link}", env.url()))?;
+    page.navigate_to(&format!("{}index.html#{link}", env.app_url()))?;
     page.wait_until_started()?;
     page.click_on("Show the code")?;
     wait_for_text(&page, EXPECTED_SOURCE_TEXT)?;

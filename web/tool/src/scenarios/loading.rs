@@ -106,7 +106,7 @@ fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
     ensure(multisampled == json!(false), || "the canvas takes several samples a pixel".to_owned())?;
     let elsewhere = page.eval_js(&format!(
         "performance.getEntriesByType('resource').map((e) => e.name).filter((n) => !n.startsWith({}))",
-        json!(env.url())
+        json!(env.app_url())
     ))?;
     ensure(elsewhere == json!([]), || format!("the page asked elsewhere: {elsewhere}"))
 }
@@ -117,7 +117,7 @@ fn first_load_fits_budget(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.throttle_network(EMULATED_BYTES_PER_SECOND, EMULATED_LATENCY)?;
     page.start_cpu_measurement()?;
-    page.navigate_to(env.url())?;
+    page.navigate_to(env.app_url())?;
     // The progress bar disappears when the app starts, and the first screen appears one frame later. Use an observer, because
     // polling every frame would force a hundred extra frames and inflate the CPU time.
     let by_the_clock = page.eval_js(
@@ -156,7 +156,7 @@ fn first_load_fits_budget(env: &TestEnvironment<'_>) -> Result<()> {
 fn follows_system_theme(env: &TestEnvironment<'_>) -> Result<()> {
     for (prefers_dark, ground) in [(true, "rgb(15, 20, 25)"), (false, "rgb(243, 245, 248)")] {
         let page = env.open_blank_page(EmulatedScreen { prefers_dark, ..EmulatedScreen::DESKTOP })?;
-        page.navigate_to(env.url())?;
+        page.navigate_to(env.app_url())?;
         let before = page.eval_js("getComputedStyle(document.body).backgroundColor")?;
         ensure(before == json!(ground), || {
             format!("before the program the ground is {before}, not {ground}")
@@ -211,7 +211,7 @@ fn exposes_canvas_to_screen_readers(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn reports_missing_webgl(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
-    page.navigate_to(env.url())?;
+    page.navigate_to(env.app_url())?;
     let words = page.wait_until(
         "!document.getElementById('no-webgl').hidden && document.getElementById('no-webgl').innerText",
         ACTION_TIMEOUT,

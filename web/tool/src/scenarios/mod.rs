@@ -69,7 +69,7 @@ pub struct TestEnvironment<'a> {
     /// The servers that the scenario started itself.
     extra_servers: RefCell<Vec<Rc<Server>>>,
     workspace: &'a Workspace,
-    url: String,
+    app_url: String,
     port: u16,
     open_pages: RefCell<Vec<Rc<Page>>>,
     /// The folder and file name prefix for screenshots, if they were requested.
@@ -82,15 +82,15 @@ pub type ErrorCheckedPage = Rc<Page>;
 
 impl TestEnvironment<'_> {
     /// The URL of the web app.
-    pub fn url(&self) -> &str {
-        &self.url
+    pub fn app_url(&self) -> &str {
+        &self.app_url
     }
 
     /// Opens the app in a tab with fresh storage and waits until it has started. `url_fragment` is the part of the URL after `#`,
     /// such as a run link, and may be empty.
     pub fn open_app(&self, screen: EmulatedScreen, url_fragment: &str) -> Result<ErrorCheckedPage> {
         let page = self.open_blank_page(screen)?;
-        page.navigate_to(&format!("{}#{url_fragment}", self.url))?;
+        page.navigate_to(&format!("{}#{url_fragment}", self.app_url))?;
         page.wait_until_started()?;
         Ok(page)
     }
@@ -243,7 +243,7 @@ fn run_scenario(
 ) -> Result<()> {
     let server = crate::serve_dist(workspace, 0)?;
     let env = TestEnvironment {
-        url: server.url(),
+        app_url: server.url(),
         port: server.port(),
         browser: Browser::start(chromium, scenario.chromium_flags)?,
         server: RefCell::new(Some(server)),

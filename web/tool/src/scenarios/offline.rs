@@ -45,7 +45,7 @@ fn works_offline(env: &TestEnvironment<'_>) -> Result<()> {
     let online = page.eval_js("fetch('nothing-of-the-kind').then(() => true, () => false)")?;
     ensure(online == json!(false), || "there still is a network".to_owned())?;
     page.discard_errors()?;
-    let url = format!("{}index.html#elsewhere", env.url());
+    let url = format!("{}index.html#elsewhere", env.app_url());
     let other = env.open_app_sharing_storage(&page, EmulatedScreen::DESKTOP, &url)?;
     ensure(!other.is_element_shown("nothing of this name")?, || "it finds what is not there".to_owned())?;
     // The service worker's failed requests are expected.

@@ -96,7 +96,7 @@ fn url_tracks_current_run(env: &TestEnvironment<'_>) -> Result<()> {
     page.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link)))?;
     // The `?r=` form, which a server can read, opens the same view.
     let third = env.open_blank_page(EmulatedScreen::PHONE)?;
-    third.navigate_to(&format!("{}?r={link}", env.url()))?;
+    third.navigate_to(&format!("{}?r={link}", env.app_url()))?;
     third.wait_until_started()?;
     third.wait_until_app_state_satisfies(&format!("{JS_IS_N2_DOWN} && s.link === {}", json!(link))).map(drop)
 }
@@ -132,7 +132,7 @@ fn failure_link_shows_explanation(env: &TestEnvironment<'_>) -> Result<()> {
 
 fn two_tabs_merge_progress(env: &TestEnvironment<'_>) -> Result<()> {
     let one = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
-    let two = env.open_app_sharing_storage(&one, EmulatedScreen::DESKTOP, env.url())?;
+    let two = env.open_app_sharing_storage(&one, EmulatedScreen::DESKTOP, env.app_url())?;
     two.click_on("Continue")?;
     step_until_nodes_started(&two)?;
     // Simulate progress saved by a third tab, which neither of these tabs has read.
@@ -204,7 +204,7 @@ fn respects_reduced_motion(env: &TestEnvironment<'_>) -> Result<()> {
     for asked in [true, false] {
         let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
         page.set_reduced_motion(asked)?;
-        page.navigate_to(env.url())?;
+        page.navigate_to(env.app_url())?;
         page.wait_until_started()?;
         page.press_key("?", SHIFT_MODIFIER)?;
         page.find_element("Reduce motion")?;

@@ -120,12 +120,12 @@ fn node_rect(page: &Page, node: &str) -> Result<Rect> {
     page.find_element(&format!("Node {node}"))
 }
 
-/// Returns the two endpoints of a line that crosses the links from `node` to both `others` without touching any node. Dragging
+/// Returns the two endpoints of a line that crosses the links from `node` to both `other_nodes` without touching any node. Dragging
 /// along it partitions `node` from them.
-fn isolating_line_endpoints(page: &Page, node: &str, others: [&str; 2]) -> Result<[(f64, f64); 2]> {
+fn isolating_line_endpoints(page: &Page, node: &str, other_nodes: [&str; 2]) -> Result<[(f64, f64); 2]> {
     let (x, y) = node_rect(page, node)?.center();
     let mut ends = Vec::new();
-    for other in others {
+    for other in other_nodes {
         let (ox, oy) = node_rect(page, other)?.center();
         ends.push(((x + ox) / 2.0, (y + oy) / 2.0));
     }
@@ -134,8 +134,8 @@ fn isolating_line_endpoints(page: &Page, node: &str, others: [&str; 2]) -> Resul
     Ok([(ax - dx, ay - dy), (bx + dx, by + dy)])
 }
 
-fn command_texts(state: &Value) -> Vec<String> {
-    let all = state["run"]["commands"].as_array();
+fn command_texts(app_state: &Value) -> Vec<String> {
+    let all = app_state["run"]["commands"].as_array();
     all.into_iter().flatten().filter_map(|timed| timed["command"].as_str().map(str::to_owned)).collect()
 }
 
@@ -322,7 +322,7 @@ fn link_restores_playback_position(env: &TestEnvironment<'_>) -> Result<()> {
     let link =
         page.wait_until("navigator.clipboard.readText()", ACTION_TIMEOUT, "a link on the clipboard")?;
     let link = link.as_str().unwrap_or_default().to_owned();
-    ensure(link.starts_with(&format!("{}#", env.url())), || format!("the clipboard has {link:?}"))?;
+    ensure(link.starts_with(&format!("{}#", env.app_url())), || format!("the clipboard has {link:?}"))?;
     let here = link_restorable_state(&page)?;
 
     let other = env.open_blank_page(EmulatedScreen::DESKTOP)?;
